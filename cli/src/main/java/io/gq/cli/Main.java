@@ -1,5 +1,6 @@
 package io.gq.cli;
 
+import io.gq.cli.support.ExitCodes;
 import java.util.Arrays;
 
 /** What {@code java -jar} runs: the program that the first argument names, {@code gq} or {@code gq-admin}. */

@@ -1,5 +1,6 @@
 package io.gq.cli;
 
+import io.gq.cli.support.Terminal;
 import io.gq.client.fake.FakeCluster;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -9,42 +10,42 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Runs commands in this process against a fake cluster, with streams of its own. */
-final class CliHarness {
+public final class CliHarness {
 
     private final FakeCluster cluster;
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
 
-    CliHarness(FakeCluster cluster) {
+    public CliHarness(FakeCluster cluster) {
         this.cluster = cluster;
     }
 
-    int gq(String... args) {
+    public int gq(String... args) {
         return gq(new byte[0], args);
     }
 
-    int gq(byte[] in, String... args) {
+    public int gq(byte[] in, String... args) {
         return Gq.run(terminal(in), connected(args));
     }
 
-    int admin(String... args) {
+    public int admin(String... args) {
         return GqAdmin.run(terminal(new byte[0]), connected(args));
     }
 
     /** Somebody sits at a terminal and types. */
-    int adminAnswering(String typed, String... args) {
+    public int adminAnswering(String typed, String... args) {
         return GqAdmin.run(terminal(typed.getBytes(StandardCharsets.UTF_8), true), connected(args));
     }
 
-    byte[] out() {
+    public byte[] out() {
         return out.toByteArray();
     }
 
-    String outText() {
+    public String outText() {
         return out.toString(StandardCharsets.UTF_8);
     }
 
-    String errText() {
+    public String errText() {
         return err.toString(StandardCharsets.UTF_8);
     }
 

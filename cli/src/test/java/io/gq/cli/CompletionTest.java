@@ -1,5 +1,6 @@
 package io.gq.cli;
 
+import io.gq.cli.support.Terminal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayInputStream;

@@ -1,5 +1,6 @@
 package io.gq.cli;
 
+import io.gq.cli.support.ExitCodes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gq.client.fake.FakeCluster;

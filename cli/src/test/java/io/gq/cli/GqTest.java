@@ -1,5 +1,7 @@
 package io.gq.cli;
 
+import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.Terminal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 

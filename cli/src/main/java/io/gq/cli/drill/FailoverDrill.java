@@ -1,6 +1,6 @@
 package io.gq.cli.drill;
 
-import io.gq.cli.TlsOptions;
+import io.gq.cli.support.TlsOptions;
 import io.gq.client.GqClient;
 import io.gq.client.GqException;
 import java.nio.file.Path;

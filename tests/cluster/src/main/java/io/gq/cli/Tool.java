@@ -1,5 +1,6 @@
 package io.gq.cli;
 
+import io.gq.cli.support.Terminal;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.PrintStream;

@@ -1,7 +1,7 @@
 package io.gq.bench.load;
 
 import io.gq.bench.load.Driver.SenderOptions;
-import io.gq.cli.Values;
+import io.gq.cli.support.Values;
 import io.gq.core.ByteSize;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package io.gq.bench.load;
 
-import io.gq.cli.Interrupts;
-import io.gq.cli.LateNotice;
-import io.gq.cli.Reply;
-import io.gq.cli.Terminal;
+import io.gq.cli.support.Interrupts;
+import io.gq.cli.support.LateNotice;
+import io.gq.cli.support.Reply;
+import io.gq.cli.support.Terminal;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Locale;

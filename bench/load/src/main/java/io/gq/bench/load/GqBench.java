@@ -1,10 +1,10 @@
 package io.gq.bench.load;
 
-import io.gq.cli.ClusterCommand;
-import io.gq.cli.Commands;
-import io.gq.cli.CommonOptions;
-import io.gq.cli.LateNotice;
-import io.gq.cli.Terminal;
+import io.gq.cli.support.ClusterCommand;
+import io.gq.cli.support.Commands;
+import io.gq.cli.support.CommonOptions;
+import io.gq.cli.support.LateNotice;
+import io.gq.cli.support.Terminal;
 import io.gq.core.Version;
 import java.io.IOException;
 import java.time.Duration;

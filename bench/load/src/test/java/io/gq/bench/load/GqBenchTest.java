@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.gq.cli.CommonOptions;
-import io.gq.cli.Terminal;
+import io.gq.cli.support.CommonOptions;
+import io.gq.cli.support.Terminal;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import java.io.ByteArrayInputStream;

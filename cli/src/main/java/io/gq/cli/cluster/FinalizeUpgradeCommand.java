@@ -1,0 +1,87 @@
+package io.gq.cli.cluster;
+
+import io.gq.cli.support.AdminCommand;
+import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.Table;
+import io.gq.cli.support.Terminal;
+import io.gq.client.GqException;
+import io.gq.client.admin.Admin;
+import io.gq.client.admin.UpgradePlan;
+import io.gq.client.admin.UpgradePlan.BrokerVersion;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code gq-admin finalize-upgrade}. */
+@Command(
+        name = "finalize-upgrade",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = {
+            "Ends the upgrade of a cluster once every broker runs the new version: what it brings may be used from then on, and "
+                    + "no broker can go back to the old one. Refused, with the brokers in the way, before that.",
+            "Shows the version of each broker and the feature levels it knows. Harmless when repeated."
+        })
+public final class FinalizeUpgradeCommand extends AdminCommand {
+
+    @Option(names = "--dry-run", description = "Say whether it would be done, and change nothing.")
+    boolean dryRun;
+
+    public FinalizeUpgradeCommand(Terminal terminal) {
+        super(terminal);
+    }
+
+    @Override
+    protected int run(Admin admin) {
+        UpgradePlan plan = admin.planUpgrade();
+        boolean raise = !dryRun && !plan.finalized() && plan.refusal().isEmpty();
+        UpgradePlan now = raise ? admin.finalizeUpgrade() : plan;
+        reply(json(now), text(now, raise));
+        if (now.refusal().isPresent()) {
+            throw now.refusal().get();
+        }
+        return ExitCodes.OK;
+    }
+
+    private static Map<String, Object> json(UpgradePlan plan) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("feature_level", plan.featureLevel());
+        json.put("known_level", plan.knownLevel());
+        json.put("finalized", plan.finalized());
+        List<Map<String, Object>> brokers = new ArrayList<>();
+        for (BrokerVersion broker : plan.brokers()) {
+            Map<String, Object> one = new LinkedHashMap<>();
+            one.put("node", broker.node());
+            one.put("version", broker.version());
+            one.put("feature_level", broker.featureLevel());
+            brokers.add(one);
+        }
+        json.put("brokers", brokers);
+        json.put("refusal", plan.refusal().map(GqException::getMessage).orElse(""));
+        return json;
+    }
+
+    private static String text(UpgradePlan plan, boolean raised) {
+        Table table = new Table("NODE", "VERSION", "KNOWS LEVEL");
+        for (BrokerVersion broker : plan.brokers()) {
+            table.row(
+                    broker.node(),
+                    broker.version().isEmpty() ? "-" : broker.version(),
+                    broker.featureLevel() == 0 ? "not heard from" : broker.featureLevel());
+        }
+        String state;
+        if (raised) {
+            state = "raised to " + plan.featureLevel();
+        } else if (plan.finalized()) {
+            state = plan.featureLevel() + ", which is the newest; nothing to do";
+        } else {
+            state = plan.featureLevel()
+                    + (plan.refusal().isEmpty() ? ", can be raised to " : ", cannot be raised yet to ")
+                    + plan.knownLevel();
+        }
+        return "feature level " + state + "\n" + table.text();
+    }
+}

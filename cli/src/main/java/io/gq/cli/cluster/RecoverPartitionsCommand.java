@@ -1,0 +1,223 @@
+package io.gq.cli.cluster;
+
+import io.gq.cli.support.AdminCommand;
+import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.Reply;
+import io.gq.cli.support.Terminal;
+import io.gq.cli.support.UsageException;
+import io.gq.client.GqException;
+import io.gq.client.admin.Admin;
+import io.gq.client.admin.PartitionDescription;
+import io.gq.client.admin.RecoveryPlan;
+import io.gq.client.admin.TopicDescription;
+import io.gq.core.ErrorCode;
+import io.gq.core.TopicPartition;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code gq-admin recover-partitions}. */
+@Command(
+        name = "recover-partitions",
+        aliases = "recover-replicated",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = {
+            "Opens partitions again that nobody can lead, because too many of their replicas may not vote: they were found damaged, or "
+                    + "(topics with durability=replicated) may have forgotten records when their machines went down. Here an "
+                    + "operator accepts what is lost.",
+            "Shows what each replica still holds whole and what may be lost, asks, and then trusts the most complete replicas, so "
+                    + "many as a majority needs. The others copy from them. All replicas have to answer, since one that does "
+                    + "not may hold more. Refused where the others are a majority: they rebuild such replicas by themselves."
+        })
+public final class RecoverPartitionsCommand extends AdminCommand {
+
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final int ALL = -1;
+
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "TOPIC",
+            description = "The topic. Default: every partition of every topic that waits for an operator.")
+    String topic = "";
+
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "PARTITION",
+            description = "The partition. Default: all of the topic that have no leader.")
+    int partition = ALL;
+
+    @Option(
+            names = "--controller",
+            description = "In place of a topic: the cluster's metadata, where the controller group has no leader.")
+    boolean controller;
+
+    @Option(
+            names = "--allow-missing",
+            description = "Go on although replicas do not answer or are damaged. What only they hold is lost.")
+    boolean allowMissing;
+
+    @Option(names = "--validate-only", description = "Show what would be done, and change nothing.")
+    boolean validateOnly;
+
+    @Option(names = "--yes", description = "Do not ask. Needed where stdin is not a terminal.")
+    boolean yes;
+
+    public RecoverPartitionsCommand(Terminal terminal) {
+        super(terminal, TIMEOUT);
+    }
+
+    @Override
+    protected int run(Admin admin) {
+        if (controller && !topic.isEmpty()) {
+            throw new UsageException("--controller: given with the topic " + topic + " (expected: one of the two)");
+        }
+        List<RecoveryPlan> plans = topic.isEmpty() && !controller
+                ? stuck(admin)
+                : named(admin).stream()
+                        .map(p -> admin.planRecovery(p, allowMissing))
+                        .toList();
+        if (plans.isEmpty()) {
+            done(
+                    Map.of("partitions", List.of()),
+                    "nothing to recover: no partition waits for an operator (of one without a leader see gq-admin why-no-leader)");
+            return ExitCodes.OK;
+        }
+        if (!common.json()) {
+            Reply.text(terminal, plans.stream().map(RecoveryText::text).collect(Collectors.joining("\n")));
+        }
+        if (validateOnly) {
+            return report(plans);
+        }
+        if (!confirmed(plans.stream().filter(plan -> plan.refusal().isEmpty()).count())) {
+            terminal.say("nothing was changed");
+            return ExitCodes.ERROR;
+        }
+        return report(plans.stream().map(plan -> recover(admin, plan)).toList());
+    }
+
+    private List<TopicPartition> named(Admin admin) {
+        if (controller) {
+            return List.of(TopicPartition.CONTROLLER);
+        }
+        if (partition != ALL) {
+            return List.of(new TopicPartition(topic, partition));
+        }
+        List<TopicPartition> leaderless =
+                leaderless(admin.describeTopic(topic, List.of(0)).topic());
+        // where there is none, the cluster says what is wrong with the wish
+        return leaderless.isEmpty() ? List.of(new TopicPartition(topic, 0)) : leaderless;
+    }
+
+    /** An election that is under way is nobody's trouble, and of brokers that are down another command tells. */
+    private List<RecoveryPlan> stuck(Admin admin) {
+        return admin.listTopics().stream()
+                .flatMap(t -> leaderless(t).stream())
+                .flatMap(p -> plan(admin, p).stream())
+                .filter(plan -> plan.replicas().stream().anyMatch(RecoveryText::mayNotVote))
+                .filter(plan -> plan.refusal()
+                        .filter(refusal -> refusal.code() == ErrorCode.NOTHING_TO_RECOVER)
+                        .isEmpty())
+                .toList();
+    }
+
+    /** Empty where the broker asked is an older one, which recovers topics with durability=replicated only. */
+    private Optional<RecoveryPlan> plan(Admin admin, TopicPartition of) {
+        try {
+            return Optional.of(admin.planRecovery(of, allowMissing));
+        } catch (GqException e) {
+            if (e.code() == ErrorCode.INVALID_REQUEST) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    private static List<TopicPartition> leaderless(TopicDescription topic) {
+        return topic.partitions().stream()
+                .filter(p -> p.leader() == 0)
+                .map(PartitionDescription::partition)
+                .map(p -> new TopicPartition(topic.name(), p))
+                .toList();
+    }
+
+    private boolean confirmed(long partitions) {
+        if (yes || partitions == 0) {
+            return true;
+        }
+        if (!terminal.answering()) {
+            throw new UsageException(
+                    "--yes: missing (expected: given where stdin is not a terminal); nothing was changed");
+        }
+        try {
+            return terminal.confirms("Give up what may be lost, and open " + partitions + " partition(s) again?");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private RecoveryPlan recover(Admin admin, RecoveryPlan plan) {
+        if (plan.refusal().isPresent()) {
+            return plan;
+        }
+        try {
+            RecoveryPlan done = admin.recover(plan, allowMissing);
+            return new RecoveryPlan(
+                    plan.partition(),
+                    plan.replicas(),
+                    plan.trust(),
+                    plan.mostComplete(),
+                    done.leader(),
+                    Optional.empty());
+        } catch (GqException e) {
+            return new RecoveryPlan(
+                    plan.partition(), plan.replicas(), plan.trust(), plan.mostComplete(), 0, Optional.of(e));
+        }
+    }
+
+    private int report(List<RecoveryPlan> plans) {
+        if (common.json()) {
+            Reply.json(
+                    terminal,
+                    Map.of(
+                            "partitions",
+                            plans.stream()
+                                    .map(plan -> RecoveryText.json(
+                                            plan,
+                                            !validateOnly && plan.refusal().isEmpty()))
+                                    .toList()));
+        }
+        int exit = ExitCodes.OK;
+        for (RecoveryPlan plan : plans) {
+            GqException refusal = plan.refusal().orElse(null);
+            if (refusal != null && plans.size() == 1) {
+                throw refusal;
+            } else if (refusal != null) {
+                say(plan.partition() + ": " + refusal.code().label() + " " + refusal.code() + ": "
+                        + refusal.getMessage());
+                exit = ExitCodes.ERROR;
+            } else if (!validateOnly && plan.leader() == 0) {
+                say("recovered " + plan.partition() + ": no leader yet, see gq-admin why-no-leader");
+                exit = exit == ExitCodes.OK ? ExitCodes.UNHEALTHY : exit;
+            } else if (!validateOnly) {
+                say("recovered " + plan.partition() + ": node " + plan.leader() + " leads");
+            }
+        }
+        return exit;
+    }
+
+    private void say(String message) {
+        if (!common.json()) {
+            terminal.say(message);
+        }
+    }
+}

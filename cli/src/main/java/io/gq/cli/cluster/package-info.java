@@ -1,0 +1,5 @@
+/** Commands that inspect, repair and upgrade a cluster. */
+@NullMarked
+package io.gq.cli.cluster;
+
+import org.jspecify.annotations.NullMarked;

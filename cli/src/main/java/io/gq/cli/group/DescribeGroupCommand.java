@@ -1,0 +1,129 @@
+package io.gq.cli.group;
+
+import io.gq.cli.support.ClientCommand;
+import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.Table;
+import io.gq.cli.support.Terminal;
+import io.gq.client.GqClient;
+import io.gq.client.group.GroupDescription;
+import io.gq.core.TopicPartition;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code gq-admin describe-group}. */
+@Command(
+        name = "describe-group",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = {
+            "Who reads which partition, since when and why, and how far behind: in records, and in time since the first one that was",
+            "not read yet was written."
+        })
+public final class DescribeGroupCommand extends ClientCommand {
+
+    private static final Comparator<TopicPartition> ORDER =
+            Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition);
+
+    @Parameters(paramLabel = "GROUP", description = "The group.")
+    String name = "";
+
+    public DescribeGroupCommand(Terminal terminal) {
+        super(terminal);
+    }
+
+    private record Owner(GroupDescription.Member member, GroupDescription.Reading reading) {}
+
+    @Override
+    protected int run(GqClient client, Duration limit) {
+        GroupDescription group = client.groups().within(limit).describe(name);
+        Map<TopicPartition, Owner> owners = new HashMap<>();
+        group.members()
+                .forEach(member -> member.partitions()
+                        .forEach(reading -> owners.put(reading.partition(), new Owner(member, reading))));
+        Map<TopicPartition, GroupLag> lags =
+                group.offsets().isEmpty() ? Map.of() : GroupLag.of(client, group.offsets(), System.currentTimeMillis());
+        TreeSet<TopicPartition> all = new TreeSet<>(ORDER);
+        all.addAll(owners.keySet());
+        all.addAll(group.offsets().keySet());
+
+        Table table =
+                new Table("TOPIC", "PARTITION", "COMMITTED", "END", "LAG", "LAG TIME", "MEMBER", "SINCE", "BECAUSE");
+        List<Map<String, Object>> partitions = new ArrayList<>();
+        for (TopicPartition tp : all) {
+            Owner owner = owners.get(tp);
+            Long offset = group.offsets().get(tp);
+            GroupLag lag = lags.get(tp);
+            table.row(
+                    tp.topic(),
+                    tp.partition(),
+                    offset == null ? "-" : offset,
+                    lag == null ? "-" : lag.end(),
+                    lag == null ? "-" : lag.records(),
+                    lag == null ? "-" : seconds(lag.age()),
+                    owner == null ? "-" : called(owner.member()),
+                    owner == null ? "-" : seconds(owner.reading().since()),
+                    owner == null ? "-" : owner.reading().reason());
+            partitions.add(json(tp, offset, lag, owner));
+        }
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("group", group.group());
+        json.put("epoch", group.epoch());
+        json.put("rebalancing", group.rebalancing());
+        json.put(
+                "members",
+                group.members().stream().map(DescribeGroupCommand::json).toList());
+        json.put("partitions", partitions);
+        reply(
+                json,
+                "group " + group.group() + ": " + group.members().size() + " members, epoch " + group.epoch()
+                        + (group.rebalancing() == 0 ? "" : ", " + group.rebalancing() + " partitions change hands")
+                        + "\n"
+                        + table.text());
+        return ExitCodes.OK;
+    }
+
+    private static String seconds(Duration time) {
+        return time.toSeconds() + " s";
+    }
+
+    /** What people know it by. */
+    private static String called(GroupDescription.Member member) {
+        String name = member.instanceId().isEmpty() ? member.clientId() : member.instanceId();
+        return (name.isEmpty() ? "" : name + " ")
+                + member.id().substring(0, Math.min(8, member.id().length())) + " " + member.host();
+    }
+
+    private static Map<String, Object> json(GroupDescription.Member member) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("id", member.id());
+        json.put("instance_id", member.instanceId());
+        json.put("client_id", member.clientId());
+        json.put("host", member.host());
+        json.put("rack", member.rack());
+        json.put("topics", member.topics());
+        json.put("pattern", member.pattern());
+        return json;
+    }
+
+    private static Map<String, Object> json(TopicPartition tp, Long offset, GroupLag lag, Owner owner) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("topic", tp.topic());
+        json.put("partition", tp.partition());
+        json.put("committed", offset);
+        json.put("end", lag == null ? null : lag.end());
+        json.put("lag", lag == null ? null : lag.records());
+        json.put("lag_ms", lag == null ? null : lag.age().toMillis());
+        json.put("member", owner == null ? null : owner.member().id());
+        json.put("since_ms", owner == null ? null : owner.reading().since().toMillis());
+        json.put("reason", owner == null ? null : owner.reading().reason());
+        return json;
+    }
+}

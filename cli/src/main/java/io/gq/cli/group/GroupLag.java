@@ -1,0 +1,58 @@
+package io.gq.cli.group;
+
+import io.gq.client.GqClient;
+import io.gq.client.consumer.ConsumedRecord;
+import io.gq.client.consumer.Consumer;
+import io.gq.core.TopicPartition;
+import io.gq.core.service.ReadLevel;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * How far a group is behind.
+ *
+ * @param records not read yet, or passed by retention
+ * @param age of the first record that was not read yet; zero if there is none
+ */
+record GroupLag(long end, long records, Duration age) {
+
+    private static final Duration LOOK = Duration.ofSeconds(3);
+
+    /**
+     * @param offsets committed
+     * @param nowMs since 1970
+     */
+    static Map<TopicPartition, GroupLag> of(GqClient client, Map<TopicPartition, Long> offsets, long nowMs) {
+        Map<TopicPartition, GroupLag> lags = new HashMap<>();
+        try (Consumer consumer = client.consumer().pollRecordsMax(1).build()) {
+            Map<TopicPartition, Long> ends = consumer.endOffsets(offsets.keySet(), ReadLevel.LINEARIZABLE);
+            Set<TopicPartition> behind = new HashSet<>();
+            ends.forEach((tp, end) -> {
+                long records = Math.max(0, end - offsets.getOrDefault(tp, end));
+                lags.put(tp, new GroupLag(end, records, Duration.ZERO));
+                if (records > 0) {
+                    behind.add(tp);
+                }
+            });
+            long deadline = System.nanoTime() + LOOK.toNanos();
+            while (!behind.isEmpty() && System.nanoTime() - deadline < 0) {
+                consumer.assign(behind);
+                behind.forEach(tp -> consumer.seek(tp, offsets.get(tp)));
+                for (ConsumedRecord first : consumer.poll(LOOK)) {
+                    GroupLag lag = lags.get(first.topicPartition());
+                    lags.put(
+                            first.topicPartition(),
+                            new GroupLag(
+                                    lag.end(),
+                                    lag.records(),
+                                    Duration.ofMillis(Math.max(0, nowMs - first.timestampMs()))));
+                    behind.remove(first.topicPartition());
+                }
+            }
+        }
+        return lags;
+    }
+}

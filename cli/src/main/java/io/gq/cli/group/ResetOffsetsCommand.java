@@ -1,0 +1,278 @@
+package io.gq.cli.group;
+
+import io.gq.cli.support.ClientCommand;
+import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.InputText;
+import io.gq.cli.support.JsonText;
+import io.gq.cli.support.Table;
+import io.gq.cli.support.Terminal;
+import io.gq.cli.support.UsageException;
+import io.gq.cli.support.Values;
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.gq.client.GqClient;
+import io.gq.client.GqException;
+import io.gq.client.consumer.Consumer;
+import io.gq.client.consumer.FoundOffset;
+import io.gq.client.group.GroupDescription;
+import io.gq.client.group.Groups;
+import io.gq.core.ErrorCode;
+import io.gq.core.TopicPartition;
+import io.gq.core.service.ReadLevel;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code gq-admin reset-offsets}. */
+@Command(
+        name = "reset-offsets",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = {
+            "Sets where a consumer group without members goes on.",
+            "What was committed before is kept in a file, which --to-file takes back."
+        })
+public final class ResetOffsetsCommand extends ClientCommand {
+
+    private static final Comparator<TopicPartition> ORDER =
+            Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition);
+
+    /** Nothing was committed, or shall be forgotten. */
+    private static final long NONE = -1;
+
+    @Parameters(paramLabel = "GROUP", description = "The group.")
+    String group = "";
+
+    @Option(
+            names = "--topic",
+            paramLabel = "TOPIC",
+            description = "Only this topic; may be repeated. Default: those it has read.")
+    List<String> topics = new ArrayList<>();
+
+    @Option(names = "--to-earliest", description = "To the first record that is kept.")
+    boolean toEarliest;
+
+    @Option(names = "--to-latest", description = "To the end: only what is new.")
+    boolean toLatest;
+
+    @Option(
+            names = "--to-offset",
+            paramLabel = "N",
+            description = "To this offset in each partition, or its end if it is shorter.")
+    @Nullable
+    Long toOffset;
+
+    @Option(
+            names = "--to-time",
+            paramLabel = "TIME",
+            description =
+                    "To the first record of this time or later: 2026-01-31T12:00, seconds or milliseconds since 1970, or -10m.")
+    @Nullable
+    String toTime;
+
+    @Option(
+            names = "--by-duration",
+            paramLabel = "TIME",
+            description = "To the first record of the last TIME: 10m, 2h, 7d.")
+    @Nullable
+    Duration byDuration;
+
+    @Option(names = "--to-file", paramLabel = "FILE", description = "To what such a command kept.")
+    @Nullable
+    Path toFile;
+
+    @Option(names = "--dry-run", description = "Only show what would change.")
+    boolean dryRun;
+
+    @Option(
+            names = "--undo-file",
+            paramLabel = "FILE",
+            description = "Where to keep what was. Default: offsets-GROUP-TIME.json.")
+    @Nullable
+    Path undoFile;
+
+    public ResetOffsetsCommand(Terminal terminal) {
+        super(terminal);
+    }
+
+    @Override
+    protected int run(GqClient client, Duration limit) {
+        int ways = (toEarliest ? 1 : 0)
+                + (toLatest ? 1 : 0)
+                + (toOffset == null ? 0 : 1)
+                + (toTime == null ? 0 : 1)
+                + (byDuration == null ? 0 : 1)
+                + (toFile == null ? 0 : 1);
+        if (ways != 1) {
+            throw new UsageException("--to-earliest, --to-latest, --to-offset, --to-time, --by-duration, --to-file: "
+                    + ways + " given (expected: one)");
+        }
+        Groups groups = client.groups().within(limit);
+        Map<TopicPartition, Long> before = committed(groups);
+        Map<TopicPartition, Long> after = toFile == null ? wanted(client, limit, before) : read(toFile);
+        if (after.isEmpty()) {
+            throw new UsageException("group " + group + ": has read no topic (expected: --topic)");
+        }
+        Map<TopicPartition, Long> kept = new HashMap<>();
+        after.keySet().forEach(tp -> kept.put(tp, before.getOrDefault(tp, NONE)));
+        Path undo = null;
+        if (!dryRun) {
+            undo = write(kept);
+            groups.setOffsets(group, after);
+        }
+        show(kept, after, undo);
+        return ExitCodes.OK;
+    }
+
+    private Map<TopicPartition, Long> committed(Groups groups) {
+        try {
+            GroupDescription found = groups.describe(group);
+            if (!found.members().isEmpty()) {
+                throw new GqException(
+                        ErrorCode.GROUP_NOT_EMPTY,
+                        "group " + group + ": " + found.members().size() + " members (expected: none)");
+            }
+            return found.offsets();
+        } catch (GqException e) {
+            if (e.code() == ErrorCode.UNKNOWN_GROUP && !topics.isEmpty()) {
+                return Map.of(); // it begins where this command says
+            }
+            throw e;
+        }
+    }
+
+    private Map<TopicPartition, Long> wanted(GqClient client, Duration limit, Map<TopicPartition, Long> before) {
+        List<String> names = topics.isEmpty()
+                ? before.keySet().stream().map(TopicPartition::topic).distinct().toList()
+                : topics;
+        try (Consumer consumer = client.consumer().blockMax(limit).build()) {
+            List<TopicPartition> partitions = names.stream()
+                    .flatMap(name -> consumer.partitionsOf(name).stream())
+                    .toList();
+            if (partitions.isEmpty()) {
+                return Map.of();
+            }
+            if (toEarliest) {
+                return consumer.beginningOffsets(partitions);
+            }
+            Map<TopicPartition, Long> ends = consumer.endOffsets(partitions, ReadLevel.LINEARIZABLE);
+            if (toLatest) {
+                return ends;
+            }
+            Map<TopicPartition, Long> offsets = new HashMap<>();
+            if (toOffset != null) {
+                long offset = toOffset;
+                if (offset < 0) {
+                    throw new UsageException("--to-offset: " + offset + " (expected: >= 0)");
+                }
+                ends.forEach((tp, end) -> offsets.put(tp, Math.min(offset, end)));
+                return offsets;
+            }
+            Map<TopicPartition, Long> times = new HashMap<>();
+            partitions.forEach(tp -> times.put(tp, timeMs()));
+            for (Map.Entry<TopicPartition, FoundOffset> found :
+                    consumer.offsetsForTimes(times).entrySet()) {
+                offsets.put(found.getKey(), found.getValue().offset());
+            }
+            return offsets;
+        }
+    }
+
+    private long timeMs() {
+        long now = System.currentTimeMillis();
+        if (byDuration != null) {
+            return now - byDuration.toMillis();
+        }
+        return Values.time(String.valueOf(toTime), now);
+    }
+
+    private Path write(Map<TopicPartition, Long> offsets) {
+        Path file = undoFile != null
+                ? undoFile
+                : Path.of("offsets-" + group.replaceAll("[^A-Za-z0-9._-]", "_") + "-" + System.currentTimeMillis()
+                        + ".json");
+        try {
+            Files.writeString(file, JsonText.of(rows(offsets)) + "\n", StandardOpenOption.CREATE_NEW);
+        } catch (FileAlreadyExistsException e) {
+            throw new UsageException("--undo-file: " + file + " exists (expected: a new file)");
+        } catch (IOException e) {
+            throw new UsageException(
+                    "--undo-file: " + e + " (expected: a file that can be written; nothing was changed)");
+        }
+        return file;
+    }
+
+    private Map<TopicPartition, Long> read(Path file) {
+        try (InputStream in = InputText.of(Files.newInputStream(file), terminal::say)) {
+            List<Map<String, Object>> rows =
+                    new ObjectMapper().readValue(in, new TypeReference<List<Map<String, Object>>>() {});
+            Map<TopicPartition, Long> offsets = new HashMap<>();
+            for (Map<String, Object> row : rows) {
+                offsets.put(
+                        new TopicPartition(
+                                String.valueOf(row.get("topic")), ((Number) row.get("partition")).intValue()),
+                        ((Number) row.get("offset")).longValue());
+            }
+            return offsets;
+        } catch (IOException | RuntimeException e) {
+            throw new UsageException("--to-file: " + file + " cannot be read: " + e.getMessage()
+                    + " (expected: a file that gq-admin reset-offsets wrote)");
+        }
+    }
+
+    private static List<Map<String, Object>> rows(Map<TopicPartition, Long> offsets) {
+        List<Map<String, Object>> rows = new ArrayList<>();
+        sorted(offsets).forEach((tp, offset) -> {
+            Map<String, Object> row = new LinkedHashMap<>();
+            row.put("topic", tp.topic());
+            row.put("partition", tp.partition());
+            row.put("offset", offset);
+            rows.add(row);
+        });
+        return rows;
+    }
+
+    private static Map<TopicPartition, Long> sorted(Map<TopicPartition, Long> offsets) {
+        Map<TopicPartition, Long> sorted = new TreeMap<>(ORDER);
+        sorted.putAll(offsets);
+        return sorted;
+    }
+
+    private void show(Map<TopicPartition, Long> before, Map<TopicPartition, Long> after, @Nullable Path undo) {
+        Table table = new Table("TOPIC", "PARTITION", "BEFORE", "AFTER");
+        sorted(after)
+                .forEach((tp, offset) ->
+                        table.row(tp.topic(), tp.partition(), text(before.getOrDefault(tp, NONE)), text(offset)));
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("group", group);
+        json.put("dry_run", dryRun);
+        json.put("before", rows(before));
+        json.put("after", rows(after));
+        json.put("undo_file", undo == null ? null : undo.toString());
+        reply(json, table.text());
+        if (undo != null) {
+            terminal.say("to undo: gq-admin reset-offsets " + group + " --to-file " + undo);
+        } else {
+            terminal.say("nothing was changed");
+        }
+    }
+
+    private static String text(long offset) {
+        return offset == NONE ? "-" : Long.toString(offset);
+    }
+}

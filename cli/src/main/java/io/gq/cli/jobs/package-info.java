@@ -1,0 +1,5 @@
+/** The {@code gq jobs} commands. */
+@NullMarked
+package io.gq.cli.jobs;
+
+import org.jspecify.annotations.NullMarked;

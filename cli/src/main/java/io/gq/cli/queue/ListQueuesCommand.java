@@ -1,0 +1,44 @@
+package io.gq.cli.queue;
+
+import io.gq.cli.support.ClientCommand;
+import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.Table;
+import io.gq.cli.support.Terminal;
+import io.gq.cli.support.Values;
+import io.gq.client.GqClient;
+import io.gq.client.queue.QueueDescription;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Command;
+
+/** {@code gq-admin list-queues}. */
+@Command(
+        name = "list-queues",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = "Every queue with its topic and how it treats workers.")
+public final class ListQueuesCommand extends ClientCommand {
+
+    public ListQueuesCommand(Terminal terminal) {
+        super(terminal);
+    }
+
+    @Override
+    protected int run(GqClient client, Duration limit) {
+        Table table = new Table("QUEUE", "TOPIC", "LEASE", "ATTEMPTS", "DEAD LETTERS");
+        List<Map<String, Object>> json = new ArrayList<>();
+        for (QueueDescription queue : client.queues().within(limit).list()) {
+            table.row(
+                    queue.name(),
+                    queue.topic(),
+                    Values.text(queue.lease()),
+                    queue.attemptsMax(),
+                    queue.deadLetterTopic());
+            json.add(QueueText.json(queue));
+        }
+        reply(json, table.text());
+        return ExitCodes.OK;
+    }
+}

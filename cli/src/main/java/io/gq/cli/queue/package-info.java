@@ -1,0 +1,5 @@
+/** Commands for queues and their dead letters. */
+@NullMarked
+package io.gq.cli.queue;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,83 @@
+package io.gq.cli.records;
+
+import io.gq.cli.support.UsageException;
+import io.gq.cli.support.Values;
+import io.gq.client.producer.ProducerRecord;
+import io.gq.core.record.BrokerHeaders;
+import java.time.Duration;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
+
+/** What every record of {@code gq produce} asks of the broker. */
+final class AskOptions {
+
+    @Option(
+            names = "--delay",
+            paramLabel = "TIME",
+            description = "Readers get the records so long after the broker has them, a year at most.")
+    @Nullable
+    Duration delay;
+
+    @Option(
+            names = "--deliver-at",
+            paramLabel = "TIME",
+            description =
+                    "Readers get the records then: 2026-01-31T12:00 (local, or with a zone), or milliseconds since 1970. At once if "
+                            + "that has passed.")
+    @Nullable
+    String deliverAt;
+
+    @Option(
+            names = "--ttl",
+            paramLabel = "TIME",
+            description = "Queues give the records to nobody later than that: they become dead letters.")
+    @Nullable
+    Duration timeToLive;
+
+    @Option(
+            names = "--priority",
+            paramLabel = "0-9",
+            description = "Queues with priorities give out records of a higher one first. Default: 0.")
+    @Nullable
+    Integer priority;
+
+    private static final Duration DELAY_MAX = Duration.ofMillis(BrokerHeaders.TIME_MS_MAX);
+
+    private long deliverAtMs;
+
+    void check() {
+        if (delay != null && deliverAt != null) {
+            throw new UsageException("--delay and --deliver-at: both given (expected: one of them)");
+        }
+        check("--delay", delay);
+        check("--ttl", timeToLive);
+        if (priority != null && (priority < 0 || priority > BrokerHeaders.PRIORITY_MAX)) {
+            throw new UsageException(
+                    "--priority: " + priority + " (expected: 0 to " + BrokerHeaders.PRIORITY_MAX + ")");
+        }
+        if (deliverAt != null) {
+            try {
+                deliverAtMs = Values.time(deliverAt, System.currentTimeMillis());
+            } catch (TypeConversionException e) {
+                throw new UsageException("--deliver-at: " + e.getMessage());
+            }
+        }
+    }
+
+    private static void check(String option, @Nullable Duration time) {
+        if (time != null && (time.isZero() || time.compareTo(DELAY_MAX) > 0)) {
+            throw new UsageException(
+                    option + ": " + Values.text(time) + " (expected: 1ms to " + Values.text(DELAY_MAX) + ")");
+        }
+    }
+
+    /** After {@link #check}. */
+    ProducerRecord ask(ProducerRecord record) {
+        ProducerRecord asking = delay == null ? record : record.deliverAfter(delay);
+        asking = deliverAt == null ? asking : asking.deliverAt(Instant.ofEpochMilli(deliverAtMs));
+        asking = timeToLive == null ? asking : asking.timeToLive(timeToLive);
+        return priority == null ? asking : asking.priority(priority);
+    }
+}

@@ -1,0 +1,319 @@
+package io.gq.cli.records;
+
+import io.gq.cli.support.ClusterCommand;
+import io.gq.cli.support.CommonOptions;
+import io.gq.cli.support.DataOutput;
+import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.Interrupts;
+import io.gq.cli.support.LateNotice;
+import io.gq.cli.support.Terminal;
+import io.gq.cli.support.UsageException;
+import io.gq.cli.support.Values;
+import io.gq.client.GqClient;
+import io.gq.client.GqException;
+import io.gq.client.consumer.ConsumedRecord;
+import io.gq.client.consumer.Consumer;
+import io.gq.client.consumer.OffsetReset;
+import io.gq.client.queue.QueueConsumer;
+import io.gq.client.queue.QueueRecord;
+import io.gq.core.ErrorCode;
+import io.gq.core.TopicPartition;
+import io.gq.core.service.ReadLevel;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.TypeConversionException;
+
+/** {@code gq consume}: records to stdout. */
+@Command(
+        name = "consume",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = {
+            "Writes the records of topics to stdout, each value followed by LF; from now on, unless told otherwise.",
+            "Ends with Ctrl-C, or where --exit-at-end or --max says so."
+        })
+public final class ConsumeCommand implements ClusterCommand, Callable<Integer> {
+
+    private static final Duration POLL = Duration.ofMillis(500);
+    private static final int POLL_RECORDS_MAX = 10_000;
+    private static final int QUEUE_RECORDS_MAX = 100;
+
+    private final Terminal terminal;
+    private CommonOptions common = new CommonOptions();
+
+    @Parameters(
+            paramLabel = "TOPIC",
+            arity = "0..*",
+            description = "What to read; at least one, unless there is a --queue.")
+    List<String> topics = List.of();
+
+    @Option(names = "--from-beginning", description = "Same as --offset start.")
+    boolean fromBeginning;
+
+    @Option(
+            names = "--offset",
+            paramLabel = "N|-N|start|end",
+            description =
+                    "Where to begin, in each partition read: N at that offset (in one that is shorter at its end), -N with its last "
+                            + "N records. Default: end.")
+    @Nullable
+    String offset;
+
+    @Option(
+            names = "--from-time",
+            paramLabel = "TIME",
+            description =
+                    "In each partition begin with the first record of this time or later: 2026-01-31T12:00, seconds or "
+                            + "milliseconds since 1970, or -10m.")
+    @Nullable
+    String fromTime;
+
+    @Option(names = "--partition", paramLabel = "N", description = "Read this partition only. Default: all.")
+    @Nullable
+    Integer partition;
+
+    @Option(
+            names = "--group",
+            paramLabel = "GROUP",
+            description =
+                    "Read together with the other consumers of this group, each partition in one of them, from where the group "
+                            + "has got to; where it has read nothing yet, from --from-beginning or from now on.")
+    @Nullable
+    String group;
+
+    @Option(
+            names = "--queue",
+            paramLabel = "QUEUE",
+            description =
+                    "Take records from this queue instead: each that was written is done with, and no other worker gets it.")
+    @Nullable
+    String queue;
+
+    @Option(names = "--max", paramLabel = "N", description = "End after so many records.")
+    long max = Long.MAX_VALUE;
+
+    @Option(
+            names = "--exit-at-end",
+            description = "End when everything is written that was in the topic when the command started.")
+    boolean exitAtEnd;
+
+    @Option(names = "--read", paramLabel = "LEVEL", description = "committed (default), linearizable or leader.")
+    @Nullable
+    ReadLevel read;
+
+    @Option(
+            names = "--format",
+            paramLabel = "FORMAT",
+            description =
+                    "%%p partition, %%o offset, %%k key, %%v value, %%t timestamp, %%h headers, %%{topic}, %%{header.NAME}; "
+                            + "\\n \\t \\r \\0 \\\\. Default: '%%v\\n'.")
+    String format = RecordFormat.DEFAULT;
+
+    public ConsumeCommand(Terminal terminal) {
+        this.terminal = terminal;
+    }
+
+    @Override
+    public Duration timeoutDefault() {
+        return Duration.ofSeconds(10);
+    }
+
+    @Override
+    public void use(CommonOptions options) {
+        common = options;
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        if (max < 0) {
+            throw new UsageException("--max: " + max + " (expected: >= 0)");
+        }
+        if (group != null
+                && (partition != null
+                        || exitAtEnd
+                        || fromTime != null
+                        || (offset != null && !offset.matches("start|end")))) {
+            throw new UsageException(
+                    "--group: with --partition, --exit-at-end, --from-time or --offset (expected: only --from-beginning "
+                            + "beside it; gq-admin reset-offsets sets where a group goes on)");
+        }
+        checkSource();
+        Start start = start();
+        RecordWriter writer =
+                common.json() ? new JsonRecords(topics.size() > 1)::write : RecordFormat.parse(format)::write;
+        AtomicBoolean stop = new AtomicBoolean();
+        Duration timeout = common.timeout(timeoutDefault());
+        if (queue != null) {
+            return consumeQueue(queue, writer, stop, timeout);
+        }
+        try (GqClient client = common.connect();
+                LateNotice silence = common.explainSilence(client::unreachable, timeout, terminal);
+                Consumer consumer = client.consumer()
+                        .level(read == null ? ReadLevel.COMMITTED : read)
+                        .start(fromStart() ? OffsetReset.EARLIEST : OffsetReset.LATEST)
+                        .pollRecordsMax(POLL_RECORDS_MAX)
+                        .blockMax(timeout)
+                        .build()) {
+            Runnable end = () -> {
+                stop.set(true);
+                consumer.wakeup();
+            };
+            try (Interrupts interrupts = Interrupts.listen(end, () -> {});
+                    PipeWatch pipe = exitAtEnd ? PipeWatch.none() : PipeWatch.of(terminal, end)) {
+                consume(consumer, start, writer, stop);
+            }
+        }
+        return ExitCodes.OK;
+    }
+
+    private void checkSource() {
+        if (queue == null && topics.isEmpty()) {
+            throw new UsageException("TOPIC: none (expected: at least one, or --queue)");
+        }
+        if (queue != null
+                && (!topics.isEmpty()
+                        || group != null
+                        || partition != null
+                        || exitAtEnd
+                        || fromBeginning
+                        || fromTime != null
+                        || offset != null)) {
+            throw new UsageException(
+                    "--queue: with a topic, a group or a place to begin (expected: nothing of that, the queue knows them)");
+        }
+    }
+
+    private int consumeQueue(String name, RecordWriter writer, AtomicBoolean stop, Duration timeout)
+            throws IOException {
+        try (GqClient client = common.connect();
+                LateNotice silence = common.explainSilence(client::unreachable, timeout, terminal);
+                QueueConsumer worker =
+                        client.queueConsumer(name).blockMax(timeout).build();
+                Interrupts interrupts = Interrupts.listen(() -> stop.set(true), () -> {});
+                PipeWatch pipe = PipeWatch.of(terminal, () -> stop.set(true))) {
+            DataOutput out = new DataOutput(terminal.out());
+            long written = 0;
+            while (!stop.get() && written < max) {
+                List<QueueRecord> records = worker.poll(POLL, (int) Math.min(max - written, QUEUE_RECORDS_MAX));
+                for (QueueRecord record : records) {
+                    writer.write(record.record(), out);
+                }
+                out.flush();
+                written += records.size();
+                CompletableFuture.allOf(
+                                records.stream().map(worker::acknowledge).toArray(CompletableFuture[]::new))
+                        .join();
+            }
+        }
+        return ExitCodes.OK;
+    }
+
+    /** Writes one record. */
+    private interface RecordWriter {
+        void write(ConsumedRecord record, DataOutput out) throws IOException;
+    }
+
+    private void consume(Consumer consumer, Start start, RecordWriter writer, AtomicBoolean stop) throws IOException {
+        if (group != null) {
+            consumer.subscribe(group, topics);
+            write(consumer, new HashMap<>(), writer, stop);
+            consumer.commit(); // all is written
+            consumer.close(); // others take over at once; later the process may be gone
+            return;
+        }
+        List<TopicPartition> partitions = partitions(consumer);
+        // what was acknowledged before this command is to be seen, whoever leads now
+        ReadLevel level = read == null ? ReadLevel.LINEARIZABLE : read;
+        Map<TopicPartition, Long> ends =
+                exitAtEnd ? new HashMap<>(consumer.endOffsets(partitions, level)) : new HashMap<>();
+        if (partition == null && !exitAtEnd) {
+            consumer.assignTopics(topics);
+        } else {
+            consumer.assign(partitions);
+        }
+        start.seek(consumer, partitions, level);
+        write(consumer, ends, writer, stop);
+    }
+
+    private void write(Consumer consumer, Map<TopicPartition, Long> ends, RecordWriter writer, AtomicBoolean stop)
+            throws IOException {
+        DataOutput out = new DataOutput(terminal.out());
+        long written = 0;
+        boolean idle = false;
+        while (!stop.get() && written < max && !(exitAtEnd && atEnd(consumer, ends))) {
+            int wanted = (int) Math.min(max - written, POLL_RECORDS_MAX);
+            List<ConsumedRecord> records = consumer.poll(POLL, wanted);
+            for (ConsumedRecord record : records) {
+                if (!exitAtEnd || record.offset() < ends.getOrDefault(record.topicPartition(), 0L)) {
+                    writer.write(record, out);
+                    written++;
+                }
+            }
+            out.flush();
+            if (records.isEmpty() && written == 0 && !idle && !exitAtEnd && terminal.interactive()) {
+                terminal.say("waiting for new records; --from-beginning shows those that are there");
+                idle = true;
+            }
+        }
+        out.flush();
+    }
+
+    private List<TopicPartition> partitions(Consumer consumer) {
+        List<TopicPartition> wanted = new ArrayList<>();
+        for (String topic : topics) {
+            List<TopicPartition> all = consumer.partitionsOf(topic);
+            if (partition != null && !all.contains(new TopicPartition(topic, partition))) {
+                throw new GqException(
+                        ErrorCode.UNKNOWN_PARTITION,
+                        "partition of " + topic + ": " + partition + " (expected: 0 to " + (all.size() - 1) + ")");
+            }
+            all.stream()
+                    .filter(tp -> partition == null || tp.partition() == partition)
+                    .forEach(wanted::add);
+        }
+        return wanted;
+    }
+
+    private Start start() {
+        int given = (fromBeginning ? 1 : 0) + (offset == null ? 0 : 1) + (fromTime == null ? 0 : 1);
+        if (given > 1) {
+            throw new UsageException("--from-beginning, --offset, --from-time: " + given + " given (expected: one)");
+        }
+        if (fromTime != null) {
+            return Start.atTime(timeMs(fromTime));
+        }
+        return offset == null || offset.equals("start") || offset.equals("end") ? Start.asConsumer() : Start.at(offset);
+    }
+
+    private static long timeMs(String text) {
+        try {
+            return Values.time(text, System.currentTimeMillis());
+        } catch (TypeConversionException e) {
+            throw new UsageException("--from-time: " + e.getMessage());
+        }
+    }
+
+    private boolean fromStart() {
+        return fromBeginning || "start".equals(offset);
+    }
+
+    /** True where every partition is read to where it ended at the start. Those that are done are not read on. */
+    private static boolean atEnd(Consumer consumer, Map<TopicPartition, Long> ends) {
+        boolean some = ends.entrySet().removeIf(end -> consumer.position(end.getKey()) >= end.getValue());
+        if (some && !ends.isEmpty()) {
+            consumer.assign(ends.keySet());
+        }
+        return ends.isEmpty();
+    }
+}

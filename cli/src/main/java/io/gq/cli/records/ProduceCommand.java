@@ -1,0 +1,315 @@
+package io.gq.cli.records;
+
+import io.gq.cli.support.ClusterCommand;
+import io.gq.cli.support.CommonOptions;
+import io.gq.cli.support.Escapes;
+import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.InputText;
+import io.gq.cli.support.Interrupts;
+import io.gq.cli.support.LateNotice;
+import io.gq.cli.support.Pace;
+import io.gq.cli.support.ProgressMeter;
+import io.gq.cli.support.Reply;
+import io.gq.cli.support.Terminal;
+import io.gq.cli.support.UsageException;
+import io.gq.cli.support.Values;
+import io.gq.client.GqClient;
+import io.gq.client.GqException;
+import io.gq.client.producer.Producer;
+import io.gq.client.producer.ProducerRecord;
+import io.gq.core.ByteSize;
+import io.gq.core.record.Compression;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code gq produce}: a record a line. */
+@Command(
+        name = "produce",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = {
+            "Writes a record for each line of a file or of stdin: the bytes before LF, unchanged, a CR before it too. Text with a "
+                    + "byte-order mark is sent without it, and UTF-16 as UTF-8.",
+            "Waits for every acknowledgement; exits with an error if any record failed, and says which lines these were."
+        })
+public final class ProduceCommand implements ClusterCommand, Callable<Integer> {
+
+    /** How a line is read. */
+    enum Input {
+        TEXT,
+        JSON
+    }
+
+    private static final String STDIN = "-";
+
+    private static final Duration NOTICE_WAIT = Duration.ofMillis(500);
+
+    private final Terminal terminal;
+    private final AtomicBoolean reported = new AtomicBoolean();
+    private final List<String> notes = new ArrayList<>();
+    private CommonOptions common = new CommonOptions();
+
+    @Parameters(paramLabel = "TOPIC", description = "Where to.")
+    String topic = "";
+
+    @Option(
+            names = "--file",
+            paramLabel = "FILE",
+            defaultValue = STDIN,
+            description = "What to read; - is stdin (default).")
+    String file = STDIN;
+
+    @Option(
+            names = "--input",
+            paramLabel = "text|json",
+            defaultValue = "text",
+            description =
+                    "json: each line is a record as gq consume -o json writes it, with key, value, headers and timestamp; where "
+                            + "it stood before does not matter. Default: ${DEFAULT-VALUE}.")
+    Input input = Input.TEXT;
+
+    @Option(
+            names = "--raw",
+            description = "Send the bytes of the input as they are, also those of a byte-order mark and of UTF-16.")
+    boolean raw;
+
+    @Option(
+            names = "--key-separator",
+            paramLabel = "TEXT",
+            description =
+                    "What stands before its first occurrence is the key. A line without it is an error. Knows \\t, as --format of "
+                            + "gq consume does.")
+    @Nullable
+    String keySeparator;
+
+    @Option(names = "--header", paramLabel = "NAME=VALUE", description = "A header of every record. May be repeated.")
+    Map<String, String> headers = new LinkedHashMap<>();
+
+    @Mixin
+    AskOptions asked = new AskOptions();
+
+    @Option(names = "--partition", paramLabel = "N", description = "Default: by the key's hash, without a key spread.")
+    @Nullable
+    Integer partition;
+
+    @Option(
+            names = "--compression",
+            paramLabel = "CODEC",
+            description =
+                    "none, gzip, snappy, lz4 or zstd. Default: what the topic says (compression_type), else none.")
+    @Nullable
+    Compression compression;
+
+    @Option(
+            names = "--batch-bytes",
+            paramLabel = "SIZE",
+            defaultValue = "64KB",
+            description = "Size of a batch before compression. Default: ${DEFAULT-VALUE}.")
+    ByteSize batchBytes = new ByteSize(64 << 10);
+
+    @Option(
+            names = "--linger",
+            paramLabel = "TIME",
+            defaultValue = "5ms",
+            description = "How long a batch that has room waits. Default: ${DEFAULT-VALUE}.")
+    Duration linger = Duration.ofMillis(5);
+
+    @Option(names = "--rate", paramLabel = "N", description = "At most so many records a second. Default: no limit.")
+    @Nullable
+    Integer rate;
+
+    @Option(
+            names = "--failed-to",
+            paramLabel = "FILE",
+            description =
+                    "Write the lines that failed to a new file, in their order, to be sent again; after a failure that ends the "
+                            + "command, the rest of the input too.")
+    @Nullable
+    Path failedTo;
+
+    @Option(
+            names = "--unknown-to",
+            paramLabel = "FILE",
+            description =
+                    "Write the lines with an unknown outcome to a new file: sent again, they may be in the topic twice.")
+    @Nullable
+    Path unknownTo;
+
+    @Option(names = "--stop-on-error", description = "Read no further after the first failure.")
+    boolean stopOnError;
+
+    public ProduceCommand(Terminal terminal) {
+        this.terminal = terminal;
+    }
+
+    @Override
+    public Duration timeoutDefault() {
+        return Duration.ofSeconds(30);
+    }
+
+    @Override
+    public void use(CommonOptions options) {
+        common = options;
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        check();
+        boolean stdin = file.equals(STDIN);
+        Path path = Path.of(file);
+        Duration timeout = common.timeout(timeoutDefault());
+        try (InputStream in = stdin ? terminal.in() : Files.newInputStream(path);
+                KeptLines kept = kept();
+                GqClient client = common.connect();
+                LateNotice silence = common.explainSilence(client::unreachable, timeout, terminal);
+                Producer producer = producer(client, timeout)) {
+            ProduceTally tally = new ProduceTally(kept, stopOnError);
+            try (ProgressMeter progress = progress(stdin ? -1 : Files.size(path));
+                    Interrupts interrupts = Interrupts.listen(
+                            () -> finish(producer, tally, kept, timeout), () -> abandon(tally, kept))) {
+                RecordLines lines = new RecordLines(raw ? in : InputText.of(in, this::note));
+                new LineSender(parser(), producer, tally, kept, new Pace(rate == null ? 0 : rate), progress)
+                        .send(lines);
+            } finally {
+                report(tally);
+            }
+            GqException failure = tally.firstFailure();
+            if (failure != null) {
+                throw failure;
+            }
+            return ExitCodes.OK;
+        }
+    }
+
+    private void check() throws IOException {
+        asked.check();
+        if (Files.isDirectory(Path.of(file))) {
+            throw new FileSystemException(file, null, "is a directory");
+        }
+        if (partition != null && partition < 0) {
+            throw new UsageException("--partition: " + partition + " (expected: >= 0)");
+        }
+        if (rate != null && rate < 1) {
+            throw new UsageException("--rate: " + rate + " (expected: >= 1)");
+        }
+        if (keySeparator != null && keySeparator.isEmpty()) {
+            throw new UsageException("--key-separator: '' (expected: at least one character)");
+        }
+        if (keySeparator != null && input == Input.JSON) {
+            throw new UsageException("--key-separator: " + keySeparator + " (expected: none with --input json)");
+        }
+    }
+
+    private KeptLines kept() throws IOException {
+        KeptLines kept = new KeptLines();
+        if (failedTo != null) {
+            kept.keep(Fate.FAILED, "--failed-to", failedTo);
+        }
+        if (unknownTo != null) {
+            kept.keep(Fate.UNKNOWN, "--unknown-to", unknownTo);
+        }
+        return kept;
+    }
+
+    private Producer producer(GqClient client, Duration timeout) {
+        Producer.Builder producer = client.producer()
+                .batchBytes(Values.toInt("--batch-bytes", batchBytes))
+                .linger(linger)
+                .deliveryTimeout(timeout)
+                .blockMax(timeout);
+        return (compression == null ? producer : producer.compression(compression)).build();
+    }
+
+    private RecordParser parser() {
+        RecordParser form = input == Input.JSON
+                ? JsonRecords.parser(topic)
+                : keySeparator == null
+                        ? RecordParser.ofValues(topic)
+                        : RecordParser.ofKeysAndValues(topic, Escapes.read(keySeparator, key -> "\\" + key));
+        return line -> {
+            ProducerRecord record = form.record(line);
+            if (record == null) {
+                return null;
+            }
+            for (Map.Entry<String, String> header : headers.entrySet()) {
+                record = record.header(header.getKey(), header.getValue().getBytes(StandardCharsets.UTF_8));
+            }
+            record = asked.ask(record);
+            return partition == null ? record : record.toPartition(partition);
+        };
+    }
+
+    /** Where records are typed, a bar would be in their way. */
+    private ProgressMeter progress(long size) {
+        boolean typed = size < 0 && terminal.answering();
+        if (typed && terminal.interactive()) {
+            remark("one record a line; Ctrl-D ends");
+        }
+        return typed ? ProgressMeter.none() : ProgressMeter.start(terminal, "produce " + topic, size);
+    }
+
+    /** What was done to the input belongs to the answer. */
+    private void note(String message) {
+        notes.add(message);
+        remark(message);
+    }
+
+    private void remark(String message) {
+        common.remark(terminal, message);
+    }
+
+    /** This command may be waiting for input: what it has read is finished here. */
+    private void finish(Producer producer, ProduceTally tally, KeptLines kept, Duration timeout) {
+        tally.interrupt();
+        try (LateNotice notice = LateNotice.after(
+                NOTICE_WAIT,
+                () -> Optional.of(tally.open() + " records are not answered yet; this takes " + Values.text(timeout)
+                        + " at most. Ctrl-C ends at once"),
+                this::remark)) {
+            producer.flush();
+        }
+        abandon(tally, kept);
+    }
+
+    /** The last words: the process ends, whatever is still open. */
+    private void abandon(ProduceTally tally, KeptLines kept) {
+        tally.abandon();
+        report(tally);
+        try {
+            kept.close();
+        } catch (IOException e) {
+            remark(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Once, by whoever comes first. */
+    private void report(ProduceTally tally) {
+        if (!reported.compareAndSet(false, true)) {
+            return;
+        }
+        if (common.json()) {
+            Map<String, Object> json = tally.json();
+            json.put("notes", notes);
+            Reply.json(terminal, json);
+        } else {
+            terminal.say(tally.text());
+        }
+    }
+}

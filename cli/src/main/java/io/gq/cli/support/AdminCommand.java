@@ -1,0 +1,28 @@
+package io.gq.cli.support;
+
+import io.gq.client.GqClient;
+import io.gq.client.admin.Admin;
+import java.time.Duration;
+
+/** A command about topics or brokers. */
+public abstract class AdminCommand extends ClientCommand {
+
+    protected AdminCommand(Terminal terminal) {
+        super(terminal);
+    }
+
+    /** @param timeout of a call, where the user names none */
+    protected AdminCommand(Terminal terminal, Duration timeout) {
+        super(terminal, timeout);
+    }
+
+    @Override
+    protected final int run(GqClient client, Duration limit) {
+        try (Admin admin = client.admin().within(limit)) {
+            return run(admin);
+        }
+    }
+
+    /** Answers the exit code. */
+    protected abstract int run(Admin admin);
+}

@@ -1,0 +1,71 @@
+package io.gq.cli.support;
+
+import io.gq.client.GqClient;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.Callable;
+
+/** What commands that ask a cluster have in common: a connection, a timeout, an answer as table or JSON. */
+public abstract class ClientCommand implements ClusterCommand, Callable<Integer> {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    protected final Terminal terminal;
+    private final Duration timeout;
+
+    protected CommonOptions common = new CommonOptions();
+
+    protected ClientCommand(Terminal terminal) {
+        this(terminal, TIMEOUT);
+    }
+
+    /** @param timeout of a call, where the user names none */
+    protected ClientCommand(Terminal terminal, Duration timeout) {
+        this.terminal = terminal;
+        this.timeout = timeout;
+    }
+
+    @Override
+    public final Duration timeoutDefault() {
+        return timeout;
+    }
+
+    @Override
+    public final void use(CommonOptions options) {
+        common = options;
+    }
+
+    @Override
+    public final Integer call() {
+        Duration limit = common.timeout(timeout);
+        try (GqClient client = common.connect();
+                LateNotice silence = common.explainSilence(client::unreachable, limit, terminal)) {
+            return run(client, limit);
+        }
+    }
+
+    /**
+     * Answers the exit code.
+     *
+     * @param limit of each call
+     */
+    protected abstract int run(GqClient client, Duration limit);
+
+    /** Prints the JSON or the text, as the user wants it. */
+    protected void reply(Object json, String text) {
+        if (common.json()) {
+            Reply.json(terminal, json);
+        } else {
+            Reply.text(terminal, text);
+        }
+    }
+
+    /** Something was done: JSON to stdout, else a message to stderr. */
+    protected void done(Map<String, Object> json, String message) {
+        if (common.json()) {
+            Reply.json(terminal, json);
+        } else {
+            terminal.say(message);
+        }
+    }
+}

@@ -1,0 +1,24 @@
+package io.gq.cli.support;
+
+/** The headings of a command list, in display order. */
+public enum Subject {
+    RECORDS("Records"),
+    TOPICS("Topics"),
+    GROUPS("Consumer groups"),
+    QUEUES("Queues"),
+    JOBS("Jobs and schedules"),
+    CLUSTER("Cluster"),
+    RECOVERY("Diagnosis and recovery"),
+    DEVELOPMENT("Development"),
+    OTHER("Other");
+
+    private final String heading;
+
+    Subject(String heading) {
+        this.heading = heading;
+    }
+
+    String heading() {
+        return heading;
+    }
+}

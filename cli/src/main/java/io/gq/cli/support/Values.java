@@ -1,0 +1,127 @@
+package io.gq.cli.support;
+
+import io.gq.core.ByteSize;
+import io.gq.core.record.Compression;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.OffsetDateTime;
+import java.time.ZoneId;
+import java.time.format.DateTimeParseException;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import picocli.CommandLine;
+import picocli.CommandLine.TypeConversionException;
+
+/** How option values are written. */
+public final class Values {
+
+    private static final Pattern DURATION = Pattern.compile("(\\d{1,9})(ms|s|m|h|d)");
+
+    /** A century; the SDK counts in nanoseconds, which end after three. */
+    private static final Duration DURATION_MAX = Duration.ofDays(36_500);
+
+    /** Of a time in seconds, from 2001 to 2286; milliseconds of those years have thirteen. */
+    private static final int SECONDS_DIGITS = 10;
+
+    private static final long HOUR_MS = Duration.ofHours(1).toMillis();
+    private static final long DAY_MS = Duration.ofDays(1).toMillis();
+
+    private Values() {}
+
+    static void register(CommandLine command) {
+        command.registerConverter(Duration.class, Values::duration)
+                .registerConverter(ByteSize.class, Values::byteSize)
+                .registerConverter(Compression.class, Values::compression)
+                .setCaseInsensitiveEnumValuesAllowed(true);
+    }
+
+    /** {@code 500ms}, {@code 10s}, {@code 2m}, {@code 1h}, {@code 7d}. */
+    public static Duration duration(String text) {
+        Matcher m = DURATION.matcher(text);
+        if (!m.matches()) {
+            throw new TypeConversionException("'" + text + "' (expected: a number with a unit ms, s, m, h or d)");
+        }
+        long n = Long.parseLong(m.group(1));
+        Duration duration = switch (m.group(2)) {
+            case "ms" -> Duration.ofMillis(n);
+            case "s" -> Duration.ofSeconds(n);
+            case "m" -> Duration.ofMinutes(n);
+            case "h" -> Duration.ofHours(n);
+            default -> Duration.ofDays(n);
+        };
+        if (duration.compareTo(DURATION_MAX) > 0) {
+            throw new TypeConversionException("'" + text + "' (expected: at most " + DURATION_MAX.toDays() + "d)");
+        }
+        return duration;
+    }
+
+    /** As {@link #duration} reads it, in the largest unit that gives a whole number. */
+    public static String text(Duration time) {
+        long ms = time.toMillis();
+        if (ms % DAY_MS == 0 && ms > 0) {
+            return ms / DAY_MS + "d";
+        }
+        if (ms % HOUR_MS == 0 && ms > 0) {
+            return ms / HOUR_MS + "h";
+        }
+        if (ms % 60_000 == 0 && ms > 60_000) {
+            return ms / 60_000 + "m";
+        }
+        return ms % 1000 == 0 ? ms / 1000 + "s" : ms + "ms";
+    }
+
+    /** For what is held in one array. */
+    public static int toInt(String option, ByteSize size) {
+        if (size.bytes() > Integer.MAX_VALUE) {
+            throw new UsageException(option + ": " + size + " (expected: less than 2GB)");
+        }
+        return (int) size.bytes();
+    }
+
+    /**
+     * Milliseconds or seconds since 1970, a date, a date and time (local where no zone is given), or a duration with a minus sign: so
+     * long ago.
+     */
+    public static long time(String text, long nowMs) {
+        if (text.matches("\\d{1,13}")) {
+            return Long.parseLong(text) * (text.length() == SECONDS_DIGITS ? 1000 : 1);
+        }
+        if (text.startsWith("-")) {
+            return Math.max(0, nowMs - duration(text.substring(1)).toMillis());
+        }
+        ZoneId zone = ZoneId.systemDefault();
+        List<Function<String, Instant>> forms = List.of(
+                t -> OffsetDateTime.parse(t).toInstant(),
+                t -> LocalDateTime.parse(t).atZone(zone).toInstant(),
+                t -> LocalDate.parse(t).atStartOfDay(zone).toInstant());
+        for (Function<String, Instant> form : forms) {
+            try {
+                return form.apply(text.replace(' ', 'T')).toEpochMilli();
+            } catch (DateTimeParseException e) {
+                // the next form
+            }
+        }
+        throw new TypeConversionException(
+                "'" + text
+                        + "' (expected: 2026-01-31, 2026-01-31T12:00, 2026-01-31T12:00:00Z, seconds (ten digits) or milliseconds since 1970, or -10m)");
+    }
+
+    private static ByteSize byteSize(String text) {
+        try {
+            return ByteSize.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw new TypeConversionException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static Compression compression(String text) {
+        return Compression.named(text)
+                .orElseThrow(() -> new TypeConversionException(
+                        "'" + text.toLowerCase(Locale.ROOT) + "' (expected: none, gzip, snappy, lz4 or zstd)"));
+    }
+}

@@ -1,0 +1,78 @@
+package io.gq.cli.topic;
+
+import io.gq.cli.support.AdminCommand;
+import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.Shown;
+import io.gq.cli.support.Table;
+import io.gq.cli.support.Terminal;
+import io.gq.client.admin.Admin;
+import io.gq.client.admin.ReplicaDescription;
+import io.gq.client.admin.TopicDescription;
+import io.gq.client.admin.TopicDetails;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BinaryOperator;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code gq-admin list-topics}. */
+@Command(
+        name = "list-topics",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = "Every topic with its partitions and replicas.")
+public final class ListTopicsCommand extends AdminCommand {
+
+    @Option(names = "--size", description = "Add records and bytes, without copies. Asks the brokers about each topic.")
+    boolean size;
+
+    public ListTopicsCommand(Terminal terminal) {
+        super(terminal);
+    }
+
+    @Override
+    protected int run(Admin admin) {
+        List<String> heads = new ArrayList<>(List.of("TOPIC", "PARTITIONS", "REPLICAS", "WITHOUT LEADER"));
+        if (size) {
+            heads.addAll(List.of("RECORDS", "BYTES"));
+        }
+        Table table = new Table(heads.toArray(String[]::new));
+        List<Map<String, Object>> json = new ArrayList<>();
+        for (TopicDescription topic : admin.listTopics()) {
+            long leaderless =
+                    topic.partitions().stream().filter(p -> p.leader() == 0).count();
+            int replicas = topic.partitions().isEmpty()
+                    ? 0
+                    : topic.partitions().get(0).replicas().size();
+            List<Object> row =
+                    new ArrayList<>(List.of(topic.name(), topic.partitions().size(), replicas, leaderless));
+            Map<String, Object> one = Shown.json(topic);
+            if (size) {
+                List<ReplicaDescription> fullest = fullest(admin.describeTopic(topic.name()));
+                long records = fullest.stream()
+                        .mapToLong(r -> Math.max(0, r.highWatermark() - r.logStartOffset()))
+                        .sum();
+                long bytes =
+                        fullest.stream().mapToLong(ReplicaDescription::bytes).sum();
+                row.addAll(List.of(records, bytes));
+                one.put("records", records);
+                one.put("bytes", bytes);
+            }
+            table.row(row.toArray());
+            json.add(one);
+        }
+        reply(json, table.text());
+        return ExitCodes.OK;
+    }
+
+    /** Of each partition the replica that has most: others may be behind, or silent. */
+    private static List<ReplicaDescription> fullest(TopicDetails topic) {
+        Map<Integer, ReplicaDescription> fullest = new HashMap<>();
+        Comparator<ReplicaDescription> byEnd = Comparator.comparingLong(ReplicaDescription::highWatermark);
+        topic.replicas().forEach(r -> fullest.merge(r.partition(), r, BinaryOperator.maxBy(byEnd)));
+        return List.copyOf(fullest.values());
+    }
+}

@@ -1,0 +1,69 @@
+package io.gq.cli.jobs;
+
+import io.gq.cli.support.UsageException;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class JobSettingsTest {
+
+    @TempDir
+    Path folder;
+
+    private final List<String> said = new ArrayList<>();
+
+    private JobSettings read(String text, Charset charset) throws IOException {
+        Path file = folder.resolve("worker.yaml");
+        Files.write(file, text.getBytes(charset));
+        return JobSettings.read(file, said::add);
+    }
+
+    @Test
+    void shouldReadTheKeysOfOtherJobQueuesAndNameThoseThatMeanNothing() throws IOException {
+        JobSettings settings = read("""
+                worker:
+                  worker_count: 20
+                  task_timeout: 10s
+                max_retry: 3
+                snapshot:
+                  interval_seconds: 10
+                """, StandardCharsets.UTF_8);
+
+        assertThat(settings).isEqualTo(new JobSettings(20, Duration.ofSeconds(10), 4));
+        assertThat(said).singleElement().asString().contains("snapshot.interval_seconds means nothing");
+    }
+
+    @Test
+    void shouldReadFilesAsEditorsSaveThem() throws IOException {
+        assertThat(read("\ufeffworker_count: 5\r\n", StandardCharsets.UTF_16LE).workers())
+                .isEqualTo(5);
+        assertThat(read("", StandardCharsets.UTF_8)).isEqualTo(JobSettings.NONE);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "worker_count: many, worker_count: \"many\" (expected: 1 to",
+        "worker_count: 0, worker_count: 0 (expected: 1 to",
+        "task_timeout: 10, task_timeout: '10' (expected: a number with a unit",
+        "- 1, no settings",
+        "'a: [', line",
+    })
+    void shouldNameWhatIsWrong(String text, String expected) {
+        assertThatThrownBy(() -> read(text, StandardCharsets.UTF_8))
+                .isInstanceOf(UsageException.class)
+                .hasMessageContaining("worker.yaml")
+                .hasMessageContaining(expected);
+    }
+}

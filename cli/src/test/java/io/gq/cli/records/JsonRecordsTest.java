@@ -1,0 +1,37 @@
+package io.gq.cli.records;
+
+import io.gq.cli.support.UsageException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class JsonRecordsTest {
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "{\"key\":\"k\",\"valu\":\"v\"}       | field 'valu'",
+                "{\"value\":{\"a\":1}}               | value: {\"a\":1} (expected: text in quotes",
+                "{\"value_base64\":\"%\"}            | value_base64: \"%\" (expected: base64)",
+                "{\"value\":\"a\",\"value_base64\":\"\"} | none beside value_base64",
+                "{\"value\":\"a\",\"value\":\"b\"}    | Duplicate field 'value'",
+                "{\"value\":\"\\ud800\"}             | whole characters",
+                "{\"value\":\"a\",\"timestamp_ms\":\"now\"} | timestamp_ms: \"now\"",
+                "{\"value\":\"a\",\"headers\":{\"a\":\"b\"}} | headers: ",
+                "[1]                                  | not an object",
+                "plain text                           | not JSON",
+                "{\"value\":\"a\"} {}                | more than one value",
+                "{\"value\":                         | ends too early"
+            })
+    void shouldSayWhatIsWrongWithALine(String json, String message) {
+        ByteBuffer line = ByteBuffer.wrap(json.getBytes(StandardCharsets.UTF_8));
+
+        assertThatThrownBy(() -> JsonRecords.parser("logs").record(line))
+                .isInstanceOf(UsageException.class)
+                .hasMessageContaining(message);
+    }
+}
