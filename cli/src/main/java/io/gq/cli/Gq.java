@@ -1,12 +1,12 @@
 package io.gq.cli;
 
-import io.gq.cli.support.Commands;
-import io.gq.cli.records.ConsumeCommand;
-import io.gq.cli.queue.DeadCommand;
 import io.gq.cli.cluster.DevCommand;
 import io.gq.cli.jobs.JobsCommand;
+import io.gq.cli.queue.DeadCommand;
+import io.gq.cli.records.ConsumeCommand;
 import io.gq.cli.records.ProduceCommand;
 import io.gq.cli.schedule.ScheduleCommand;
+import io.gq.cli.support.Commands;
 import io.gq.cli.support.Terminal;
 import io.gq.core.Version;
 import picocli.AutoComplete.GenerateCompletion;

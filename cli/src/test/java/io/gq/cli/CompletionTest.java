@@ -1,8 +1,8 @@
 package io.gq.cli;
 
-import io.gq.cli.support.Terminal;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gq.cli.support.Terminal;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.gq.cli;
 
-import io.gq.cli.support.ExitCodes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gq.cli.support.ExitCodes;
 import io.gq.client.fake.FakeCluster;
 import io.gq.core.TopicPartition;
 import java.io.IOException;

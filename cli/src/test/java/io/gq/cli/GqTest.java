@@ -1,10 +1,10 @@
 package io.gq.cli;
 
-import io.gq.cli.support.ExitCodes;
-import io.gq.cli.support.Terminal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.Terminal;
 import io.gq.client.fake.FakeCluster;
 import io.gq.client.fake.Trouble;
 import io.gq.core.TopicPartition;

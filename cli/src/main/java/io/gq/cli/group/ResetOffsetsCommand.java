@@ -1,5 +1,7 @@
 package io.gq.cli.group;
 
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.gq.cli.support.ClientCommand;
 import io.gq.cli.support.ExitCodes;
 import io.gq.cli.support.InputText;
@@ -8,8 +10,6 @@ import io.gq.cli.support.Table;
 import io.gq.cli.support.Terminal;
 import io.gq.cli.support.UsageException;
 import io.gq.cli.support.Values;
-import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.gq.client.GqClient;
 import io.gq.client.GqException;
 import io.gq.client.consumer.Consumer;

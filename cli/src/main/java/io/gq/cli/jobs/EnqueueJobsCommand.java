@@ -1,8 +1,8 @@
 package io.gq.cli.jobs;
 
+import io.gq.cli.queue.LimitOptions;
 import io.gq.cli.support.ClientCommand;
 import io.gq.cli.support.ExitCodes;
-import io.gq.cli.queue.LimitOptions;
 import io.gq.cli.support.Terminal;
 import io.gq.client.GqClient;
 import io.gq.client.jobs.JobQueue;

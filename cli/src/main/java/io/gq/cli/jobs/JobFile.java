@@ -1,8 +1,5 @@
 package io.gq.cli.jobs;
 
-import io.gq.cli.support.Escapes;
-import io.gq.cli.support.InputText;
-import io.gq.cli.support.UsageException;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -11,6 +8,9 @@ import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.gq.cli.support.Escapes;
+import io.gq.cli.support.InputText;
+import io.gq.cli.support.UsageException;
 import io.gq.client.jobs.NewJob;
 import java.io.BufferedInputStream;
 import java.io.IOException;

@@ -1,12 +1,12 @@
 package io.gq.cli.jobs;
 
-import io.gq.cli.support.InputText;
-import io.gq.cli.support.UsageException;
-import io.gq.cli.support.Values;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
+import io.gq.cli.support.InputText;
+import io.gq.cli.support.UsageException;
+import io.gq.cli.support.Values;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;

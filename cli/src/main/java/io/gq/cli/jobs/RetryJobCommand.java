@@ -1,9 +1,9 @@
 package io.gq.cli.jobs;
 
-import io.gq.cli.support.ClientCommand;
 import io.gq.cli.queue.DeadLetters;
-import io.gq.cli.support.ExitCodes;
 import io.gq.cli.queue.Redrive;
+import io.gq.cli.support.ClientCommand;
+import io.gq.cli.support.ExitCodes;
 import io.gq.cli.support.Terminal;
 import io.gq.client.GqClient;
 import io.gq.core.record.BrokerHeaders;

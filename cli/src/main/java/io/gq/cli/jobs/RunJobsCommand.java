@@ -1,12 +1,12 @@
 package io.gq.cli.jobs;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.gq.cli.support.ClientCommand;
 import io.gq.cli.support.ExitCodes;
 import io.gq.cli.support.Interrupts;
 import io.gq.cli.support.Terminal;
 import io.gq.cli.support.UsageException;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.gq.client.GqClient;
 import io.gq.client.jobs.JobHandler;
 import io.gq.client.jobs.JobWorker;

@@ -1,8 +1,5 @@
 package io.gq.cli.records;
 
-import io.gq.cli.support.DataOutput;
-import io.gq.cli.support.JsonText;
-import io.gq.cli.support.UsageException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.io.JsonEOFException;
@@ -11,6 +8,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.gq.cli.support.DataOutput;
+import io.gq.cli.support.JsonText;
+import io.gq.cli.support.UsageException;
 import io.gq.client.consumer.ConsumedRecord;
 import io.gq.client.producer.ProducerRecord;
 import io.gq.core.record.RecordHeader;

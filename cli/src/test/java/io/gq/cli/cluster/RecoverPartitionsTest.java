@@ -1,9 +1,9 @@
 package io.gq.cli.cluster;
 
-import io.gq.cli.CliHarness;
-import io.gq.cli.support.ExitCodes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gq.cli.CliHarness;
+import io.gq.cli.support.ExitCodes;
 import io.gq.client.fake.FakeCluster;
 import io.gq.core.TopicPartition;
 import org.junit.jupiter.api.AfterEach;

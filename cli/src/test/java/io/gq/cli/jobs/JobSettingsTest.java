@@ -1,9 +1,9 @@
 package io.gq.cli.jobs;
 
-import io.gq.cli.support.UsageException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gq.cli.support.UsageException;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;

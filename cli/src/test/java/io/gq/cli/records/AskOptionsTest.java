@@ -1,9 +1,9 @@
 package io.gq.cli.records;
 
-import io.gq.cli.support.UsageException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gq.cli.support.UsageException;
 import io.gq.client.producer.ProducerRecord;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;

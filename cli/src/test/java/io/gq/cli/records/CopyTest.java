@@ -1,10 +1,10 @@
 package io.gq.cli.records;
 
-import io.gq.cli.CliHarness;
-import io.gq.cli.support.ExitCodes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gq.cli.CliHarness;
+import io.gq.cli.support.ExitCodes;
 import io.gq.client.GqClient;
 import io.gq.client.fake.FakeCluster;
 import io.gq.client.producer.Producer;

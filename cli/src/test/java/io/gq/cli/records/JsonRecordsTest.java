@@ -1,8 +1,8 @@
 package io.gq.cli.records;
 
-import io.gq.cli.support.UsageException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gq.cli.support.UsageException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.params.ParameterizedTest;

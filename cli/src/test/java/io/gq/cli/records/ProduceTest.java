@@ -1,12 +1,12 @@
 package io.gq.cli.records;
 
-import io.gq.cli.CliHarness;
-import io.gq.cli.support.ExitCodes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.gq.cli.CliHarness;
+import io.gq.cli.support.ExitCodes;
 import io.gq.client.fake.FakeBroker;
 import io.gq.client.fake.FakeCluster;
 import io.gq.client.fake.Trouble;
