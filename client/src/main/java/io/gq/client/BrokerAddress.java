@@ -4,9 +4,7 @@ import io.gq.core.HostName;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Where a broker listens for clients: a host name or address (IPv6 without brackets) and a TCP port.
- */
+/** A broker's client endpoint: a host name or IP address (IPv6 without brackets) and a TCP port. */
 public record BrokerAddress(String host, int port) {
 
     public BrokerAddress {
@@ -19,9 +17,9 @@ public record BrokerAddress(String host, int port) {
     }
 
     /**
-     * Reads {@code host:port} or {@code [ipv6]:port}.
+     * Parses {@code host:port} or {@code [ipv6]:port}.
      *
-     * @throws IllegalArgumentException where the text has another form
+     * @throws IllegalArgumentException if the text has any other form
      */
     public static BrokerAddress parse(String text) {
         String trimmed = text.trim();
@@ -39,7 +37,7 @@ public record BrokerAddress(String host, int port) {
         }
     }
 
-    /** Reads a list separated by commas; empty items are skipped. */
+    /** Parses a comma-separated list of addresses, skipping empty items. */
     public static List<BrokerAddress> parseList(String text) {
         List<BrokerAddress> addresses = new ArrayList<>();
         for (String item : text.split(",", -1)) {

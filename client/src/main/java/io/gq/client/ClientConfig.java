@@ -5,18 +5,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What producers, consumers and admins of one {@link GqClient} share.
+ * Connection settings shared by everything created from one {@link GqClient}.
  *
- * @param bootstrap brokers to ask first; the others are learned from them
- * @param clientName how the client names itself to brokers
- * @param clusterId the only cluster to talk to; empty: the first one that answers
- * @param connectTimeout from the start of a connection to its answered greeting
- * @param requestTimeout a broker that did not answer for so long is given up and the request sent again, where that is harmless
- * @param metadataMaxAge cluster metadata in use is asked for again after it, without any error
- * @param keepAlive an open call on a connection silent for so long is probed
- * @param retryBackoff first wait between two tries of the same thing
- * @param retryBackoffMax longest wait between two tries of the same thing
- * @param tls empty: plaintext
+ * @param bootstrap the brokers to contact first; the client discovers the others through them
+ * @param clientName the name that the client reports to brokers
+ * @param clusterId the expected cluster id; if empty, the client adopts that of the first broker to respond
+ * @param connectTimeout the time limit for opening a connection, including the handshake
+ * @param requestTimeout how long to wait for a response before retrying the request, if a retry is safe
+ * @param metadataMaxAge the age at which cluster metadata is refreshed even if no request has failed
+ * @param keepAlive the idle time after which a connection with an open call is pinged
+ * @param retryBackoff the initial backoff between retries
+ * @param retryBackoffMax the maximum backoff between retries
+ * @param tls the TLS settings, or empty for plaintext
  */
 public record ClientConfig(
         List<BrokerAddress> bootstrap,
@@ -47,7 +47,7 @@ public record ClientConfig(
         }
     }
 
-    /** The defaults, for a list of brokers. */
+    /** Returns the default settings with the given bootstrap brokers. */
     public static ClientConfig of(List<BrokerAddress> bootstrap) {
         return new ClientConfig(
                 bootstrap,

@@ -4,11 +4,11 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * How a client and its brokers prove themselves to each other. PEM files, read when the client is built.
+ * TLS settings of a client. The files are in PEM format and are read when the client is built.
  *
- * @param caFile who signs the brokers' certificates; empty: the machine's own trust store decides
- * @param certFile what the client shows of itself; needed where brokers ask for it, and present exactly where {@code keyFile} is
- * @param keyFile the private key of {@code certFile}, PKCS#8
+ * @param caFile the certificate authorities to trust, or empty to use the system trust store
+ * @param certFile the client certificate for mutual TLS; must be given together with {@code keyFile}
+ * @param keyFile the PKCS#8 private key of {@code certFile}
  */
 public record ClientTls(Optional<Path> caFile, Optional<Path> certFile, Optional<Path> keyFile) {
 
@@ -19,17 +19,17 @@ public record ClientTls(Optional<Path> caFile, Optional<Path> certFile, Optional
         }
     }
 
-    /** Trusts the machine's own store and shows no certificate. */
+    /** Uses the system trust store and presents no client certificate. */
     public static ClientTls ofMachine() {
         return new ClientTls(Optional.empty(), Optional.empty(), Optional.empty());
     }
 
-    /** Trusts brokers whose certificates these authorities signed, and shows no certificate. */
+    /** Trusts the certificate authorities in the given file and presents no client certificate. */
     public static ClientTls trusting(Path caFile) {
         return new ClientTls(Optional.of(caFile), Optional.empty(), Optional.empty());
     }
 
-    /** The same, showing a certificate. */
+    /** Returns a copy of these settings that presents a client certificate (mutual TLS). */
     public ClientTls showing(Path newCertFile, Path newKeyFile) {
         return new ClientTls(caFile, Optional.of(newCertFile), Optional.of(newKeyFile));
     }

@@ -17,8 +17,8 @@ import java.util.Random;
 import java.util.concurrent.ThreadFactory;
 
 /**
- * A client of one cluster. Producers, consumers and admins made from it share its connections and what it knows of the cluster.
- * Safe for use by many threads.
+ * The entry point of the SDK: a client for one cluster. Producers, consumers and admin clients created from it share
+ * its connections and metadata cache. This class is thread-safe.
  *
  * <pre>{@code
  * try (GqClient client = GqClient.connect("127.0.0.1:9092"); Producer producer = client.producer().build()) {
@@ -35,9 +35,10 @@ public final class GqClient implements AutoCloseable {
     }
 
     /**
-     * A client with defaults. Nothing is sent before it is used, so an address where nobody listens is found out later.
+     * Creates a client with default settings. It connects lazily, so an unreachable address is reported by the first
+     * call that needs a broker.
      *
-     * @param bootstrap {@code host:port,host:port,...}: brokers to ask first
+     * @param bootstrap the brokers to contact first, as {@code host:port,host:port,...}
      */
     public static GqClient connect(String bootstrap) {
         return builder().bootstrap(bootstrap).build();
@@ -47,62 +48,63 @@ public final class GqClient implements AutoCloseable {
         return new Builder();
     }
 
-    /** A producer to be set up and built. */
+    /** Returns a builder for a producer. */
     public Producer.Builder producer() {
         return new Producer.Builder(runtime);
     }
 
-    /** A consumer to be set up and built. */
+    /** Returns a builder for a consumer. */
     public Consumer.Builder consumer() {
         return new Consumer.Builder(runtime);
     }
 
-    /** Topics and the cluster. */
+    /** Returns the API for managing topics and the cluster. */
     public Admin admin() {
         return new Admin(runtime);
     }
 
-    /** Consumer groups, seen from outside. */
+    /** Returns the API for inspecting consumer groups and resetting their offsets. */
     public Groups groups() {
         return new Groups(runtime);
     }
 
-    /** Queues: made, shown and deleted. */
+    /** Returns the API for managing queues. */
     public Queues queues() {
         return new Queues(runtime);
     }
 
-    /** Jobs in the queue of this name. */
+    /** Returns the API for enqueuing, inspecting and running the jobs of the named queue. */
     public JobQueue jobs(String queue) {
         return new JobQueue(runtime, queue);
     }
 
-    /** Records that wait for their time: shown and taken back. */
+    /** Returns the API for managing delayed records and schedules. */
     public Schedules schedules() {
         return new Schedules(runtime);
     }
 
-    /** A worker of a queue, to be set up and built. */
+    /** Returns a builder for a consumer of the named queue. */
     public QueueConsumer.Builder queueConsumer(String queue) {
         return new QueueConsumer.Builder(runtime, queue);
     }
 
     /**
-     * Why no broker has ever answered this client, in one sentence: connection refused, a name that does not resolve, TLS on one side
-     * only. Empty once a broker has answered, and before the first try has ended. For whoever has to tell a person why nothing happens:
-     * calls under way go on trying.
+     * Explains why this client has never reached a broker, for example a refused connection, an unknown host or a TLS
+     * mismatch. This is a diagnostic only: pending calls keep retrying.
+     *
+     * @return the cause, or empty if a broker has responded or the first connection attempt is still in progress
      */
     public Optional<GqException> unreachable() {
         return runtime.connections().unreachable();
     }
 
-    /** Closes what was made from this client and is still open, each after its own rules, and then the connections. */
+    /** Closes the producers and consumers of this client that are still open, and then its connections. */
     @Override
     public void close() {
         runtime.close();
     }
 
-    /** Sets a client up. */
+    /** Configures and creates a client. */
     public static final class Builder {
         private List<BrokerAddress> bootstrap = List.of();
         private Optional<String> clusterId = Optional.empty();
@@ -114,55 +116,59 @@ public final class GqClient implements AutoCloseable {
 
         private Builder() {}
 
-        /** Brokers to ask first, {@code host:port,host:port,...}. */
+        /** Sets the brokers to contact first, as {@code host:port,host:port,...}. */
         public Builder bootstrap(String addresses) {
             bootstrap = BrokerAddress.parseList(addresses);
             return this;
         }
 
-        /** Brokers to ask first. */
+        /** Sets the brokers to contact first. */
         public Builder bootstrap(List<BrokerAddress> addresses) {
             bootstrap = List.copyOf(addresses);
             return this;
         }
 
-        /** The only cluster to talk to. Default: the first one that answers. */
+        /** Rejects brokers of any other cluster. By default the first broker to respond determines the cluster. */
         public Builder clusterId(String id) {
             clusterId = Optional.of(id);
             return this;
         }
 
-        /** How the client names itself to brokers. Default {@code gq-java}. */
+        /** Sets the name that the client reports to brokers. The default is {@code gq-java}. */
         public Builder clientName(String name) {
             clientName = name;
             return this;
         }
 
-        /** A broker silent for so long is given up. Default 2 s. */
+        /** Sets how long to wait for a response before treating a broker as unresponsive. The default is 2 s. */
         public Builder requestTimeout(Duration timeout) {
             requestTimeout = timeout;
             return this;
         }
 
-        /** From the start of a connection to its answered greeting. Default 2 s. */
+        /** Sets the time limit for opening a connection, including the handshake. The default is 2 s. */
         public Builder connectTimeout(Duration timeout) {
             connectTimeout = timeout;
             return this;
         }
 
-        /** Metadata older than this is asked for again. Default 60 s. */
+        /** Sets the age at which cluster metadata is refreshed. The default is 60 s. */
         public Builder metadataMaxAge(Duration age) {
             metadataMaxAge = age;
             return this;
         }
 
-        /** Talks TLS, to every broker. Default: plaintext. */
+        /** Enables TLS for all connections. The default is plaintext. */
         public Builder tls(ClientTls settings) {
             tls = Optional.of(settings);
             return this;
         }
 
-        /** @throws GqException INVALID_CONFIG where the files given to {@link #tls} are of no use */
+        /**
+         * Creates the client without connecting to a broker.
+         *
+         * @throws GqException INVALID_CONFIG if the files given to {@link #tls} are unreadable or invalid
+         */
         public GqClient build() {
             ClientConfig defaults = ClientConfig.of(bootstrap);
             ClientConfig config = new ClientConfig(

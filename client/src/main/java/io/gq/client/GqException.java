@@ -6,8 +6,8 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why a call failed. {@link #code()} is stable for ever; {@link #outcomeUnknown()} tells a call that may have taken effect from
- * one that certainly did not.
+ * A failed call. {@link #code()} is stable across releases. {@link #outcomeUnknown()} distinguishes a call that may
+ * have taken effect from one that definitely did not.
  */
 public class GqException extends BrokerException {
 
@@ -19,12 +19,12 @@ public class GqException extends BrokerException {
     private final Duration retryAfter;
     private final boolean deadlineOver;
 
-    /** An exception that says of itself what its code says. */
+    /** Creates an exception whose flags and hint are those of the error code. */
     public GqException(ErrorCode code, String message) {
         this(code, message, null);
     }
 
-    /** An exception that says of itself what its code says. */
+    /** Creates an exception with a cause, whose flags and hint are those of the error code. */
     public GqException(ErrorCode code, String message, @Nullable Throwable cause) {
         this(
                 code,
@@ -64,33 +64,33 @@ public class GqException extends BrokerException {
         this.deadlineOver = deadlineOver;
     }
 
-    /** The same failure, of a call that was given up because its time was over: the code says what stood in its way. */
+    /** Returns a copy for which {@link #deadlineOver()} is true. The code still identifies the underlying failure. */
     public GqException atDeadline() {
         return new GqException(
                 code(), String.valueOf(getMessage()), retriable, outcomeUnknown, hint, retryAfter, getCause(), true);
     }
 
-    /** True where the call was certainly not done and may succeed when it is repeated. */
+    /** Returns true if the call had no effect and a retry may succeed. */
     public boolean retriable() {
         return retriable;
     }
 
-    /** True where the call may or may not have taken effect. */
+    /** Returns true if the call may or may not have taken effect. */
     public boolean outcomeUnknown() {
         return outcomeUnknown;
     }
 
-    /** True where the call was given up because its time was over, whatever kept it from succeeding. */
+    /** Returns true if the client stopped retrying because the call's deadline expired, whatever the error code. */
     public boolean deadlineOver() {
         return deadlineOver;
     }
 
-    /** What to do about it, for a person. May be empty. */
+    /** Returns a human-readable suggestion for resolving the error, which may be empty. */
     public String hint() {
         return hint;
     }
 
-    /** Wait at least this long before trying again; zero where the broker asked for no wait. */
+    /** Returns the minimum backoff that the broker requested before a retry, or zero if it requested none. */
     public Duration retryAfter() {
         return retryAfter;
     }

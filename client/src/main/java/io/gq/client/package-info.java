@@ -1,4 +1,4 @@
-/** The Java SDK: {@link io.gq.client.GqClient} is the way in. */
+/** The Java SDK. Start with {@link io.gq.client.GqClient}. */
 @NullMarked
 package io.gq.client;
 

@@ -3,8 +3,8 @@ package io.gq.core;
 import java.util.Optional;
 
 /**
- * Every error a caller can see. Name and number are stable for ever; new codes are added, none is renumbered or given another
- * meaning.
+ * The errors that a caller can receive. Names and numbers are stable: releases add codes but never renumber or redefine
+ * one.
  */
 public enum ErrorCode {
     // 1000: routing and availability. The same call may succeed in a moment, perhaps at another broker.
@@ -78,15 +78,15 @@ public enum ErrorCode {
     // 1900: defects of ours.
     INTERNAL(1900, Kind.UNKNOWN_OUTCOME, "look at the broker's log and report it");
 
-    /** What a caller may conclude from a code. */
+    /** Whether a failed call took effect, and whether a retry can succeed. */
     public enum Kind {
-        /** Not done; the same call may succeed later. */
+        /** The call had no effect, and a retry may succeed. */
         RETRIABLE,
-        /** Not done; the thing named does not exist. */
+        /** The call had no effect because the named resource does not exist. */
         NOT_FOUND,
-        /** Not done; the same call will be refused again. */
+        /** The call had no effect, and a retry would be rejected too. */
         FATAL,
-        /** May or may not have been done. */
+        /** The call may or may not have taken effect. */
         UNKNOWN_OUTCOME
     }
 
@@ -108,22 +108,22 @@ public enum ErrorCode {
         return kind;
     }
 
-    /** What to do about it, for a person: one sentence without a full stop. */
+    /** Returns a human-readable suggestion for resolving the error. */
     public String hint() {
         return hint;
     }
 
-    /** True where the call was certainly not done and may succeed when it is repeated. */
+    /** Returns true if the call had no effect and a retry may succeed. */
     public boolean retriable() {
         return kind == Kind.RETRIABLE;
     }
 
-    /** The form people quote: {@code GQ-1000}. */
+    /** Returns the code as it appears in messages, such as {@code GQ-1000}. */
     public String label() {
         return "GQ-" + number;
     }
 
-    /** The code of that name, if this version knows it. */
+    /** Returns the code with this name, or empty if this version does not define it. */
     public static Optional<ErrorCode> named(String name) {
         for (ErrorCode code : values()) {
             if (code.name().equals(name)) {

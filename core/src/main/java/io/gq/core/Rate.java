@@ -5,9 +5,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * So many in a time, as people write it: {@code 100/s}, {@code 30/m}, {@code 5/h}.
+ * A rate limit such as {@code 100/s}, {@code 30/m} or {@code 5/h}.
  *
- * @param count 0: no limit
+ * @param count the number of events per unit, or 0 for no limit
  * @param unit s, m or h
  */
 public record Rate(int count, char unit) {
@@ -25,9 +25,9 @@ public record Rate(int count, char unit) {
     }
 
     /**
-     * Reads what {@link #toString} wrote, or a person; empty: {@link #NONE}.
+     * Parses the format of {@link #toString}. An empty string yields {@link #NONE}.
      *
-     * @throws IllegalArgumentException naming value and expectation
+     * @throws IllegalArgumentException if the text is not a valid rate
      */
     public static Rate of(String text) {
         if (text.isEmpty()) {
@@ -49,7 +49,7 @@ public record Rate(int count, char unit) {
         return count > 0;
     }
 
-    /** From one to the next, if they come evenly; 0: no limit. */
+    /** Returns the interval between evenly spaced events in microseconds, or 0 if there is no limit. */
     public long everyUs() {
         return count == 0 ? 0 : UNIT_US.getOrDefault(unit, 0L) / count;
     }

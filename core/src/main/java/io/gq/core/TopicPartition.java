@@ -1,9 +1,9 @@
 package io.gq.core;
 
-/** One partition of a topic, by name: what people and clients say. */
+/** Identifies a partition by topic name and partition number. */
 public record TopicPartition(String topic, int partition) implements Comparable<TopicPartition> {
 
-    /** The cluster's metadata, where a partition is asked for that is to be recovered. No topic can have this name. */
+    /** Identifies the cluster metadata in recovery calls. No topic can have this name. */
     public static final TopicPartition CONTROLLER = new TopicPartition("@controller", 0);
 
     public TopicPartition {

@@ -32,8 +32,8 @@ import java.util.Map;
 import java.util.concurrent.ExecutionException;
 
 /**
- * Topics and the cluster. Every call waits for its answer, asks other brokers again while the reason of a failure may pass, and
- * gives up after the timeout (30 s by default). Safe for use by many threads. Closing it is not needed: it belongs to its client.
+ * Manages topics and the cluster. Calls block, retry transient failures on other brokers, and fail after a timeout (30
+ * s by default). This class is thread-safe. It holds no resources, so closing it is optional.
  */
 public final class Admin implements AutoCloseable {
 
@@ -43,7 +43,7 @@ public final class Admin implements AutoCloseable {
     private final ClientRuntime runtime;
     private final Duration timeout;
 
-    /** For {@link io.gq.client.GqClient#admin()}. */
+    /** For internal use; call {@link io.gq.client.GqClient#admin()} instead. */
     public Admin(ClientRuntime runtime) {
         this(runtime, TIMEOUT);
     }
@@ -53,17 +53,17 @@ public final class Admin implements AutoCloseable {
         this.timeout = timeout;
     }
 
-    /** The same with another timeout a call. */
+    /** Returns an admin client that applies the given timeout to each call. */
     public Admin within(Duration limit) {
         return new Admin(runtime, limit);
     }
 
-    /** Makes a topic and waits until every partition has a leader. */
+    /** Creates a topic and waits until every partition has a leader. */
     public TopicDescription createTopic(NewTopic topic) {
         return createTopic(topic, false);
     }
 
-    /** Says whether the topic could be made, and how it would be placed, without making it. */
+    /** Validates a topic and returns its replica placement without creating it. */
     public TopicDescription validateTopic(NewTopic topic) {
         return createTopic(topic, true);
     }
@@ -122,7 +122,7 @@ public final class Admin implements AutoCloseable {
         }
     }
 
-    /** Deletes a topic with its records and waits until the live replicas have deleted their files. */
+    /** Deletes a topic and its records, and waits until all live replicas have deleted their files. */
     public void deleteTopic(String name) {
         DeleteTopicRequest request = DeleteTopicRequest.newBuilder()
                 .setName(name)
@@ -137,7 +137,7 @@ public final class Admin implements AutoCloseable {
         }
     }
 
-    /** Every topic, by name. */
+    /** Returns all topics, sorted by name. */
     public List<TopicDescription> listTopics() {
         return plain(AdminCalls.LIST_TOPICS, ListTopicsRequest.getDefaultInstance()).getTopicsList().stream()
                 .map(Descriptions::topic)
@@ -149,7 +149,11 @@ public final class Admin implements AutoCloseable {
         return describeTopic(name, List.of());
     }
 
-    /** @param partitions whose replicas are asked; empty: all */
+    /**
+     * Returns a topic's metadata and the status of its replicas.
+     *
+     * @param partitions the partitions whose replicas to query, or empty for all
+     */
     public TopicDetails describeTopic(String name, Collection<Integer> partitions) {
         DescribeTopicResponse answer = plain(
                 AdminCalls.DESCRIBE_TOPIC,
@@ -163,9 +167,10 @@ public final class Admin implements AutoCloseable {
     }
 
     /**
-     * Changes settings of a topic.
+     * Changes the settings of a topic.
      *
-     * @param unset settings that go back to their defaults
+     * @param set the settings to override
+     * @param unset the settings to reset to their defaults
      */
     public TopicDescription alterTopic(String name, Map<String, String> set, Collection<String> unset) {
         AlterTopicRequest request = AlterTopicRequest.newBuilder()
@@ -177,9 +182,9 @@ public final class Admin implements AutoCloseable {
     }
 
     /**
-     * Gives a topic more partitions and waits until they have leaders.
+     * Adds partitions to a topic and waits until they have leaders. This changes the mapping of keys to partitions.
      *
-     * @param partitions the new total
+     * @param partitions the new total number of partitions
      */
     public TopicDescription addPartitions(String name, int partitions) {
         AddPartitionsRequest request = AddPartitionsRequest.newBuilder()
@@ -206,15 +211,16 @@ public final class Admin implements AutoCloseable {
         return Descriptions.cluster(plain(AdminCalls.DESCRIBE_CLUSTER, DescribeClusterRequest.getDefaultInstance()));
     }
 
-    /** Which versions the brokers run, and whether all know what the newest of them brings. Changes nothing. */
+    /** Reports each broker's version and whether the upgrade can be finalized, without changing anything. */
     public UpgradePlan planUpgrade() {
         return upgrade(true);
     }
 
     /**
-     * Ends an upgrade: the cluster uses what the new version brings, and no broker goes back to the old one. Harmless when repeated.
+     * Finalizes an upgrade by raising the cluster's feature level. This enables the new version's features and rules
+     * out a rollback. The call is idempotent.
      *
-     * @throws GqException UPGRADE_UNFINISHED with the brokers in the way
+     * @throws GqException UPGRADE_UNFINISHED, naming the brokers that are down or not yet upgraded
      */
     public UpgradePlan finalizeUpgrade() {
         return upgrade(false);
@@ -228,7 +234,7 @@ public final class Admin implements AutoCloseable {
                         .build()));
     }
 
-    /** Hands the lead of a partition to the node; 0: to its preferred leader. */
+    /** Transfers the leadership of a partition to the given node, or to the preferred leader if the node is 0. */
     public void transferLeader(TopicPartition partition, int toNode) {
         plain(
                 AdminCalls.TRANSFER_LEADER,
@@ -239,18 +245,19 @@ public final class Admin implements AutoCloseable {
                         .build());
     }
 
-    /** Moves every partition that another replica leads back to its preferred leader, where that one is alive. */
+    /** Transfers the leadership of every partition to its preferred leader, if that broker is alive. */
     public LeaderBalance balanceLeaders() {
         BalanceLeadersResponse answer = plain(AdminCalls.BALANCE_LEADERS, BalanceLeadersRequest.getDefaultInstance());
         return new LeaderBalance(answer.getMoved(), answer.getPreferred(), answer.getLeft());
     }
 
     /**
-     * Asks the replicas of a partition how it can be led again where too many of them are damaged, or may have forgotten records when
-     * their machines went down. Changes nothing.
+     * Plans the recovery of a partition that has lost its quorum because too many replicas are corrupt or may have lost
+     * unsynced records. This call changes nothing.
      *
-     * @param allowMissing replicas that do not answer may be given up
-     * @throws GqException INVALID_REQUEST by older brokers for a topic with durability=fsync; other refusals are in the plan
+     * @param allowMissing whether to proceed without unreachable replicas, abandoning records that only they hold
+     * @throws GqException INVALID_REQUEST from a 0.1.0 broker for a topic with durability=fsync; other rejections are
+     *     returned in {@link RecoveryPlan#refusal()}
      */
     public RecoveryPlan planRecovery(TopicPartition partition, boolean allowMissing) {
         RecoverPartitionRequest request =
@@ -259,9 +266,9 @@ public final class Admin implements AutoCloseable {
     }
 
     /**
-     * Gives up what a plan says is lost: its replicas are trusted again. Waits for a leader.
+     * Executes a recovery plan and waits for a leader. Records that the plan reports as lost are discarded permanently.
      *
-     * @param plan refused where other replicas would have to be trusted by now
+     * @param plan the result of {@link #planRecovery}; rejected if the choice of replicas has changed since
      */
     public RecoveryPlan recover(RecoveryPlan plan, boolean allowMissing) {
         RecoverPartitionRequest.Builder request =
@@ -285,8 +292,9 @@ public final class Admin implements AutoCloseable {
     }
 
     /**
-     * Has every replica of a partition read all that it holds from its disk, and waits for it: give it {@linkplain #within time}. A
-     * replica that is damaged is rebuilt then.
+     * Has every replica of a partition read its data from disk and verify the checksums. Corrupt replicas are then
+     * rebuilt. The call blocks until all have finished, so a large partition needs a longer {@linkplain #within
+     * timeout}.
      */
     public PartitionVerification verify(TopicPartition partition) {
         VerifyPartitionRequest request = VerifyPartitionRequest.newBuilder()

@@ -1,12 +1,12 @@
 package io.gq.client.admin;
 
 /**
- * One broker as the cluster sees it.
+ * The metadata and status of a broker.
  *
- * @param address where it listens for clients, {@code host:port}
- * @param incarnation of its storage
- * @param version of its gq; empty: not told
- * @param featureLevel the highest it knows; 0: not heard from, or not told
+ * @param address the client endpoint, as {@code host:port}
+ * @param incarnation the random id assigned when its data directory was formatted
+ * @param version its gq version, or empty if unknown
+ * @param featureLevel the highest feature level it supports, or 0 if unknown
  */
 public record BrokerDescription(
         int node,
@@ -19,7 +19,7 @@ public record BrokerDescription(
         String version,
         int featureLevel) {
 
-    /** A broker whose version is not told. */
+    /** Describes a broker whose version is unknown. */
     public BrokerDescription(
             int node, String address, String rack, boolean alive, String incarnation, int replicas, int leaders) {
         this(node, address, rack, alive, incarnation, replicas, leaders, "", 0);

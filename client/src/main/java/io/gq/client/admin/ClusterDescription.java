@@ -3,12 +3,12 @@ package io.gq.client.admin;
 import java.util.List;
 
 /**
- * The cluster as the answering broker sees it.
+ * The status of the cluster, as seen by the responding broker.
  *
- * @param controller node id of the controller's leader; 0: none known
- * @param imageVersion of the cluster image the answer was made from
- * @param answeredBy node id of the answering broker; 0: it did not say
- * @param mesh how that broker's liveness mesh sees the others
+ * @param controller the node id of the controller leader, or 0 if none is known
+ * @param imageVersion the version of the cluster metadata on which the response is based
+ * @param answeredBy the node id of the responding broker, or 0 if it was not reported
+ * @param mesh the other brokers' status according to that broker's failure detector
  */
 public record ClusterDescription(
         String clusterId,
@@ -29,7 +29,7 @@ public record ClusterDescription(
         mesh = List.copyOf(mesh);
     }
 
-    /** True where a controller leads, every broker is alive and every partition has a leader. */
+    /** Returns true if the controller and all partitions have a leader and every broker is alive. */
     public boolean healthy() {
         return controller != 0 && leaderlessPartitions == 0 && brokers.stream().allMatch(BrokerDescription::alive);
     }

@@ -1,9 +1,10 @@
 package io.gq.client.admin;
 
 /**
- * What balancing leaders did, in partitions.
+ * The result of balancing leaders, as partition counts.
  *
- * @param preferred led by their preferred leader before
- * @param left not moved: nobody leads them, the preferred leader is not alive, or it did not take over in time
+ * @param moved partitions transferred to their preferred leader
+ * @param preferred partitions that were already on their preferred leader
+ * @param left partitions not moved because they have no leader, the preferred leader is down, or the transfer timed out
  */
 public record LeaderBalance(int moved, int preferred, int left) {}

@@ -3,11 +3,11 @@ package io.gq.client.admin;
 import java.util.Map;
 
 /**
- * A topic to be made.
+ * The specification of a topic to create.
  *
- * @param partitions 0: the cluster's default
- * @param replicas of each partition; 0: the cluster's default
- * @param config settings that differ from the defaults
+ * @param partitions the number of partitions, or 0 for the cluster default
+ * @param replicas the replication factor, or 0 for the cluster default
+ * @param config topic settings that override the defaults
  */
 public record NewTopic(String name, int partitions, int replicas, Map<String, String> config) {
 

@@ -3,10 +3,10 @@ package io.gq.client.admin;
 import java.util.List;
 
 /**
- * One partition as the cluster sees it.
+ * The metadata of a partition.
  *
- * @param leader node id; 0: none known
- * @param replicas node ids, the preferred leader first
+ * @param leader the leader's node id, or 0 if none is known
+ * @param replicas the replicas' node ids, with the preferred leader first
  */
 public record PartitionDescription(int partition, int leader, long term, List<Integer> replicas, String groupId) {
 

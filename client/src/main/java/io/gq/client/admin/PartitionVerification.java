@@ -4,9 +4,10 @@ import io.gq.core.TopicPartition;
 import java.util.List;
 
 /**
- * What the replicas of a partition found on their disks.
+ * The result of verifying all replicas of a partition.
  *
- * @param fromOffset and {@code toOffset}, exclusive: what the replicas' digests are over
+ * @param fromOffset the start of the range covered by the digests, inclusive
+ * @param toOffset the end of that range, exclusive
  */
 public record PartitionVerification(
         TopicPartition partition, long fromOffset, long toOffset, List<ReplicaVerification> replicas) {
@@ -15,7 +16,7 @@ public record PartitionVerification(
         replicas = List.copyOf(replicas);
     }
 
-    /** Whether all replicas that are whole hold the same. */
+    /** Returns true if all intact replicas have the same digest. */
     public boolean equal() {
         return replicas.stream()
                         .filter(ReplicaVerification::clean)
@@ -25,7 +26,7 @@ public record PartitionVerification(
                 <= 1;
     }
 
-    /** Whether every replica was verified, is whole, and holds the same as the others. */
+    /** Returns true if every replica was verified, is intact and has the same digest. */
     public boolean clean() {
         return equal() && replicas.stream().allMatch(ReplicaVerification::clean);
     }

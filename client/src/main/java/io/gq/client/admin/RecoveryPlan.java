@@ -6,14 +6,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How a partition can be led again of whose replicas too many may not vote, since they are damaged or have forgotten records.
+ * A plan for restoring the quorum of a partition in which too many replicas are corrupt or may have lost records.
  *
- * @param replicas what each replica says of itself; of one that is distrusted, term and index of its last whole entry and the offsets it
- *     holds
- * @param trust the replicas that are to be trusted again, the most complete first; empty where it is refused
- * @param mostComplete of those that will vote: it leads, or one that holds the same; records from its log end offset on are lost, where there were any; empty where it is refused
- * @param leader the node that leads since; 0: none yet
- * @param refusal why nothing can be done
+ * @param replicas the status of each replica; a distrusted replica reports its last intact entry and the offsets up to
+ *     it
+ * @param trust the replicas that regain their vote, most complete first; empty if recovery is rejected
+ * @param mostComplete the most complete of the future voters; any records at or after its log end offset are lost.
+ *     Empty if recovery is rejected
+ * @param leader the node elected after recovery, or 0 if there is none yet
+ * @param refusal the reason why recovery is impossible or unnecessary
  */
 public record RecoveryPlan(
         TopicPartition partition,

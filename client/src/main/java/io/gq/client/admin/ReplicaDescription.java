@@ -1,20 +1,20 @@
 package io.gq.client.admin;
 
 /**
- * What one replica of a partition says of itself.
+ * The status reported by one replica of a partition.
  *
- * @param role LEADER, FOLLOWER, CANDIDATE, LEARNER, CLOSED, DAMAGED or REBUILDING; DISTRUSTED where it is damaged, or may have
- *     forgotten records when its machine went down, and waits to be taken in anew; UNREACHABLE where its broker does not answer
- * @param logStartOffset first offset held
- * @param highWatermark end of what is committed, exclusive; -1 while the replica has not caught up since its broker started
- * @param logEndOffset end of what is written, exclusive
- * @param bytes of payload held
- * @param digest over the committed records, where it was asked for, else empty
- * @param error why it does not serve, else empty
- * @param follows the node it takes for the leader; 0: none
- * @param votedFor the node it voted for in its term; 0: for none, or not known
- * @param diskFull its node takes no more appends
- * @param lastTerm the term of its last entry; 0: not known
+ * @param role LEADER, FOLLOWER, CANDIDATE, LEARNER, CLOSED, DAMAGED or REBUILDING; DISTRUSTED if it is corrupt or may
+ *     have lost unsynced records and is waiting to rejoin; UNREACHABLE if its broker did not respond
+ * @param logStartOffset the first retained offset
+ * @param highWatermark the end of the committed records, exclusive; -1 until the replica has caught up after a restart
+ * @param logEndOffset the end of the written records, exclusive
+ * @param bytes the size of the stored payload
+ * @param digest a digest of the committed records if one was requested, otherwise empty
+ * @param error why the replica is not serving, or empty
+ * @param follows the node it considers the leader, or 0 for none
+ * @param votedFor the node it voted for in its current term, or 0 if none or unknown
+ * @param diskFull whether its broker is rejecting appends for lack of disk space
+ * @param lastTerm the term of its last entry, or 0 if unknown
  */
 public record ReplicaDescription(
         int node,
@@ -36,7 +36,7 @@ public record ReplicaDescription(
         long diskFreeBytes,
         long lastTerm) {
 
-    /** Whether it answered. */
+    /** Returns true if the replica's broker responded. */
     public boolean reachable() {
         return !role.equals("UNREACHABLE");
     }

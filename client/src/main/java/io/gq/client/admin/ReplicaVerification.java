@@ -3,14 +3,14 @@ package io.gq.client.admin;
 import java.util.List;
 
 /**
- * What one replica of a partition found when it read all that it holds from its disk.
+ * The result of verifying one replica's data on disk.
  *
- * @param role as in {@link ReplicaDescription}
- * @param startOffset first offset read
- * @param endOffset end of what was read, exclusive
- * @param digest over the offsets that all replicas were asked for; equal where they hold the same
- * @param damage what is wrong and where, one sentence each
- * @param error why nothing was verified, else empty
+ * @param role see {@link ReplicaDescription}
+ * @param startOffset the first offset read
+ * @param endOffset the end of the range read, exclusive
+ * @param digest a digest of the range common to all replicas; identical replicas have equal digests
+ * @param damage a description of each corruption found
+ * @param error why the replica could not be verified, or empty
  */
 public record ReplicaVerification(
         int node,
@@ -26,7 +26,7 @@ public record ReplicaVerification(
         damage = List.copyOf(damage);
     }
 
-    /** Whether it was read to its end and all was as it was written. */
+    /** Returns true if the replica was read completely and no corruption was found. */
     public boolean clean() {
         return error.isEmpty() && damage.isEmpty();
     }

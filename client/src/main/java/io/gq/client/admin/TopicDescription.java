@@ -5,9 +5,9 @@ import java.util.Map;
 import java.util.UUID;
 
 /**
- * One topic as the cluster sees it.
+ * The metadata of a topic.
  *
- * @param config values in force
+ * @param config the effective settings, including defaults
  */
 public record TopicDescription(
         String name, UUID id, List<PartitionDescription> partitions, Map<String, String> config) {

@@ -2,7 +2,7 @@ package io.gq.client.admin;
 
 import java.util.List;
 
-/** A topic and what its replicas, those that answered, say of themselves. */
+/** A topic's metadata together with the status reported by its replicas. */
 public record TopicDetails(TopicDescription topic, List<ReplicaDescription> replicas) {
 
     public TopicDetails {

@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How far the upgrade of a cluster is.
+ * The status of a cluster upgrade.
  *
- * @param featureLevel what all brokers may use now
- * @param knownLevel the highest that any broker knows, to which the cluster is raised
- * @param brokers all that have to know it
- * @param refusal why it cannot be raised, with the brokers in the way; empty where it can, or is
+ * @param featureLevel the cluster's current feature level
+ * @param knownLevel the highest level that any broker supports, which finalizing would enable
+ * @param brokers the brokers that must support that level
+ * @param refusal why the upgrade cannot be finalized, naming the blocking brokers; otherwise empty
  */
 public record UpgradePlan(
         int featureLevel, int knownLevel, List<BrokerVersion> brokers, Optional<GqException> refusal) {
@@ -20,14 +20,14 @@ public record UpgradePlan(
     }
 
     /**
-     * What a broker said of itself.
+     * The version reported by a broker.
      *
-     * @param version of its gq; empty: not told
-     * @param featureLevel the highest it knows; 0: not heard from
+     * @param version its gq version, or empty if unknown
+     * @param featureLevel the highest feature level it supports, or 0 if unknown
      */
     public record BrokerVersion(int node, String version, int featureLevel) {}
 
-    /** True where nothing is left to raise. */
+    /** Returns true if the cluster is already at the highest level that its brokers support. */
     public boolean finalized() {
         return featureLevel >= knownLevel;
     }

@@ -1,4 +1,4 @@
-/** Topics and the cluster. */
+/** Administration of topics and the cluster. */
 @NullMarked
 package io.gq.client.admin;
 

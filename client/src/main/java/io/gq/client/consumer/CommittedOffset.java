@@ -1,10 +1,10 @@
 package io.gq.client.consumer;
 
 /**
- * Where a group goes on in a partition.
+ * A consumer group's committed position in a partition.
  *
- * @param offset of the next record to read
- * @param metadata what the application noted beside it, at most 4,096 characters; else empty
+ * @param offset the offset of the next record to read
+ * @param metadata application-defined text of at most 4,096 characters, or empty
  */
 public record CommittedOffset(long offset, String metadata) {
 

@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A record read from a partition. Its buffers are views of the batch it came in: it may be kept, and then keeps that batch in memory. */
+/**
+ * A record read from a partition. Its buffers are views of the fetched batch, so retaining the record is safe but keeps
+ * the entire batch in memory.
+ */
 public record ConsumedRecord(TopicPartition topicPartition, Record record) {
 
     public String topic() {
@@ -32,37 +35,37 @@ public record ConsumedRecord(TopicPartition topicPartition, Record record) {
         return record.headers();
     }
 
-    /** Position to limit; its own position and limit, so reading it disturbs nobody. */
+    /** Returns a read-only view of the key with an independent position, or null if there is no key. */
     public @Nullable ByteBuffer key() {
         return view(record.key());
     }
 
-    /** Position to limit; its own position and limit, so reading it disturbs nobody. */
+    /** Returns a read-only view of the value with an independent position, or null if there is no value. */
     public @Nullable ByteBuffer value() {
         return view(record.value());
     }
 
-    /** A copy of the value; empty where there is none. */
+    /** Returns a copy of the value, or an empty array if there is no value. */
     public byte[] valueBytes() {
         return copy(record.value());
     }
 
-    /** A copy of the key; empty where there is none. */
+    /** Returns a copy of the key, or an empty array if there is no key. */
     public byte[] keyBytes() {
         return copy(record.key());
     }
 
-    /** The value as UTF-8 text; empty where there is none. */
+    /** Returns the value decoded as UTF-8, or an empty string if there is no value. */
     public String valueText() {
         return new String(valueBytes(), StandardCharsets.UTF_8);
     }
 
-    /** The key as UTF-8 text; empty where there is none. */
+    /** Returns the key decoded as UTF-8, or an empty string if there is no key. */
     public String keyText() {
         return new String(keyBytes(), StandardCharsets.UTF_8);
     }
 
-    /** The last header of that name as UTF-8 text; empty where there is none. */
+    /** Returns the value of the last header with this name, decoded as UTF-8, if there is one. */
     public Optional<String> header(String name) {
         return headers().stream()
                 .filter(header -> header.key().equals(name))

@@ -26,10 +26,14 @@ import java.util.concurrent.Flow;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads partitions, in order each, from where it is told to. It finds the replicas, follows leaders that move, and connects again by
- * itself; offsets that are missing are passed over. Nothing is stored about it in the cluster.
+ * Reads records from partitions, each in offset order. The consumer follows leader changes, reconnects automatically
+ * and skips gaps in the offsets.
  *
- * <p>For use by one thread at a time, but for {@link #wakeup} and {@link #close}, which any thread may call.
+ * <p>With {@link #subscribe} it joins a consumer group: the cluster stores its membership and committed offsets, and
+ * delivery is at-least-once. With {@link #assign} or {@link #assignTopics} the application tracks its own position.
+ *
+ * <p>This class is not thread-safe, except for {@link #wakeup}, {@link #pause}, {@link #resume},
+ * {@link #drain(Duration)} and {@link #close}.
  */
 public final class Consumer implements AutoCloseable {
 
@@ -55,24 +59,27 @@ public final class Consumer implements AutoCloseable {
     }
 
     /**
-     * Reads these topics together with the other consumers of the group: each partition is read by one of them, from where the group has got to. A
-     * group that has committed nothing for a partition begins at this consumer's start.
+     * Joins a consumer group and subscribes to these topics. Each partition is assigned to one member, which resumes at
+     * the group's committed offset, or at its own start position if there is none.
      *
-     * <p>What a {@link #poll} returned counts as finished with the next one, and is committed by itself, unless the consumer was built with {@link
-     * Builder#commitInterval} zero. What the last poll before {@link #close} returned comes again, to whoever reads on, unless {@link #commit()}
-     * was called. The application may take as long as it likes between two polls.
+     * <p>Records returned by {@link #poll} count as processed at the next poll and are then committed automatically,
+     * unless {@link Builder#commitInterval} is zero. Call {@link #commit()} before {@link #close}, or the records of
+     * the last poll are redelivered. The time between polls is unlimited unless {@link Builder#progressLimit} is set.
      */
     public void subscribe(String groupName, Collection<String> topics) {
         subscribe(groupName, topics, new RebalanceListener() {});
     }
 
-    /** As {@link #subscribe(String, Collection)}; the listener is told which partitions come and go. */
+    /** Like {@link #subscribe(String, Collection)}, and notifies the listener of rebalances. */
     public void subscribe(String groupName, Collection<String> topics, RebalanceListener listener) {
         topics.forEach(Errors::checkTopic);
         subscribe(groupName, GroupSubscription.newBuilder().addAllTopics(topics).build(), listener);
     }
 
-    /** Reads every topic whose whole name matches, those that are made later too. The pattern is one of RE2, without look-around. */
+    /**
+     * Subscribes to every topic whose entire name matches the pattern, including topics created later. The pattern uses
+     * RE2 syntax, which has no look-around.
+     */
     public void subscribeToPattern(String groupName, String pattern, RebalanceListener listener) {
         subscribe(groupName, GroupSubscription.newBuilder().setPattern(pattern).build(), listener);
     }
@@ -97,13 +104,15 @@ public final class Consumer implements AutoCloseable {
     }
 
     /**
-     * Hands each record of the group's partitions to the handler, several at a time ({@link Builder#concurrency}), in the order of {@link
-     * Builder#order}. A handler may take as long as it needs. What it has finished is committed by itself; a record whose handler threw an
-     * exception is handled again, after 1 s at first and 1 min at most, and holds back those that have to come after it.
+     * Passes each record of a subscribed consumer to the handler, with the configured {@link Builder#concurrency} and
+     * {@link Builder#order}, and commits processed records automatically. Handlers have no time limit. If a handler
+     * throws an exception, the record is retried with a backoff from 1 s to 1 min and blocks the records ordered after
+     * it.
      *
-     * <p>Returns after {@link #drain} or {@link #close}, or when this thread is interrupted, once the handlers that run have ended.
+     * <p>Blocks until {@link #drain(Duration)} or {@link #close} is called or the thread is interrupted, and the
+     * running handlers have returned.
      *
-     * @throws GqException why this consumer is not in the group any more
+     * @throws GqException if the consumer can no longer be a member of the group
      */
     public void run(RecordHandler handler) {
         if (groupConfig.commitInterval().isZero()) {
@@ -122,10 +131,10 @@ public final class Consumer implements AutoCloseable {
     }
 
     /**
-     * Ends {@link #run} in order, from any thread but a handler's: no record is begun any more, those that are being handled are finished and
-     * committed. Close the consumer afterwards.
+     * Stops {@link #run} gracefully: no new records are started, and those in progress are completed and committed.
+     * Call it from any thread except a handler's, and close the consumer afterwards.
      *
-     * @return false: it took longer than that, and the handlers that still ran were interrupted; their records come again
+     * @return false if the timeout expired; the remaining handlers are interrupted and their records are redelivered
      */
     public boolean drain(Duration timeout) throws InterruptedException {
         HandlerRun running = handlers;
@@ -137,7 +146,7 @@ public final class Consumer implements AutoCloseable {
         return running.awaitEnd(timeout);
     }
 
-    /** Returns nothing more of these partitions until {@link #resume}. They stay this consumer's. Any thread may call it. */
+    /** Suspends delivery from these partitions until {@link #resume}. They remain assigned. Thread-safe. */
     public void pause(Collection<TopicPartition> partitions) {
         partitions.forEach(tp -> fetcher.pause(tp, true));
     }
@@ -151,18 +160,18 @@ public final class Consumer implements AutoCloseable {
     }
 
     /**
-     * Commits where every partition has got to: all that was returned is finished. Returns when it is written down.
+     * Commits all records returned so far, and blocks until the commit is durable.
      *
-     * @throws GqException MEMBER_FENCED if a partition is another consumer's by now; NO_QUORUM and the like if nothing was committed
+     * @throws GqException MEMBER_FENCED if a partition has been reassigned, or an availability error such as NO_QUORUM
      */
     public void commit() {
         inGroup().commit();
     }
 
     /**
-     * Commits these offsets, each that of the next record to read.
+     * Commits the given offsets. Each is the offset of the next record to read.
      *
-     * @throws GqException as {@link #commit()}; OFFSET_OUT_OF_RANGE if one lies beyond the end
+     * @throws GqException as for {@link #commit()}; OFFSET_OUT_OF_RANGE if an offset is beyond the end of its partition
      */
     public void commit(Map<TopicPartition, Long> offsets) {
         GroupReading joined = inGroup();
@@ -170,15 +179,18 @@ public final class Consumer implements AutoCloseable {
         joined.commit(Map.copyOf(offsets));
     }
 
-    /** As {@link #commit()}, but does not wait: the result completes when it is written down, or fails with a {@link GqException}. */
+    /**
+     * Like {@link #commit()}, but asynchronous. The future completes when the commit is durable, or fails with a
+     * {@link GqException}.
+     */
     public CompletableFuture<Void> commitAsync() {
         return inGroup().commitAsync();
     }
 
     /**
-     * As {@link #commit(Map)}, but does not wait, and notes something of the application's beside each offset.
+     * Like {@link #commit(Map)}, but does not wait for the commit, and stores application metadata with each offset.
      *
-     * @throws GqException OFFSET_OUT_OF_RANGE if an offset lies beyond the end
+     * @throws GqException OFFSET_OUT_OF_RANGE if an offset is beyond the end of its partition
      */
     public CompletableFuture<Void> commitAsync(Map<TopicPartition, CommittedOffset> offsets) {
         GroupReading joined = inGroup();
@@ -188,7 +200,7 @@ public final class Consumer implements AutoCloseable {
         return joined.commitAsync(Map.copyOf(offsets));
     }
 
-    /** Where the group has got to in this consumer's partitions, with what was noted there. Those of which nothing was committed are missing. */
+    /** Returns the committed offsets and metadata of the assigned partitions, omitting those without a commit. */
     public Map<TopicPartition, CommittedOffset> committed() {
         return inGroup().committed();
     }
@@ -210,15 +222,19 @@ public final class Consumer implements AutoCloseable {
         return joined;
     }
 
-    /** Reads these partitions and no others. Those assigned before keep their place; new ones begin at the consumer's start. */
+    /**
+     * Replaces the assignment with these partitions, without a consumer group. Partitions that were already assigned
+     * keep their position; new ones begin at the consumer's start position.
+     */
     public void assign(Collection<TopicPartition> partitions) {
         fetcher.assign(Set.copyOf(partitions), Set.of(), start.at());
     }
 
     /**
-     * Reads every partition of these topics, those that are added later included: they are read from their first record.
+     * Assigns all partitions of these topics, without a consumer group. Partitions added later are read from their
+     * first record.
      *
-     * @throws GqException UNKNOWN_TOPIC, or why no metadata came within {@link ConsumerConfig#blockMax}
+     * @throws GqException UNKNOWN_TOPIC, or if metadata is unavailable for {@link ConsumerConfig#blockMax}
      */
     public void assignTopics(Collection<String> names) {
         Set<TopicPartition> all = new HashSet<>();
@@ -229,9 +245,9 @@ public final class Consumer implements AutoCloseable {
     }
 
     /**
-     * The partitions of a topic.
+     * Returns the partitions of a topic.
      *
-     * @throws GqException UNKNOWN_TOPIC, or why no metadata came within {@link ConsumerConfig#blockMax}
+     * @throws GqException UNKNOWN_TOPIC, or if metadata is unavailable for {@link ConsumerConfig#blockMax}
      */
     public List<TopicPartition> partitionsOf(String topic) {
         Errors.checkTopic(topic);
@@ -244,8 +260,8 @@ public final class Consumer implements AutoCloseable {
     }
 
     /**
-     * The next record returned is this one, or the first after it. Where the partition ends before it, {@link #poll} throws
-     * OFFSET_OUT_OF_RANGE and names what there is.
+     * Seeks to the first record at or after this offset. If the offset is beyond the end of the partition,
+     * {@link #poll} throws OFFSET_OUT_OF_RANGE with the valid range.
      */
     public void seek(TopicPartition partition, long offset) {
         if (offset < 0) {
@@ -258,26 +274,28 @@ public final class Consumer implements AutoCloseable {
         partitions.forEach(tp -> fetcher.seek(tp, -1, new At.Earliest()));
     }
 
-    /** Only what is written from now on. */
+    /** Seeks to the end of these partitions, so that only new records are returned. */
     public void seekToEnd(Collection<TopicPartition> partitions) {
         partitions.forEach(tp -> fetcher.seek(tp, -1, new At.Latest()));
     }
 
-    /** To the first record with this timestamp or a later one; to the end where there is none. */
+    /** Seeks to the first record at or after this timestamp, or to the end if there is none. */
     public void seekToTime(Collection<TopicPartition> partitions, long timestampMs) {
         partitions.forEach(tp -> fetcher.seek(tp, -1, new At.Timestamp(timestampMs)));
     }
 
     /**
-     * Records that are here, or come within the timeout: those of each partition in order. Empty where none came.
+     * Returns the available records, in offset order within each partition, waiting up to the timeout for the first.
+     * The list is empty if none arrived.
      *
-     * @throws GqException where a partition cannot be read on, once all before is returned, and again until a seek
+     * @throws GqException if a partition cannot be read any further; thrown after all earlier records have been
+     *     returned, and on every poll until a seek
      */
     public List<ConsumedRecord> poll(Duration timeout) {
         return poll(timeout, config.pollRecordsMax());
     }
 
-    /** As {@link #poll(Duration)}, but no more than so many. */
+    /** Like {@link #poll(Duration)}, but returns at most {@code recordsMax} records. */
     public List<ConsumedRecord> poll(Duration timeout, int recordsMax) {
         int wanted = Math.min(recordsMax, config.pollRecordsMax());
         List<ConsumedRecord> records = new ArrayList<>();
@@ -345,15 +363,18 @@ public final class Consumer implements AutoCloseable {
         }
     }
 
-    /** Records as a stream, to one subscriber. From then on the consumer belongs to it; close the consumer when it is done. */
+    /**
+     * Returns the records as a reactive stream for a single subscriber. The stream takes over polling; close the
+     * consumer when the subscriber has finished.
+     */
     public Flow.Publisher<ConsumedRecord> publisher() {
         return new ConsumerPublisher(this, runtime.outside().threads().named("gq-consumer-publisher"));
     }
 
     /**
-     * The offset of the next record to be returned.
+     * Returns the offset of the next record to be returned.
      *
-     * @throws GqException where it could not be looked up within {@link ConsumerConfig#blockMax}
+     * @throws GqException if the position cannot be determined within {@link ConsumerConfig#blockMax}
      */
     public long position(TopicPartition partition) {
         long known = -1;
@@ -369,34 +390,34 @@ public final class Consumer implements AutoCloseable {
         return known;
     }
 
-    /** The end of what was committed when the last answer about the partition was given: at least that. */
+    /** Returns the high watermark reported by the last fetch. The current one may be higher. */
     public long highWatermark(TopicPartition partition) {
         return fetcher.highWatermark(partition);
     }
 
-    /** The first offset of each partition. */
+    /** Returns the first retained offset of each partition. */
     public Map<TopicPartition, Long> beginningOffsets(Collection<TopicPartition> partitions) {
         return offsets(partitions, new At.Earliest(), config.level());
     }
 
-    /** The offset after the last committed record of each partition, as seen at the consumer's read level. */
+    /** Returns the offset after the last committed record of each partition, at the consumer's read level. */
     public Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> partitions) {
         return endOffsets(partitions, config.level());
     }
 
-    /** The same at another read level: LINEARIZABLE sees everything acknowledged before the call. */
+    /** Returns the end offsets at the given read level. LINEARIZABLE includes every record acknowledged earlier. */
     public Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> partitions, ReadLevel level) {
         return offsets(partitions, new At.Latest(), level);
     }
 
-    /** The first record of each partition with the timestamp or a later one. */
+    /** Finds the first record at or after the given timestamp in each partition. */
     public Map<TopicPartition, FoundOffset> offsetsForTimes(Map<TopicPartition, Long> timestampsMs) {
         Map<TopicPartition, At> wanted = new HashMap<>();
         timestampsMs.forEach((tp, ms) -> wanted.put(tp, new At.Timestamp(ms)));
         return OffsetLookup.find(runtime, wanted, config.level(), config.blockMax());
     }
 
-    /** Makes a {@link #poll} that waits return at once, or the next one. */
+    /** Causes a blocked {@link #poll}, or else the next one, to return immediately. Thread-safe. */
     public void wakeup() {
         wokenUp = true;
         fetcher.interrupt();
@@ -430,7 +451,7 @@ public final class Consumer implements AutoCloseable {
         return runtime.outside().nanoTime().getAsLong();
     }
 
-    /** Sets a consumer up; see {@link ConsumerConfig} for the defaults. */
+    /** Configures and creates a consumer. */
     public static final class Builder {
         private final ClientRuntime runtime;
         private OffsetReset start = ConsumerConfig.DEFAULT.start();
@@ -452,14 +473,15 @@ public final class Consumer implements AutoCloseable {
         private @Nullable Duration progress = GroupConfig.DEFAULT.progress();
         private @Nullable Duration startAgo = GroupConfig.DEFAULT.startAgo();
 
-        /** For {@link io.gq.client.GqClient#consumer()}. */
+        /** For internal use; call {@link io.gq.client.GqClient#consumer()} instead. */
         public Builder(ClientRuntime runtime) {
             this.runtime = runtime;
         }
 
         /**
-         * Where a partition newly assigned is read from: EARLIEST (the default) or LATEST; in a group, where nothing was committed. There FAIL lets
-         * {@link Consumer#poll} throw OFFSET_OUT_OF_RANGE instead.
+         * Sets the start position for newly assigned partitions: EARLIEST (the default) or LATEST. In a group it
+         * applies only to partitions without a committed offset, and FAIL makes {@link Consumer#poll} throw
+         * OFFSET_OUT_OF_RANGE for them.
          */
         public Builder start(OffsetReset where) {
             start = where;
@@ -467,109 +489,112 @@ public final class Consumer implements AutoCloseable {
             return this;
         }
 
-        /** A partition newly assigned is read from the first record that is no older than that. */
+        /** Sets the start position to the first record that is no older than the given duration. */
         public Builder start(Duration ago) {
             startAgo = ago;
             return this;
         }
 
-        /** What to do with an offset that retention has passed. Default EARLIEST. */
+        /** Sets the policy for a position that retention has already deleted. The default is EARLIEST. */
         public Builder reset(OffsetReset policy) {
             reset = policy;
             return this;
         }
 
-        /** What a replica must know before it answers. Default COMMITTED. */
+        /** Sets the consistency level of reads. The default is COMMITTED. */
         public Builder level(ReadLevel readLevel) {
             level = readLevel;
             return this;
         }
 
-        /** Read from followers rather than leaders, where the level allows. Default false. */
+        /** Prefers followers to leaders if the read level allows it. The default is false. */
         public Builder followerReads(boolean yes) {
             followerReads = yes;
             return this;
         }
 
-        /** Most records one poll returns. Default 1000. */
+        /** Sets the maximum number of records per poll. The default is 1,000. */
         public Builder pollRecordsMax(int records) {
             pollRecordsMax = records;
             return this;
         }
 
-        /** Most bytes of one answer of a broker. Default 8 MB. */
+        /** Sets the maximum size of a fetch response. The default is 8 MB. */
         public Builder fetchBytes(int bytes) {
             fetchBytes = bytes;
             return this;
         }
 
-        /** Most bytes of one partition in an answer. Default 1 MB. */
+        /** Sets the maximum bytes per partition in a fetch response. The default is 1 MB. */
         public Builder partitionBytes(int bytes) {
             partitionBytes = bytes;
             return this;
         }
 
-        /** A broker waits until it has so much, or for {@link #fetchWait}. Default 1. */
+        /** Sets the minimum bytes that a fetch waits for, up to {@link #fetchWait}. The default is 1. */
         public Builder fetchBytesMin(int bytes) {
             fetchBytesMin = bytes;
             return this;
         }
 
-        /** How long a broker waits for something to answer with. Default 500 ms. */
+        /** Sets how long a broker holds a fetch while waiting for records. The default is 500 ms. */
         public Builder fetchWait(Duration time) {
             fetchWait = time;
             return this;
         }
 
-        /** How long a call that needs metadata, offsets or a position waits for them. Default 10 s. */
+        /** Sets how long a call may block to look up metadata, offsets or a position. The default is 10 s. */
         public Builder blockMax(Duration time) {
             blockMax = time;
             return this;
         }
 
-        /** In a group: how often what was finished is committed by itself. Default 1 s; zero: only {@link Consumer#commit()} does. */
+        /** Sets the auto-commit interval in a group. The default is 1 s; zero disables auto-commit. */
         public Builder commitInterval(Duration time) {
             commitInterval = time;
             return this;
         }
 
-        /** In a group: a name that is this consumer's alone. It keeps its partitions while it restarts within the session. */
+        /**
+         * Enables static membership with an id that is unique in the group. A consumer that restarts within its session
+         * timeout keeps its partitions without a rebalance.
+         */
         public Builder instanceId(String id) {
             instanceId = id;
             return this;
         }
 
         /**
-         * Where this consumer runs. It reads from replicas in the same rack, where the level allows, and a group gives it partitions that have one
-         * there, if it can.
+         * Sets the consumer's rack. It reads from replicas in that rack if the read level allows it, and a group
+         * prefers to assign it partitions that have a replica there.
          */
         public Builder rack(String name) {
             rack = name;
             return this;
         }
 
-        /** In a group: its partitions go to others when this process was silent for so long. Default 10 s. */
+        /** Sets the session timeout, after which a group removes an unresponsive member. The default is 10 s. */
         public Builder session(Duration time) {
             session = time;
             return this;
         }
 
         /**
-         * In a group: a consumer that has not polled for so long gives its partitions up, until it polls again. Default: no limit, it may take as
-         * long as it likes.
+         * Sets the maximum time between polls in a group. A consumer that exceeds it loses its partitions and rejoins
+         * at its next poll. By default there is no limit.
          */
         public Builder progressLimit(Duration time) {
             progress = time;
             return this;
         }
 
-        /** For {@link Consumer#run}: how many records are handled at a time. Default 8. */
+        /** Sets how many records {@link Consumer#run} processes concurrently. The default is 8. */
         public Builder concurrency(int handlers) {
             concurrency = handlers;
             return this;
         }
 
-        /** For {@link Consumer#run}: which records keep their order. Default PARTITION. */
+        /** Sets the ordering that {@link Consumer#run} preserves. The default is PARTITION. */
         public Builder order(HandlerOrder kept) {
             order = kept;
             return this;

@@ -4,18 +4,18 @@ import io.gq.core.service.ReadLevel;
 import java.time.Duration;
 
 /**
- * How a consumer behaves.
+ * The settings of a consumer.
  *
- * @param start where a partition newly assigned is read from; FAIL, for groups: only from where the group has got to
- * @param reset what to do with an offset that retention has passed
- * @param level what a replica must know before it answers
- * @param followerReads read from followers rather than leaders, where the level allows
- * @param pollRecordsMax most records one poll returns
- * @param fetchBytes most bytes of one answer of a broker, above 60 MB as 60 MB; a single larger batch comes all the same
- * @param partitionBytes most bytes of one partition in an answer; twice as much is kept ready
- * @param fetchBytesMin a broker waits until it has so much
- * @param fetchWait or for so long
- * @param blockMax how long a call that needs metadata, offsets or a position waits for them
+ * @param start the start position for newly assigned partitions; in a group, FAIL requires a committed offset
+ * @param reset the policy for a position that retention has already deleted
+ * @param level the consistency level of reads
+ * @param followerReads whether to prefer followers to leaders if the read level allows it
+ * @param pollRecordsMax the maximum number of records per poll
+ * @param fetchBytes the maximum size of a fetch response, capped at 60 MB; a single larger batch is still returned
+ * @param partitionBytes the maximum bytes per partition in a response; the consumer prefetches twice this amount
+ * @param fetchBytesMin the minimum bytes that a fetch waits for
+ * @param fetchWait how long a broker waits for {@code fetchBytesMin}
+ * @param blockMax how long a call may block to look up metadata, offsets or a position
  */
 public record ConsumerConfig(
         OffsetReset start,

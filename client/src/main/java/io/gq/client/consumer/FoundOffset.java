@@ -1,8 +1,8 @@
 package io.gq.client.consumer;
 
 /**
- * An offset that was looked up.
+ * The result of an offset lookup.
  *
- * @param timestampMs of the record found by time; -1 where none was, and the offset is the end
+ * @param timestampMs the timestamp of the matching record, or -1 if none matched and the offset is the end offset
  */
 public record FoundOffset(long offset, long timestampMs) {}

@@ -1,9 +1,9 @@
 package io.gq.client.consumer;
 
-/** Which records {@link Consumer#run} hands out one after the other. */
+/** The ordering that {@link Consumer#run} preserves between concurrent handlers. */
 public enum HandlerOrder {
-    /** Those of a partition. */
+    /** Records of the same partition are processed sequentially. */
     PARTITION,
-    /** Those with the same key; records without a key in any order. */
+    /** Records with the same key are processed sequentially. Records without a key are unordered. */
     KEY
 }

@@ -1,11 +1,14 @@
 package io.gq.client.consumer;
 
-/** What to do when the offset to be read is no longer there because retention has passed it. One beyond the end is always refused. */
+/**
+ * Where to read when there is no position yet, or retention has deleted it. An offset beyond the end of a partition is
+ * always an error.
+ */
 public enum OffsetReset {
-    /** Go on at the first record there is. */
+    /** Read from the oldest retained record. */
     EARLIEST,
-    /** Go on at the end: only what is written from now on. */
+    /** Skip to the end and read only new records. */
     LATEST,
-    /** Let {@link Consumer#poll} throw. */
+    /** Throw OFFSET_OUT_OF_RANGE from {@link Consumer#poll}. */
     FAIL
 }

@@ -3,15 +3,21 @@ package io.gq.client.consumer;
 import io.gq.core.TopicPartition;
 import java.util.Set;
 
-/** Told what a consumer of a group reads. Runs inside of {@link Consumer#poll}, on its thread; partitions that it does not name go on. */
+/**
+ * Receives changes to a group member's assignment. Callbacks run inside {@link Consumer#poll}, on the polling thread.
+ * Rebalances are incremental: partitions not passed to a callback are unaffected.
+ */
 public interface RebalanceListener {
 
-    /** These are read from now on, from where the group has got to. */
+    /** Called when partitions are assigned. Reading resumes at the group's committed offsets. */
     default void assigned(Set<TopicPartition> partitions) {}
 
-    /** These go to another consumer once this returns. What {@link Consumer#poll} returned of them is committed after it. */
+    /** Called before partitions move to another member. Auto-commit of their polled records follows this call. */
     default void revoked(Set<TopicPartition> partitions) {}
 
-    /** Others may have these already, because this consumer was not heard of for too long: what it committed last counts. */
+    /**
+     * Called when the membership has expired and other members may already own these partitions. Records after the last
+     * commit are redelivered.
+     */
     default void lost(Set<TopicPartition> partitions) {}
 }

@@ -1,9 +1,9 @@
 package io.gq.client.consumer;
 
-/** What an application does with each record; see {@link Consumer#run}. Called by several threads at a time. */
+/** Processes records for {@link Consumer#run}. Implementations must be thread-safe and should be idempotent. */
 @FunctionalInterface
 public interface RecordHandler {
 
-    /** Once this returns, the record is finished. If it throws, the same record comes again after a while. */
+    /** Processes one record. Returning marks it as processed; throwing an exception retries it after a backoff. */
     void handle(ConsumedRecord record) throws Exception;
 }

@@ -1,4 +1,4 @@
-/** Reading records. */
+/** The consumer API, for reading partitions directly or in a consumer group. */
 @NullMarked
 package io.gq.client.consumer;
 

@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A consumer group.
+ * The members and committed offsets of a consumer group.
  *
- * @param epoch grows with each change of its members or of who reads what
- * @param rebalancing partitions on their way from one member to another
- * @param offsets committed: the next record to read
+ * @param epoch increases with every change of membership or assignment
+ * @param rebalancing the number of partitions currently moving between members
+ * @param offsets the committed offsets; each is the offset of the next record to read
  */
 public record GroupDescription(
         String group, int epoch, int rebalancing, List<Member> members, Map<TopicPartition, Long> offsets) {
@@ -21,10 +21,10 @@ public record GroupDescription(
     }
 
     /**
-     * A consumer in the group.
+     * A member of the group.
      *
-     * @param instanceId of a static member; else empty
-     * @param pattern empty if it named its topics
+     * @param instanceId the id of a static member, otherwise empty
+     * @param pattern the subscription pattern, or empty if the member subscribed to topics by name
      */
     public record Member(
             String id,
@@ -41,6 +41,11 @@ public record GroupDescription(
         }
     }
 
-    /** @param reason why the partition went to this member, for people */
+    /**
+     * A partition assigned to a member.
+     *
+     * @param since how long the member has owned it
+     * @param reason a human-readable reason for the assignment
+     */
     public record Reading(TopicPartition partition, Duration since, String reason) {}
 }

@@ -1,4 +1,8 @@
 package io.gq.client.group;
 
-/** @param topics of which it reads partitions */
+/**
+ * An entry in the list of consumer groups.
+ *
+ * @param topics the number of topics that the group reads
+ */
 public record GroupSummary(String group, int members, int topics) {}

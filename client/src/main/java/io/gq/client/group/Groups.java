@@ -32,13 +32,16 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 
-/** Shows consumer groups and sets where they go on. Safe for use by many threads; calls wait for their answers. */
+/**
+ * Lists, describes and deletes consumer groups, and resets their offsets. Calls block, for up to 10 s by default. This
+ * class is thread-safe.
+ */
 public final class Groups {
 
     private final ClientRuntime runtime;
     private final Duration timeout;
 
-    /** For {@link io.gq.client.GqClient#groups()}. */
+    /** For internal use; call {@link io.gq.client.GqClient#groups()} instead. */
     public Groups(ClientRuntime runtime) {
         this(runtime, Duration.ofSeconds(10));
     }
@@ -48,15 +51,15 @@ public final class Groups {
         this.timeout = timeout;
     }
 
-    /** The same, with another limit for each call. */
+    /** Returns a copy that applies the given timeout to each call. */
     public Groups within(Duration limit) {
         return new Groups(runtime, limit);
     }
 
     /**
-     * All groups, by name.
+     * Returns all groups, sorted by name.
      *
-     * @throws GqException if a broker that coordinates some of them does not answer
+     * @throws GqException if a group coordinator does not respond
      */
     public List<GroupSummary> list() {
         if (!exists()) {
@@ -128,7 +131,11 @@ public final class Groups {
         }
     }
 
-    /** @throws GqException UNKNOWN_GROUP */
+    /**
+     * Returns a group's members, assignments and committed offsets.
+     *
+     * @throws GqException UNKNOWN_GROUP
+     */
     public GroupDescription describe(String group) {
         requireAny(group);
         DescribeGroupResponse answer = answer(group);
@@ -143,7 +150,7 @@ public final class Groups {
     }
 
     /**
-     * Where a group goes on, and what was noted beside it.
+     * Returns a group's committed offsets with their metadata.
      *
      * @throws GqException UNKNOWN_GROUP
      */
@@ -188,10 +195,10 @@ public final class Groups {
     }
 
     /**
-     * Sets where a group goes on: all of the offsets or none. It must have no members; one that does not exist is made.
+     * Resets a group's offsets atomically. The group must have no members, and is created if it does not exist.
      *
-     * @param offsets of the next record to read; -1 forgets what was committed
-     * @throws GqException GROUP_NOT_EMPTY, UNKNOWN_TOPIC; OFFSET_OUT_OF_RANGE if one lies beyond the end
+     * @param offsets the offset of the next record to read in each partition; -1 deletes the committed offset
+     * @throws GqException GROUP_NOT_EMPTY, UNKNOWN_TOPIC, or OFFSET_OUT_OF_RANGE if an offset is beyond the end
      */
     public void setOffsets(String group, Map<TopicPartition, Long> offsets) {
         Map<TopicPartition, CommittedOffset> committed = new HashMap<>();
@@ -199,7 +206,7 @@ public final class Groups {
         setCommitted(group, committed);
     }
 
-    /** As {@link #setOffsets}, with a note beside each offset. */
+    /** Like {@link #setOffsets}, and stores metadata with each offset. */
     public void setCommitted(String group, Map<TopicPartition, CommittedOffset> offsets) {
         try (Consumer reader = new Consumer.Builder(runtime).blockMax(timeout).build()) {
             reader.endOffsets(offsets.keySet(), ReadLevel.LINEARIZABLE)

@@ -1,4 +1,4 @@
-/** Consumer groups, from outside: who is in them, how far they are, and where they go on. */
+/** Administration of consumer groups: members, assignments and committed offsets. */
 @NullMarked
 package io.gq.client.group;
 

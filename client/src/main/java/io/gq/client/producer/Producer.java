@@ -25,15 +25,15 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes records. They are collected into batches, several batches of a partition are on their way at a time, and what fails for a
- * reason that passes is sent again, until it is acknowledged or its delivery timeout is over.
+ * Writes records to topics. The producer batches records, keeps several batches per partition in flight, and retries
+ * transient failures until a record is acknowledged or its delivery timeout expires.
  *
- * <p>An idempotent producer (the default) neither duplicates nor reorders by sending again: the records of one partition stand in
- * the order of {@link #send}. A record whose future fails with {@link GqException#outcomeUnknown()} was sent and not answered: it
- * may be in the log, or appear there later. Every other failure means that it is not and will not be.
+ * <p>With idempotence (the default), retries cause neither duplicates nor reordering: the records of a partition are
+ * stored in the order of the {@link #send} calls. If a future fails with {@link GqException#outcomeUnknown()}, the
+ * record may be in the log or appear there later. Any other failure means that it was not and will not be written.
  *
- * <p>Safe for use by many threads. Callbacks attached to futures run on one thread of the producer: a slow one delays the others,
- * not the sending.
+ * <p>This class is thread-safe. Callbacks attached to the futures run on a single thread, so a slow callback delays
+ * other callbacks but does not delay sending.
  */
 public final class Producer implements AutoCloseable {
 
@@ -71,10 +71,11 @@ public final class Producer implements AutoCloseable {
     }
 
     /**
-     * Hands a record over. Waits only for room in the buffer and, before the first record of a topic, for its metadata; never
-     * longer than {@link ProducerConfig#blockMax}.
+     * Sends a record asynchronously. Blocks only while the buffer is full or the topic's metadata is being fetched,
+     * each for at most {@link ProducerConfig#blockMax}.
      *
-     * @return completes when the record is acknowledged: it is on the disks of a majority. Fails with {@link GqException}.
+     * @return a future that completes when a majority of replicas has stored the record with the topic's durability, or
+     *     fails with a {@link GqException}
      */
     public CompletableFuture<RecordMetadata> send(ProducerRecord record) {
         try {
@@ -86,9 +87,9 @@ public final class Producer implements AutoCloseable {
     }
 
     /**
-     * Hands a record over and waits for its acknowledgement.
+     * Sends a record and waits for its acknowledgement.
      *
-     * @throws GqException where it failed
+     * @throws GqException if the send fails
      */
     public RecordMetadata sendAndWait(ProducerRecord record) {
         try {
@@ -101,7 +102,10 @@ public final class Producer implements AutoCloseable {
         }
     }
 
-    /** Sends what waits for company, and waits until every record handed over before this call is acknowledged or failed. */
+    /**
+     * Sends buffered records immediately, and blocks until all earlier sends have been acknowledged or have failed.
+     * Failures are reported through each record's future, not by this method.
+     */
     public void flush() {
         try {
             flushed().get();
@@ -113,20 +117,21 @@ public final class Producer implements AutoCloseable {
         }
     }
 
-    /** Bytes of records handed over and not yet acknowledged or failed. */
+    /** Returns the size of the records that are buffered or in flight. */
     public long bufferedBytes() {
         return memory.used();
     }
 
-    /** Closes with 30 s for what is still under way. */
+    /** Closes the producer, waiting up to 30 s for pending records. */
     @Override
     public void close() {
         close(CLOSE_WAIT);
     }
 
     /**
-     * Takes no more records, sends what it has, and fails what is not acknowledged in time: with SHUTTING_DOWN what was never sent,
-     * with OUTCOME_UNKNOWN what may have arrived. Not to be called from a callback: that would wait for itself.
+     * Rejects further sends and flushes pending records. When the timeout expires, unsent records fail with
+     * SHUTTING_DOWN and records in flight with OUTCOME_UNKNOWN. Do not call this from a send callback, which would
+     * block the completions that it waits for.
      */
     public void close(Duration timeout) {
         synchronized (this) {
@@ -349,7 +354,7 @@ public final class Producer implements AutoCloseable {
         return CompletableFuture.allOf(pending.toArray(CompletableFuture[]::new));
     }
 
-    /** Sets a producer up; see {@link ProducerConfig} for the defaults. */
+    /** Configures and creates a producer. */
     public static final class Builder {
         private final ClientRuntime runtime;
         private Duration linger = ProducerConfig.DEFAULT.linger();
@@ -361,56 +366,57 @@ public final class Producer implements AutoCloseable {
         private Optional<Compression> compression = ProducerConfig.DEFAULT.compression();
         private boolean idempotent = ProducerConfig.DEFAULT.idempotent();
 
-        /** For {@link io.gq.client.GqClient#producer()}. */
+        /** For internal use; call {@link io.gq.client.GqClient#producer()} instead. */
         public Builder(ClientRuntime runtime) {
             this.runtime = runtime;
         }
 
-        /** How long a batch that has room waits for more records. Default 1 ms. */
+        /** Sets how long a partly filled batch waits for more records. The default is 1 ms. */
         public Builder linger(Duration time) {
             linger = time;
             return this;
         }
 
-        /** A batch is closed before it grows beyond this, before compression. Default 64 KB. */
+        /** Sets the maximum batch size before compression. The default is 64 KB. */
         public Builder batchBytes(int bytes) {
             batchBytes = bytes;
             return this;
         }
 
-        /** Batches of one partition sent and not answered, 1 to 16. Default 16. */
+        /** Sets the maximum number of batches in flight per partition, from 1 to 16. The default is 16. */
         public Builder inFlightMax(int batches) {
             inFlightMax = batches;
             return this;
         }
 
-        /** Records not yet acknowledged, over all partitions. Default 32 MB. */
+        /** Sets the buffer size for unacknowledged records across all partitions. The default is 32 MB. */
         public Builder bufferBytes(long bytes) {
             bufferBytes = bytes;
             return this;
         }
 
-        /** How long {@link Producer#send} waits for room and for metadata. Default 10 s. */
+        /** Sets how long {@link Producer#send} may block for buffer space or metadata. The default is 10 s. */
         public Builder blockMax(Duration time) {
             blockMax = time;
             return this;
         }
 
-        /** From handing a record over to its acknowledgement. Default 30 s. */
+        /** Sets the time limit from send to acknowledgement, including retries. The default is 30 s. */
         public Builder deliveryTimeout(Duration time) {
             deliveryTimeout = time;
             return this;
         }
 
-        /** How batches are packed. Default: as the topic asks (compression_type), and not at all where it does not. */
+        /** Sets the compression codec. The default is the topic's {@code compression_type}, or else none. */
         public Builder compression(Compression codec) {
             compression = Optional.of(codec);
             return this;
         }
 
         /**
-         * Whether a repeated send appends nothing twice and keeps the order. Default true. If not, one batch of a partition is on
-         * its way at a time, and one that was sent and not answered fails as OUTCOME_UNKNOWN at once.
+         * Enables idempotence, which keeps retries from duplicating or reordering records. The default is true. Without
+         * it, only one batch per partition is in flight, and a batch whose response is lost fails with OUTCOME_UNKNOWN
+         * instead of being retried.
          */
         public Builder idempotent(boolean yes) {
             idempotent = yes;

@@ -5,16 +5,17 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * How a producer behaves.
+ * The settings of a producer.
  *
- * @param linger how long a batch that has room waits for more records
- * @param batchBytes a batch is closed before it grows beyond this, before compression; one larger record makes a batch of its own
- * @param inFlightMax batches of one partition sent and not answered; at most 16, which is what a partition remembers
- * @param bufferBytes records not yet acknowledged, over all partitions
- * @param blockMax how long {@link Producer#send} waits for room in the buffer and for metadata
- * @param deliveryTimeout from handing a record over to its acknowledgement
- * @param compression how batches are packed; empty: as each topic asks in compression_type, and not at all where it does not
- * @param idempotent a repeated send appends nothing twice and keeps the order
+ * @param linger how long a partly filled batch waits for more records
+ * @param batchBytes the maximum batch size before compression; a larger record is sent in its own batch
+ * @param inFlightMax the maximum batches in flight per partition; at most 16, the number a partition tracks per
+ *     producer
+ * @param bufferBytes the buffer size for unacknowledged records across all partitions
+ * @param blockMax how long {@link Producer#send} may block for buffer space or metadata
+ * @param deliveryTimeout the time limit from send to acknowledgement, including retries
+ * @param compression the codec; if empty, each topic's {@code compression_type} applies, or else none
+ * @param idempotent whether brokers deduplicate retries and keep them in order
  */
 public record ProducerConfig(
         Duration linger,

@@ -18,12 +18,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record to be written. Key, value and header values go from position to limit and are copied by {@link Producer#send}; the
- * buffers do not move.
+ * A record to send. {@link Producer#send} copies the remaining bytes of the key, value and header buffers without
+ * changing their positions. Methods that set an option return a new record.
  *
- * @param partition where to; empty: by the key's hash, without a key wherever a batch is open
- * @param timestampMs empty: when it is handed to the producer
- * @param deliveryTimeout from handing it over to its acknowledgement; empty: the producer's own
+ * @param partition the target partition; if empty, the key's hash selects it, and records without a key are spread over
+ *     the partitions batch by batch
+ * @param timestampMs the timestamp in epoch milliseconds; if empty, the time of the send
+ * @param deliveryTimeout overrides the producer's delivery timeout if present
  */
 public record ProducerRecord(
         String topic,
@@ -55,12 +56,16 @@ public record ProducerRecord(
         }
     }
 
-    /** A record without a key. */
+    /** Creates a record without a key. */
     public static ProducerRecord of(String topic, byte[] value) {
         return of(topic, null, ByteBuffer.wrap(value));
     }
 
-    /** @param value null: a record without a value, which by custom says that what the key names is gone */
+    /**
+     * Creates a record with an optional key and value.
+     *
+     * @param value the value, or null for a tombstone, which by convention marks the key as deleted
+     */
     public static ProducerRecord of(String topic, byte @Nullable [] key, byte @Nullable [] value) {
         return of(topic, key == null ? null : ByteBuffer.wrap(key), value == null ? null : ByteBuffer.wrap(value));
     }
@@ -70,12 +75,12 @@ public record ProducerRecord(
                 topic, OptionalInt.empty(), OptionalLong.empty(), key, value, List.of(), Optional.empty());
     }
 
-    /** A record of text, in UTF-8. */
+    /** Creates a record with a UTF-8 value and no key. */
     public static ProducerRecord ofText(String topic, String value) {
         return of(topic, value.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** A record of text, in UTF-8. */
+    /** Creates a record with a UTF-8 key and value. */
     public static ProducerRecord ofText(String topic, String key, String value) {
         return of(topic, key.getBytes(StandardCharsets.UTF_8), value.getBytes(StandardCharsets.UTF_8));
     }
@@ -89,14 +94,14 @@ public record ProducerRecord(
                 topic, partition, OptionalLong.of(newTimestampMs), key, value, headers, deliveryTimeout);
     }
 
-    /** With one more header. */
+    /** Returns a copy with an additional header. */
     public ProducerRecord header(String name, byte[] content) {
         List<RecordHeader> more = new ArrayList<>(headers);
         more.add(new RecordHeader(name, ByteBuffer.wrap(content)));
         return new ProducerRecord(topic, partition, timestampMs, key, value, more, deliveryTimeout);
     }
 
-    /** With one more header, of text in UTF-8. */
+    /** Returns a copy with an additional header, encoded as UTF-8. */
     public ProducerRecord header(String name, String text) {
         return header(name, text.getBytes(StandardCharsets.UTF_8));
     }
@@ -105,18 +110,21 @@ public record ProducerRecord(
         return new ProducerRecord(topic, partition, timestampMs, key, value, headers, Optional.of(timeout));
     }
 
-    /** Readers get the record then, in queues and in logs; at once if that has passed. At most a year from now. */
+    /**
+     * Delays delivery to consumers and queues until the given time, at most 366 days ahead. A time in the past delivers
+     * the record immediately.
+     */
     public ProducerRecord deliverAt(Instant time) {
         return asking(BrokerHeaders.DELIVER_AT, time.toEpochMilli());
     }
 
-    /** Readers get the record so long after the broker has it, in queues and in logs. At most a year. */
+    /** Delays delivery to consumers and queues by up to 366 days, counted from when the broker receives the record. */
     public ProducerRecord deliverAfter(Duration delay) {
         return asking(BrokerHeaders.DELIVER_AFTER, delay.toMillis());
     }
 
     /**
-     * As {@link #deliverAfter}, by one of the usual steps.
+     * Like {@link #deliverAfter}, with a predefined delay.
      *
      * @param level 1 to 18: 1 s, 5 s, 10 s, 30 s, 1 to 10 minutes, 20 minutes, 30 minutes, 1 hour, 2 hours
      */
@@ -128,17 +136,17 @@ public record ProducerRecord(
     }
 
     /**
-     * Readers get the record again and again, the first time after such a while. Missed times are not made up for.
+     * Delivers the record repeatedly, starting after one period. Missed occurrences are not replayed.
      *
-     * @param period a second at least
+     * @param period the interval, at least one second
      */
     public ProducerRecord every(Duration period) {
         return asking(BrokerHeaders.EVERY, period.toMillis());
     }
 
     /**
-     * Readers get the record whenever the calendar says so. A local time that the clocks skip comes right after the gap, one that they repeat comes
-     * once, and missed times are not made up for.
+     * Delivers the record repeatedly on a cron schedule. A fixed local time skipped by a daylight saving change fires
+     * right after the gap, and one that occurs twice fires once. Missed occurrences are not replayed.
      *
      * @param expression minute, hour, day, month and weekday, such as {@code 0 3 * * 1-5}
      */
@@ -146,22 +154,22 @@ public record ProducerRecord(
         return asking(BrokerHeaders.ZONE, zone.getId()).asking(BrokerHeaders.CRON, expression);
     }
 
-    /** Queues give the record to nobody later than that, from its timestamp on: it becomes a dead letter. */
+    /** Sets a time to live, counted from the record's timestamp. Queues dead-letter the record once it has expired. */
     public ProducerRecord timeToLive(Duration time) {
         return asking(BrokerHeaders.TIME_TO_LIVE, time.toMillis());
     }
 
-    /** Queues with priorities give out records of a higher one first: 0, which is the default, to 9. */
+    /** Sets the priority, from 0 (the default) to 9. Priority queues deliver higher priorities first. */
     public ProducerRecord priority(int level) {
         return asking(BrokerHeaders.PRIORITY, level);
     }
 
-    /** After so many failures queues give the record up, whatever they do with others. */
+    /** Overrides the number of failed attempts after which a queue dead-letters this record. */
     public ProducerRecord attemptsMax(int attempts) {
         return asking(BrokerHeaders.ATTEMPTS_MAX, attempts);
     }
 
-    /** How long queues let the record wait after its first failure, its second and so on; after the last one named always so long. */
+    /** Overrides a queue's retry backoff with one delay per failure. The last delay applies to all further failures. */
     public ProducerRecord retryAfter(Duration... delays) {
         return asking(
                 BrokerHeaders.RETRY,

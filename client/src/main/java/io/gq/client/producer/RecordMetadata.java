@@ -3,8 +3,8 @@ package io.gq.client.producer;
 import io.gq.core.TopicPartition;
 
 /**
- * Where an acknowledged record stands.
+ * The partition and offset of an acknowledged record.
  *
- * @param timestampMs the record's own, or the broker's where the topic keeps the time of the append
+ * @param timestampMs the record's timestamp, or the broker's append time if the topic has {@code timestamp_type=append}
  */
 public record RecordMetadata(TopicPartition topicPartition, long offset, long timestampMs) {}

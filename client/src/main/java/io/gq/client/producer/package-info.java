@@ -1,4 +1,4 @@
-/** Writing records. */
+/** The producer API, for writing records to topics. */
 @NullMarked
 package io.gq.client.producer;
 

@@ -20,8 +20,8 @@ import net.jpountz.lz4.LZ4FrameOutputStream.FLG;
 import org.xerial.snappy.SnappyOutputStream;
 
 /**
- * How the records of a batch are packed. The bytes are those of Kafka's clients: gzip; snappy in the framing of snappy-java; LZ4
- * frames of independent 64 KiB blocks; zstd frames.
+ * The compression codec of a record batch. The formats match those of Kafka clients: gzip, snappy with snappy-java
+ * framing, LZ4 frames of independent 64 KiB blocks, and zstd frames.
  */
 public enum Compression {
     NONE(0),
@@ -52,7 +52,7 @@ public enum Compression {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** The codec of that {@link #label}; upper and lower case are the same. */
+    /** Returns the codec with this {@link #label}, ignoring case. */
     public static Optional<Compression> named(String label) {
         return Arrays.stream(BY_ID)
                 .filter(c -> c.name().equalsIgnoreCase(label))
@@ -70,7 +70,7 @@ public enum Compression {
         return BY_ID[id];
     }
 
-    /** Packs position to limit, which do not move; the answer shares nothing with {@code raw}. */
+    /** Compresses the remaining bytes into a new buffer without changing the position of {@code raw}. */
     public ByteBuffer compress(ByteBuffer raw) {
         BytesOutput source = new BytesOutput(raw.remaining());
         source.write(raw);
@@ -100,11 +100,13 @@ public enum Compression {
     }
 
     /**
-     * Unpacks position to limit, which do not move. {@link #NONE} answers a view of the same bytes, every other codec a new buffer.
+     * Decompresses the remaining bytes without changing the buffer's position. {@link #NONE} returns a view of the
+     * input; other codecs return a new buffer.
      *
-     * @param bytesMax no more memory than about twice this is taken, whatever the bytes claim
-     * @throws CorruptBatchException with MESSAGE_TOO_LARGE where more than {@code bytesMax} would come out, with CORRUPT_BATCH where
-     *     the bytes are none of this codec's
+     * @param bytesMax the maximum output size; memory use stays within about twice this, whatever size the input
+     *     declares
+     * @throws CorruptBatchException MESSAGE_TOO_LARGE if the output exceeds {@code bytesMax}, or CORRUPT_BATCH if the
+     *     input is invalid for this codec
      */
     public ByteBuffer decompress(ByteBuffer packed, int bytesMax) {
         ByteBuffer source = packed.slice();

@@ -5,9 +5,9 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A named value beside a record's own. A record may hold several of one key, in order.
+ * A record header. Headers are ordered, and a record may have several with the same key.
  *
- * @param value position to limit
+ * @param value the remaining bytes of this buffer, or null
  */
 public record RecordHeader(String key, @Nullable ByteBuffer value) {
 

@@ -1,11 +1,11 @@
 package io.gq.core.service;
 
-/** Which replica may answer a read, and what it must know before it does. */
+/** The consistency level of a read. No level returns uncommitted records. */
 public enum ReadLevel {
-    /** Any replica, up to its high watermark, never earlier than the watermark the reader has seen. */
+    /** Any replica serves the read up to its high watermark, never behind the one the reader has already seen. */
     COMMITTED,
-    /** Any replica, after a ReadIndex round: sees everything acknowledged before the call began. */
+    /** Any replica serves the read after a Raft ReadIndex round, so it includes every record acknowledged earlier. */
     LINEARIZABLE,
-    /** The leader, without a round. */
+    /** The leader serves the read without confirming its leadership with a quorum. */
     LEADER
 }
