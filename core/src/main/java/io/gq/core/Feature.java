@@ -18,13 +18,15 @@ public enum Feature {
     /** Records that wait for their time: the entries that hold and deliver them, and what partitions keep of them. */
     DELAYS(2),
     /** Batches known by their content: what entries and partitions say of it. */
-    DEDUPLICATION(2);
+    DEDUPLICATION(2),
+    /** Queue, job and delay tables that are read from the state store, and the commands and queue operations that depend on them. */
+    STORED_TABLES(3);
 
     /** Of the first release, and of every cluster it founded. */
     public static final int LEVEL_FIRST = 1;
 
     /** The highest level this version knows: it understands everything up to it, and nothing above. */
-    public static final int LEVEL_KNOWN = 2;
+    public static final int LEVEL_KNOWN = 3;
 
     private final int level;
 

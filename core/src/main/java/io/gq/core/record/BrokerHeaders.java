@@ -55,6 +55,12 @@ public record BrokerHeaders(
     /** Of a dead letter that was sent back: which one it was. */
     public static final String REDRIVEN = "gq-redriven";
 
+    /** A job's type, by which workers select jobs. */
+    public static final String JOB_TYPE = "gq-job-type";
+
+    /** With any value: the job replaces a cancelled job that has the same key and id. */
+    public static final String REPLACE = "gq-replace";
+
     public static final int PRIORITY_MAX = 9;
     public static final int ATTEMPTS_MAX_MAX = 1_000;
     /** Of every time here. */

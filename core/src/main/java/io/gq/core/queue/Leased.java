@@ -1,0 +1,24 @@
+package io.gq.core.queue;
+
+import java.nio.ByteBuffer;
+
+/**
+ * A range of records that was leased to a worker.
+ *
+ * @param to exclusive; the worker also acknowledges offsets that hold no record
+ * @param token identifies the lease in settlements
+ * @param attempts earlier failed attempts
+ * @param batches read-only, complete record batches that contain the records and possibly others; several ranges may share one buffer
+ */
+public record Leased(
+        int partition, long from, long to, long token, int attempts, Isolation isolation, ByteBuffer batches) {
+
+    /** How a worker keeps a record that may have crashed an earlier worker from harming others. */
+    public enum Isolation {
+        NONE,
+        /** Process no other suspect at the same time. */
+        SUSPECT,
+        /** A suspect on its last attempt: process nothing else at the same time. */
+        EXCLUSIVE
+    }
+}

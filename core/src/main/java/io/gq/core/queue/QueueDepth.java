@@ -1,0 +1,28 @@
+package io.gq.core.queue;
+
+import java.time.Duration;
+
+/**
+ * The number of a queue's records in each state, in one partition.
+ *
+ * @param waiting in retry backoff
+ * @param delayed not yet due
+ * @param dying dead, but not yet copied to the dead-letter topic
+ * @param deadLetters currently dead: {@code dying}, plus the dead letters that were not redriven, discarded or deleted by retention
+ * @param cancelled cancelled jobs that are still within the deduplication window
+ * @param acknowledged acknowledged since the queue was created
+ * @param buried copied to the dead-letter topic since the queue was created
+ * @param oldest the age of the oldest unacknowledged record, or zero
+ */
+public record QueueDepth(
+        int partition,
+        long ready,
+        long leased,
+        long waiting,
+        long delayed,
+        long dying,
+        long deadLetters,
+        long cancelled,
+        long acknowledged,
+        long buried,
+        Duration oldest) {}

@@ -1,0 +1,177 @@
+package io.gq.core.queue;
+
+import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
+import io.gq.core.QueueLimits;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * How a queue delivers its records. The constructor checks nothing, because the controller has to read whatever an earlier version stored;
+ * call {@link #validated} on what a user supplies.
+ *
+ * @param lease how long a worker holds a record unless it extends the lease
+ * @param attemptsMax failed attempts after which a record becomes a dead letter
+ * @param retryFirst the backoff after the first failure; it doubles with each further one
+ * @param retryMax the maximum backoff
+ * @param byKey whether the records of a key are delivered one at a time, in order
+ * @param priorities whether records with a higher priority are delivered first
+ * @param retries the backoff after each failure, of which the last repeats; if empty, the backoff doubles
+ * @param hold the age at which an unacknowledged record becomes a dead letter; zero for no limit
+ * @param jobs whether the queue holds jobs
+ * @param paused whether delivery is suspended
+ */
+public record QueuePolicy(
+        Duration lease,
+        int attemptsMax,
+        Duration retryFirst,
+        Duration retryMax,
+        String deadLetterTopic,
+        boolean byKey,
+        boolean priorities,
+        List<Duration> retries,
+        Duration hold,
+        boolean jobs,
+        QueueLimits limits,
+        boolean paused) {
+
+    /** The longest backoff or delay. */
+    public static final Duration DELAY_MAX = Duration.ofDays(365);
+
+    public static final QueuePolicy DEFAULT = new QueuePolicy(
+            Duration.ofSeconds(30),
+            5,
+            Duration.ofSeconds(1),
+            Duration.ofMinutes(10),
+            "",
+            false,
+            false,
+            List.of(),
+            Duration.ZERO,
+            false,
+            QueueLimits.NONE,
+            false);
+
+    private static final int ATTEMPTS_MAX = 1_000;
+    private static final int RETRIES_MAX = 100;
+
+    public QueuePolicy {
+        retries = List.copyOf(retries);
+    }
+
+    /** @throws BrokerException INVALID_REQUEST if a value is out of range */
+    public QueuePolicy validated() {
+        check("lease", lease, Duration.ofMillis(100), Duration.ofDays(1));
+        check("retry_first", retryFirst, Duration.ofMillis(1), DELAY_MAX);
+        check("retry_max", retryMax, retryFirst, DELAY_MAX);
+        if (retries.size() > RETRIES_MAX) {
+            throw invalid("retry_ms", retries.size() + " values", "at most " + RETRIES_MAX);
+        }
+        retries.forEach(retry -> check("retry_ms", retry, Duration.ofMillis(1), DELAY_MAX));
+        check("hold", hold, Duration.ZERO, Duration.ofDays(10_000));
+        if (attemptsMax < 1 || attemptsMax > ATTEMPTS_MAX) {
+            throw invalid("attempts_max", Integer.toString(attemptsMax), "1 to " + ATTEMPTS_MAX);
+        }
+        if (byKey && limits.keys()) {
+            throw new BrokerException(
+                    ErrorCode.INVALID_REQUEST,
+                    "key_running_max and key_rate cannot be combined with by_key, which already delivers one record per key at a time.");
+        }
+        return this;
+    }
+
+    private static void check(String name, Duration value, Duration min, Duration max) {
+        if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
+            throw invalid(name, value.toMillis() + " ms", min.toMillis() + " to " + max.toMillis() + " ms");
+        }
+    }
+
+    private static BrokerException invalid(String name, String value, String expected) {
+        return new BrokerException(ErrorCode.INVALID_REQUEST, name + ": " + value + " (expected: " + expected + ")");
+    }
+
+    public QueuePolicy withAttempts(Duration newLease, int newAttemptsMax) {
+        return new QueuePolicy(
+                newLease,
+                newAttemptsMax,
+                retryFirst,
+                retryMax,
+                deadLetterTopic,
+                byKey,
+                priorities,
+                retries,
+                hold,
+                jobs,
+                limits,
+                paused);
+    }
+
+    public QueuePolicy withBackoff(Duration first, Duration max, List<Duration> each) {
+        return new QueuePolicy(
+                lease, attemptsMax, first, max, deadLetterTopic, byKey, priorities, each, hold, jobs, limits, paused);
+    }
+
+    public QueuePolicy withOrder(boolean newByKey, boolean newPriorities) {
+        return new QueuePolicy(
+                lease,
+                attemptsMax,
+                retryFirst,
+                retryMax,
+                deadLetterTopic,
+                newByKey,
+                newPriorities,
+                retries,
+                hold,
+                jobs,
+                limits,
+                paused);
+    }
+
+    public QueuePolicy withHold(Duration newHold) {
+        return new QueuePolicy(
+                lease,
+                attemptsMax,
+                retryFirst,
+                retryMax,
+                deadLetterTopic,
+                byKey,
+                priorities,
+                retries,
+                newHold,
+                jobs,
+                limits,
+                paused);
+    }
+
+    public QueuePolicy withLimits(QueueLimits newLimits) {
+        return new QueuePolicy(
+                lease,
+                attemptsMax,
+                retryFirst,
+                retryMax,
+                deadLetterTopic,
+                byKey,
+                priorities,
+                retries,
+                hold,
+                jobs,
+                newLimits,
+                paused);
+    }
+
+    public QueuePolicy withPaused(boolean newPaused) {
+        return new QueuePolicy(
+                lease,
+                attemptsMax,
+                retryFirst,
+                retryMax,
+                deadLetterTopic,
+                byKey,
+                priorities,
+                retries,
+                hold,
+                jobs,
+                limits,
+                newPaused);
+    }
+}

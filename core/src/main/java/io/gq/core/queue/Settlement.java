@@ -1,0 +1,39 @@
+package io.gq.core.queue;
+
+import java.time.Duration;
+
+/**
+ * What a worker or an operator reports about a range of records.
+ *
+ * @param to exclusive
+ * @param token the token of their lease
+ * @param delay for RELEASE and RETRY the time until redelivery, for EXTEND and START the new lease duration; zero for the queue's default
+ * @param text for RETRY and REJECT the cause, for ACKNOWLEDGE the result, for EXTEND the progress
+ */
+public record Settlement(Kind kind, int partition, long from, long to, long token, Duration delay, String text) {
+
+    /** The maximum length of a result, in characters. */
+    public static final int RESULT_MAX = 4_000;
+
+    /** Longer causes and progress reports are shortened to this many characters. */
+    public static final int TEXT_MAX = 500;
+
+    public enum Kind {
+        ACKNOWLEDGE,
+        /** Returns records that were not processed; counts no attempt. */
+        RELEASE,
+        /** Reports a failed attempt. */
+        RETRY,
+        EXTEND,
+        /** Dead-letters the records without further attempts. */
+        REJECT,
+        /** Releases what the lease request with the number {@code token} was granted, because its response was lost. Ignores the offsets. */
+        UNRECEIVED,
+        /** Cancels one record, even if it is leased. Ignores the token. */
+        CANCEL,
+        /** Like EXTEND, and confirms that the worker is about to process the records. See {@link LeaseRequest#confirmsStart}. */
+        START,
+        /** Ends the retry backoff of one record. Ignores the token. */
+        RUN_NOW
+    }
+}
