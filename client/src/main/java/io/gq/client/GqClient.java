@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The entry point of the SDK: a client for one cluster. Producers, consumers and admin clients created from it share
@@ -185,7 +186,11 @@ public final class GqClient implements AutoCloseable {
             return new GqClient(new ClientRuntime(
                     config,
                     new ClientRuntime.Outside(
-                            InstantSource.system(), System::nanoTime, new Random(), Builder::daemons)));
+                            InstantSource.system(),
+                            System::nanoTime,
+                            new Random(),
+                            Builder::daemons,
+                            TimeUnit.NANOSECONDS::sleep)));
         }
 
         private static ThreadFactory daemons(String name) {

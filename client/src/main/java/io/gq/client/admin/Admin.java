@@ -38,7 +38,6 @@ import java.util.concurrent.ExecutionException;
 public final class Admin implements AutoCloseable {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
-    private static final Duration LEADERS_POLL = Duration.ofMillis(200);
 
     private final ClientRuntime runtime;
     private final Duration timeout;
@@ -92,34 +91,36 @@ public final class Admin implements AutoCloseable {
     }
 
     private TopicDescription awaitLeaders(String name, long deadline) {
-        while (true) {
-            TopicDescription topic = listTopics().stream()
-                    .filter(t -> t.name().equals(name))
-                    .findFirst()
-                    .orElseThrow(() -> new GqException(
-                            ErrorCode.UNKNOWN_TOPIC,
-                            "topic: '" + name + "' was deleted (expected: created by this call)"));
-            List<Integer> leaderless = topic.partitions().stream()
-                    .filter(p -> p.leader() == 0)
-                    .map(PartitionDescription::partition)
-                    .toList();
-            if (leaderless.isEmpty()) {
-                return topic;
+        Duration remaining =
+                Duration.ofNanos(deadline - runtime.outside().nanoTime().getAsLong());
+        try {
+            return runtime.retry(remaining, e -> e.code() == ErrorCode.TIMEOUT, () -> requireLeaders(name));
+        } catch (GqException e) {
+            if (e.getCause() instanceof InterruptedException interrupt) {
+                throw new GqException(ErrorCode.OUTCOME_UNKNOWN, "createTopic: interrupted", interrupt);
             }
-            if (runtime.outside().nanoTime().getAsLong() - deadline >= 0) {
-                throw new GqException(
-                        ErrorCode.TIMEOUT,
-                        "topic '" + name + "' is created; " + leaderless.size() + " of "
-                                + topic.partitions().size() + " partitions have no leader yet, the first of them "
-                                + leaderless.get(0) + " (expected: all led within " + timeout.toMillis() + " ms)");
-            }
-            try {
-                Thread.sleep(LEADERS_POLL.toMillis());
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new GqException(ErrorCode.OUTCOME_UNKNOWN, "createTopic: interrupted", e);
-            }
+            throw e;
         }
+    }
+
+    private TopicDescription requireLeaders(String name) {
+        TopicDescription topic = listTopics().stream()
+                .filter(t -> t.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new GqException(
+                        ErrorCode.UNKNOWN_TOPIC, "topic: '" + name + "' was deleted (expected: created by this call)"));
+        List<Integer> leaderless = topic.partitions().stream()
+                .filter(p -> p.leader() == 0)
+                .map(PartitionDescription::partition)
+                .toList();
+        if (leaderless.isEmpty()) {
+            return topic;
+        }
+        throw new GqException(
+                ErrorCode.TIMEOUT,
+                "topic '" + name + "' is created; " + leaderless.size() + " of "
+                        + topic.partitions().size() + " partitions have no leader yet, the first of them "
+                        + leaderless.get(0) + " (expected: all led within " + timeout.toMillis() + " ms)");
     }
 
     /** Deletes a topic and its records, and waits until all live replicas have deleted their files. */

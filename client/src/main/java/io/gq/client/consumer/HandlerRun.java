@@ -3,6 +3,7 @@ package io.gq.client.consumer;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.gq.client.internal.Backoff;
 import io.gq.client.internal.ClientRuntime;
+import io.gq.client.internal.LoopThread;
 import io.gq.core.TopicPartition;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -15,7 +16,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -90,7 +90,7 @@ final class HandlerRun implements Progress {
         this.handler = handler;
         this.order = config.order();
         this.recordsAhead = recordsAhead;
-        this.threads = Executors.newFixedThreadPool(
+        this.threads = LoopThread.callbacks(
                 config.concurrency(), runtime.outside().threads().named("gq-handler"));
         finished.forEach((tp, offset) -> partitions.put(tp, new PartitionWork(offset)));
     }

@@ -5,7 +5,6 @@ import io.gq.client.BrokerAddress;
 import io.gq.client.GqException;
 import io.gq.client.consumer.CommittedOffset;
 import io.gq.client.consumer.Consumer;
-import io.gq.client.internal.Backoff;
 import io.gq.client.internal.ClientRuntime;
 import io.gq.client.internal.Errors;
 import io.gq.client.internal.Futures;
@@ -30,7 +29,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Lists, describes and deletes consumer groups, and resets their offsets. Calls block, for up to 10 s by default. This
@@ -65,24 +63,7 @@ public final class Groups {
         if (!exists()) {
             return List.of();
         }
-        long deadline = now() + timeout.toNanos();
-        Backoff backoff = runtime.newBackoff();
-        while (true) {
-            try {
-                return listed();
-            } catch (GqException e) { // where a leader has just changed the new one cannot tell at once
-                long wait = backoff.nextNanos();
-                if (!e.retriable() || deadline - now() < wait) {
-                    throw e;
-                }
-                runtime.metadata().requestRefresh();
-                LockSupport.parkNanos(wait);
-            }
-        }
-    }
-
-    private long now() {
-        return runtime.outside().nanoTime().getAsLong();
+        return runtime.retry(timeout, this::listed); // a newly elected coordinator cannot respond immediately
     }
 
     private List<GroupSummary> listed() {

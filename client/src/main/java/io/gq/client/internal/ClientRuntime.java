@@ -1,11 +1,16 @@
 package io.gq.client.internal;
 
 import io.gq.client.ClientConfig;
+import io.gq.client.GqException;
+import io.gq.core.ErrorCode;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,7 +37,14 @@ public final class ClientRuntime implements AutoCloseable {
      * @param nanoTime measures waits; has nothing to do with the time of day
      * @param random safe for use by many threads
      */
-    public record Outside(InstantSource clock, LongSupplier nanoTime, RandomGenerator random, NamedThreads threads) {}
+    public record Outside(
+            InstantSource clock, LongSupplier nanoTime, RandomGenerator random, NamedThreads threads, Pause pause) {}
+
+    /** Blocks the calling thread between two attempts. */
+    @FunctionalInterface
+    public interface Pause {
+        void forNanos(long nanos) throws InterruptedException;
+    }
 
     /** Makes threads that carry a name. */
     @FunctionalInterface
@@ -75,6 +87,44 @@ public final class ClientRuntime implements AutoCloseable {
 
     public Backoff newBackoff() {
         return new Backoff(outside.random(), config.retryBackoff(), config.retryBackoffMax());
+    }
+
+    /** Repeats an attempt while its failure is {@linkplain GqException#retriable() retriable}. */
+    public <T> T retry(Duration timeout, Supplier<T> attempt) {
+        return retry(timeout, GqException::retriable, attempt);
+    }
+
+    /**
+     * Repeats an attempt on the calling thread until it succeeds, with backoff and a metadata refresh after each failure. There is
+     * always one attempt, and the last backoff ends at the deadline. Must not be called on the loop thread.
+     *
+     * @throws GqException the first failure that {@code retryIf} rejects, the last failure once the timeout has expired, or TIMEOUT
+     *     if the thread is interrupted during a backoff
+     */
+    public <T> T retry(Duration timeout, Predicate<GqException> retryIf, Supplier<T> attempt) {
+        long deadline = outside.nanoTime().getAsLong() + timeout.toNanos();
+        Backoff backoff = newBackoff();
+        while (true) {
+            try {
+                return attempt.get();
+            } catch (GqException failure) {
+                long remaining = deadline - outside.nanoTime().getAsLong();
+                if (remaining <= 0 || !retryIf.test(failure)) {
+                    throw failure;
+                }
+                metadata.requestRefresh();
+                pause(Math.min(backoff.nextNanos(), remaining), failure);
+            }
+        }
+    }
+
+    private void pause(long nanos, GqException failure) {
+        try {
+            outside.pause().forNanos(nanos);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new GqException(ErrorCode.TIMEOUT, "Interrupted while waiting to retry: " + failure.getMessage(), e);
+        }
     }
 
     /** Closes the child when the client is closed before it. */

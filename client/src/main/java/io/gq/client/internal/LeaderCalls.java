@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 
 /** Calls about a topic that the leaders of its partitions answer; again while there is none, until the time is over. Safe for use by many threads. */
@@ -34,7 +33,7 @@ public final class LeaderCalls {
      * @param partitions those that an answer speaks of
      */
     public <Q, R> List<R> all(MethodDescriptor<Q, R> method, Q request, Function<R, List<Integer>> partitions) {
-        return again(() -> {
+        return runtime.retry(timeout, () -> {
             TopicView view = view();
             TreeMap<Integer, BrokerAddress> leaders = new TreeMap<>();
             for (PartitionView partition : view.partitions()) {
@@ -64,7 +63,7 @@ public final class LeaderCalls {
 
     /** Asks the leader of a partition. */
     public <Q, R> R one(int partition, MethodDescriptor<Q, R> method, Q request) {
-        return again(() -> {
+        return runtime.retry(timeout, () -> {
             TopicView view = view();
             if (partition < 0 || partition >= view.partitions().size()) {
                 throw new GqException(
@@ -86,27 +85,6 @@ public final class LeaderCalls {
 
     private TopicView view() {
         return Futures.join(runtime.metadata().topic(topic, timeout), "metadata of " + topic);
-    }
-
-    private interface Attempt<R> {
-        R run();
-    }
-
-    private <R> R again(Attempt<R> attempt) {
-        long deadline = runtime.outside().nanoTime().getAsLong() + timeout.toNanos();
-        Backoff backoff = runtime.newBackoff();
-        while (true) {
-            try {
-                return attempt.run();
-            } catch (GqException e) {
-                long wait = backoff.nextNanos();
-                if (!e.retriable() || deadline - runtime.outside().nanoTime().getAsLong() < wait) {
-                    throw e;
-                }
-                runtime.metadata().requestRefresh();
-                LockSupport.parkNanos(wait);
-            }
-        }
     }
 
     /** Asks one broker. Cancelling the result cancels the call. */

@@ -62,7 +62,13 @@ public final class LoopThread implements Executor, Scheduler, AutoCloseable {
 
     /** A single thread for callbacks of users; drops nothing that was handed over before its shutdown. */
     public static ExecutorService callbacks(ThreadFactory threads) {
-        return new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), threads);
+        return callbacks(1, threads);
+    }
+
+    /** A fixed number of threads for users' handlers. */
+    public static ExecutorService callbacks(int concurrency, ThreadFactory threads) {
+        return new ThreadPoolExecutor(
+                concurrency, concurrency, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), threads);
     }
 
     private static Cancellable cancellable(Future<?> future) {

@@ -28,7 +28,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.locks.LockSupport;
 
 /** Calls about queues: some any broker answers, the others the leaders of their partitions. Safe for use by many threads. */
 public final class QueueCalls {
@@ -73,8 +72,7 @@ public final class QueueCalls {
 
     /** @throws GqException UNKNOWN_QUEUE */
     public QueueInfo find(String name, Duration timeout) {
-        long patience = now() + PATIENCE.toNanos();
-        while (true) {
+        return runtime.retry(PATIENCE, e -> e.code() == ErrorCode.UNKNOWN_QUEUE, () -> {
             List<QueueInfo> found = any(
                             QueuesGrpc.getListMethod(),
                             ListQueuesRequest.newBuilder().setName(name).build(),
@@ -83,15 +81,8 @@ public final class QueueCalls {
             if (!found.isEmpty()) {
                 return found.get(0);
             }
-            if (now() - patience > 0) {
-                throw new GqException(ErrorCode.UNKNOWN_QUEUE, "queue: '" + name + "' (expected: one that exists)");
-            }
-            LockSupport.parkNanos(PATIENCE.toNanos() / 5);
-        }
-    }
-
-    private long now() {
-        return runtime.outside().nanoTime().getAsLong();
+            throw new GqException(ErrorCode.UNKNOWN_QUEUE, "queue: '" + name + "' (expected: one that exists)");
+        });
     }
 
     private <Q, R> R any(MethodDescriptor<Q, R> method, Q request, Duration timeout) {

@@ -1,11 +1,11 @@
 package io.gq.client.queue;
 
 import io.gq.client.internal.Futures;
+import io.gq.client.internal.LoopThread;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -37,7 +37,7 @@ final class QueueRun {
         this.handler = handler;
         this.concurrency = concurrency;
         this.free = new Semaphore(concurrency);
-        this.threads = Executors.newFixedThreadPool(concurrency, factory);
+        this.threads = LoopThread.callbacks(concurrency, factory);
     }
 
     void run() {

@@ -2,7 +2,6 @@ package io.gq.client.queue;
 
 import io.gq.client.BrokerAddress;
 import io.gq.client.GqException;
-import io.gq.client.internal.Backoff;
 import io.gq.client.internal.ClientRuntime;
 import io.gq.client.internal.ClusterView;
 import io.gq.client.internal.Futures;
@@ -22,7 +21,6 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
 
 /** Makes, shows and deletes queues. Safe for use by many threads; calls wait for their answers. */
 public final class Queues {
@@ -136,9 +134,7 @@ public final class Queues {
 
     /** Asks the brokers until every partition was told of. */
     private SortedMap<Integer, QueueDepth> depth(String name, int partitions) {
-        long deadline = now() + timeout.toNanos();
-        Backoff backoff = runtime.newBackoff();
-        while (true) {
+        return runtime.retry(timeout, anyFailure -> true, () -> {
             SortedMap<Integer, QueueDepth> depths = new TreeMap<>();
             GqException trouble = new GqException(
                     ErrorCode.LEADER_NOT_AVAILABLE, "queue " + name + ": not all of its partitions have a leader");
@@ -151,16 +147,11 @@ public final class Queues {
                     trouble = e;
                 }
             }
-            long wait = backoff.nextNanos();
             if (depths.size() >= partitions) {
                 return depths;
             }
-            if (deadline - now() < wait) {
-                throw trouble;
-            }
-            runtime.metadata().requestRefresh();
-            LockSupport.parkNanos(wait);
-        }
+            throw trouble;
+        });
     }
 
     private List<CompletableFuture<QueueDepthResponse>> askAll(String name) {
@@ -184,9 +175,5 @@ public final class Queues {
                 depth.getAcknowledged(),
                 depth.getBuried(),
                 Duration.ofMillis(depth.getOldestMs()));
-    }
-
-    private long now() {
-        return runtime.outside().nanoTime().getAsLong();
     }
 }

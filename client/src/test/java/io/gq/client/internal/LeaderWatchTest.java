@@ -30,7 +30,8 @@ class LeaderWatchTest {
                     InstantSource.system(),
                     System::nanoTime,
                     RandomGenerator.getDefault(),
-                    name -> task -> new Thread(task, name)));
+                    name -> task -> new Thread(task, name),
+                    LockSupport::parkNanos));
 
     @BeforeEach
     void watchATopic() {
