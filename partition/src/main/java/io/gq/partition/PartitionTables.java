@@ -8,6 +8,7 @@ import io.gq.partition.producer.ProducerStateTable;
 import io.gq.partition.producer.StoredProducers;
 import io.gq.partition.queue.QueueTable;
 import io.gq.partition.table.PartitionTable;
+import io.gq.partition.table.RowTable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -25,6 +26,7 @@ import java.util.stream.Collectors;
 final class PartitionTables {
 
     private final ProducerStateTable producers = new ProducerStateTable();
+    private final RowTable rows;
     private final AppendTimes appendTimes;
     private final QueueTable queues;
     private final DelayTable delays;
@@ -33,6 +35,8 @@ final class PartitionTables {
 
     /** @param more tables beside those that every partition has */
     PartitionTables(GroupId group, StateStore store, PartitionTable... more) {
+        rows = new RowTable(group, store);
+        add(rows);
         appendTimes = new AppendTimes(group, store);
         add(appendTimes);
         add(new StoredProducers(group, store, producers));
@@ -59,6 +63,10 @@ final class PartitionTables {
 
     ProducerStateTable producers() {
         return producers;
+    }
+
+    RowTable rows() {
+        return rows;
     }
 
     QueueTable queues() {
