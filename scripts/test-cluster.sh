@@ -124,10 +124,10 @@ consumed_equals() {
   fi
 }
 
-# The commands of README's tour, those that look around after the others, without starting and stopping.
+# The commands of the README's tour, except those that start and stop the cluster.
 tour_lines() {
   awk '/^## /{ tour = ($0 ~ /^## A tour/) } /^```/{ code = !code; next } tour && code && NF' "$GQ_ROOT/README.md" \
-    | sed 's/[[:space:]][[:space:]]*#.*//' | grep -v -e '^scripts/start-cluster.sh' -e '^scripts/stop-cluster.sh'
+    | grep -v -e '^scripts/start-cluster.sh' -e '^scripts/stop-cluster.sh'
 }
 
 # holds <text> <command>: what the command wrote holds the text.
@@ -143,13 +143,12 @@ answers() {
   return 1
 }
 
-# tour_command <line> <file>: runs it in the project's directory against this cluster, with the file as its real log.
+# tour_command <line>: runs it in the project's directory against this cluster.
 tour_command() {
   local command=$1 address begin
-  command=${command/some-real.log/$(printf %q "$2")}
   command=${command/--replicas 3/--replicas $replicas}
   case $command in
-    scripts/failover-drill.sh*) command="scripts/failover-drill.sh --trials 1 --dir $(printf %q "$DIR")" ;;
+    scripts/failover-drill.sh*) command="$command --dir $(printf %q "$DIR")" ;;
     curl*)
       address=${command##*127.0.0.1:}
       answers $((${address%%/*} + OFFSET)) "/${address#*/}" || fail "tour: $command: not 200 within 30 s: $(head -c 500 "$WORK/consumed")"
@@ -165,11 +164,14 @@ tour_command() {
 tour() {
   local line count=0
   tour_lines > "$WORK/tour"
+  printf 'one\ntwo\nthree\n' > "$WORK/tour-records"
   while IFS= read -r line <&4; do
-    tour_command "$line" "$1"
+    tour_command "$line"
     case $line in
-      *consume*--format*) [ "$(wc -l < "$WORK/consumed")" -eq "$(wc -l < "$WORK/expected")" ] || fail "tour: $line: lines missing" ;;
-      *consume*) consumed_equals "$1" logs ;;
+      *consume*--queue*) holds '^call Ada$' "$line" ;;
+      *consume*) consumed_equals "$WORK/tour-records" logs ;;
+      *describe-group*) holds logs "$line" ;;
+      *"jobs status"*) holds completed "$line"; holds HELLO "$line" ;;
       *failover-drill*) sed 's/^/  /' "$WORK/consumed" >&2 ;;
       *describe-cluster*) holds healthy "$line" ;;
       *describe-topic*) holds LEADER "$line" ;;
@@ -177,7 +179,7 @@ tour() {
     esac
     count=$((count + 1))
   done 4< "$WORK/tour"
-  [ "$count" -ge 8 ] || fail "README.md: $count commands in the tour (expected: 8 or more)"
+  [ "$count" -ge 16 ] || fail "README.md: $count commands in the tour (expected: 16 or more)"
   say "ok: the tour, $count commands"
 }
 
@@ -188,7 +190,7 @@ start
 took start "$begin" "$START_MS_MAX"
 sed 's/^/  /' "$WORK/start.out" >&2
 replicas=$((NODES < 3 ? NODES : 3))
-tour "${files[0]}"
+tour
 if $SHORT; then
   "$GQ_ROOT/scripts/stop-cluster.sh" --dir "$DIR" > /dev/null
   echo "passed: the tour"
