@@ -229,7 +229,7 @@ public final class QueuesEndpoint extends QueuesGrpc.QueuesImplBase {
             case SETTLEMENT_KIND_REJECT -> QueueService.SettlementKind.REJECT;
             case SETTLEMENT_KIND_UNRECEIVED -> QueueService.SettlementKind.UNRECEIVED;
             case SETTLEMENT_KIND_CANCEL -> QueueService.SettlementKind.CANCEL;
-            case SETTLEMENT_KIND_UNSPECIFIED, UNRECOGNIZED ->
+            case SETTLEMENT_KIND_START, SETTLEMENT_KIND_RUN_NOW, SETTLEMENT_KIND_UNSPECIFIED, UNRECOGNIZED ->
                 throw new BrokerException(
                         ErrorCode.INVALID_REQUEST,
                         "settlement: " + settlement.getKindValue() + " (expected: a kind that this version knows)");
