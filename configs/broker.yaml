@@ -1,55 +1,70 @@
-# Every option of a gq broker, with its meaning, unit and default. A node runs without any file: what stands here is what it
-# takes by itself. Keep in your own file only what differs, as broker1.yaml to broker3.yaml do.
+# Every broker setting with its default value. A broker needs no configuration file; in your own, list only the settings
+# that you change, as broker1.yaml to broker3.yaml do.
 #
-# A value is taken from the first of: flag, environment, file, default. One name in three spellings:
-#   storage.flusher_threads in a file, GQ_STORAGE_FLUSHER_THREADS in the environment, --set storage.flusher_threads=8 as a flag.
-# The field of a listener goes by the listener's name: listeners.grpc.bind, GQ_LISTENERS_GRPC_BIND.
-# Lists are written with commas in the environment and in flags: GQ_CONTROLLERS=1@a:9092,2@b:9092,3@c:9092
+# Flags override environment variables, which override the file. The same setting in each:
+#   file         storage.flusher_threads
+#   environment  GQ_STORAGE_FLUSHER_THREADS
+#   flag         --set storage.flusher_threads=8
+# Listener settings include the listener's name: listeners.grpc.bind, GQ_LISTENERS_GRPC_BIND.
+# In flags and environment variables, lists are comma-separated: GQ_CONTROLLERS=1@a:9092,2@b:9092,3@c:9092
 #
-# Durations: a whole number and ms, s, m, h or d. Sizes: bytes, or KB, MB, GB, TB (powers of 1024).
-# `gq-broker --print-config` prints the settings in force and where each of them comes from.
+# A duration is an integer followed by ms, s, m, h or d. A size is in bytes, or KB, MB, GB or TB (powers of 1024).
+# `gq-broker --print-config` prints the effective settings and the source of each.
 
 # --- Identity -------------------------------------------------------------------------------------------------------------
 
-# A name for people: a label on metrics. Text, may be empty.
+# Name of the cluster, added to every metric as the cluster label. May be empty.
 cluster_name: ""
-# This node's number, from 1 on; never given to another machine's data.
+# Unique ID of this broker, starting at 1. A data directory belongs to one ID; never reuse the ID for another machine's
+# data.
 node_id: 1
-# Where the machine stands; replicas of a partition are spread over racks. Text, may be empty.
+# Rack or availability zone of this broker. The replicas of a partition are spread across racks. May be empty.
 rack: ""
-# Directory of everything the node stores. Made on first start, used by one process at a time.
+# Directory for all of the broker's data. It is created on the first start and can be used by one process at a time.
 data_dir: data/broker1
-# Directory of the broker's log file (broker.log). Empty: the log goes to standard output.
+# Directory for the log file, broker.log. If empty, the broker logs to standard output.
 log_dir: ""
-# The nodes that vote on cluster metadata, as <node id>@<host>:<gRPC port>. The same list on every node; one, three or five of them.
-# A first start needs all of them.
+# The one, three or five brokers that vote on cluster metadata, each as ID@HOST:PORT with its gRPC port. Use the same
+# list on every broker. All of them must be running when the cluster first starts.
 controllers: ["1@127.0.0.1:9092"]
 
 # --- Connections ----------------------------------------------------------------------------------------------------------
 
-# true lets every listener without TLS be reachable from other machines: anyone on the network can then read, write and delete.
-# One listener alone is let out by its own insecure, e.g. http for a metrics server (GQ_LISTENERS_HTTP_INSECURE=true).
+# Allows all plaintext listeners to bind to non-loopback addresses. Anyone on the network can then read, write and
+# delete data. To expose only one listener, set its own insecure field instead, such as GQ_LISTENERS_HTTP_INSECURE=true
+# for Prometheus.
 insecure: false
-# Common names of the brokers' certificates. Needed where gRPC or Raft speak TLS: only they may call what brokers call on each other.
+# Common names of the brokers' certificates. Required if gRPC or Raft use TLS. Only these identities may call the
+# broker-to-broker API.
 peer_identities: []
 
-# grpc (clients and brokers), raft (partitions), raft_replicated (partitions of topics with durability=replicated), controller (Raft of
-# the metadata) and http (metrics, health) are always there. A listener of any other name serves gRPC too and needs at least a bind.
-#   bind        host:port to listen at, a host name without _; IPv6 as [::1]:9092; 0.0.0.0 for every address (then advertised is needed)
-#   advertised  host:port others are told to connect to; empty: same as bind
-#   protocol    plaintext | tls; http is always plaintext
-#   insecure    true: may be reachable from other machines without TLS
-#   tls         PEM files, read at start. ca_file signs the other side's certificates (empty: the machine's trust store);
-#               client_auth: none | optional | required. The three Raft ones need ca_file and client_auth: required; grpc needs
-#               optional at least. Brokers show the certificate of their grpc listener when they call each other, so it has to be
-#               good for servers and for clients, and for the host in advertised and in controllers.
+# Five listeners always exist: grpc (clients and brokers), raft (partitions), raft_replicated (partitions of topics with
+# durability=replicated), controller (Raft for the cluster metadata) and http (metrics and health checks). A listener
+# with any other name also serves gRPC, and needs at least a bind address. All listeners have the same fields.
 listeners:
   - name: grpc
+    # Address to listen on, as HOST:PORT. Host names must not contain underscores. Write IPv6 addresses as [::1]:9092.
+    # 0.0.0.0 listens on all interfaces and requires advertised.
     bind: 127.0.0.1:9092
+    # Address that clients and other brokers connect to. If empty, bind is used.
     advertised: ""
+    # Either plaintext or tls. The http listener supports only plaintext.
     protocol: plaintext
+    # Allows this listener to bind to a non-loopback address without TLS.
     insecure: false
-    tls: {cert_file: "", key_file: "", ca_file: "", client_auth: required}
+    tls:
+      # Certificate in PEM format, read at startup. A broker also presents its grpc certificate when it calls other
+      # brokers, so that one must be valid for server and client authentication, and for the hosts in advertised and
+      # controllers.
+      cert_file: ""
+      # Private key of the certificate in PEM format, read at startup.
+      key_file: ""
+      # CA that signs the other side's certificates, in PEM format. If empty, the system trust store is used. The three
+      # Raft listeners require it for TLS.
+      ca_file: ""
+      # Whether clients must present a certificate: none, optional or required. The three Raft listeners need required;
+      # grpc needs optional or required.
+      client_auth: required
   - name: raft
     bind: 127.0.0.1:8001
     advertised: ""
@@ -75,236 +90,269 @@ listeners:
     insecure: false
     tls: {cert_file: "", key_file: "", ca_file: "", client_auth: required}
 
-# Limits of each gRPC listener.
+# Limits that apply to each gRPC listener.
 server:
-  # Open connections; a further one is closed at once.
+  # Maximum number of open connections. Further connections are closed immediately.
   connections_max: 10000
-  # Concurrent calls of one connection.
+  # Maximum number of concurrent calls per connection.
   calls_per_connection_max: 256
-  # Size of the headers of one call.
+  # Maximum size of a call's headers.
   header_bytes_max: 8KB
-  # A connection without a call is closed after this.
+  # A connection with no calls is closed after this long.
   connection_idle_timeout: 30m
-  # Silence after which the broker asks whether the other side is still there, at least 10s (a shorter one counts as 10s), and how long it
-  # waits for the answer.
+  # Idle time after which the broker sends a keepalive ping. Values below 10s are treated as 10s.
   keepalive_interval: 30s
+  # How long the broker waits for the response to a keepalive ping.
   keepalive_timeout: 10s
-  # A client that asks more often than this is disconnected.
+  # Minimum interval between a client's keepalive pings. A client that pings more often is disconnected.
   keepalive_min: 5s
-  # Time for TLS and HTTP/2 to be agreed on.
+  # Time limit for the TLS and HTTP/2 handshakes.
   handshake_timeout: 5s
-  # Threads that run calls.
+  # Number of threads that handle calls.
   executor_threads: 4
 
 # --- Produce and fetch ----------------------------------------------------------------------------------------------------
 
-# Largest record batch taken, header included, packed as it is sent. At most 1984KB: it has to fit one Raft append (2 MB) with
-# headers. A topic may set less, and no more. The same on all nodes.
+# Maximum size of a record batch after compression, including its header. At most 1984KB, so that it fits in one 2MB
+# Raft append. A topic can set a lower limit, but not a higher one. Use the same value on every broker.
 max_message_size: 1MB
 
+# Timeouts and backpressure for produce requests. When a byte limit is reached, the broker stops reading from the
+# affected connections until it has sent responses.
 produce:
-  # How long a request that names no time waits for its batch to be committed, and the most a request may ask for. Then it is
-  # answered TIMEOUT; the batch goes on and may still be appended.
+  # How long a request without its own timeout waits for the commit. It then fails with TIMEOUT, but the batch may still
+  # be appended.
   timeout: 30s
+  # Maximum timeout that a request can specify.
   timeout_max: 10m
-  # Bytes taken from the network and not answered yet: of one connection, of one partition, of the whole broker. Above a limit the
-  # broker stops reading from the connections concerned until answers have gone out.
+  # Maximum bytes received but not yet acknowledged, per connection.
   connection_bytes_max: 16MB
+  # Maximum bytes received but not yet acknowledged, per partition.
   partition_bytes_max: 32MB
+  # Maximum bytes received but not yet acknowledged, for the whole broker.
   process_bytes_max: 128MB
 
+# Limits for fetch requests. A single batch that exceeds a response size limit is still returned.
 fetch:
-  # Longest long poll.
+  # Maximum duration of a long poll.
   wait_max: 30s
-  # Bytes of one answer, over all its partitions, and of one partition in it. One larger batch still passes.
-  # Above 60MB the limit is 60MB: clients take no larger answer.
+  # Maximum size of a response across all its partitions. Values above 60MB, the most that clients accept, are treated
+  # as 60MB.
   response_bytes_max: 8MB
+  # Maximum bytes per partition in a response.
   partition_bytes_max: 4MB
-  # Partitions in one request.
+  # Maximum number of partitions in a request.
   partitions_max: 1000
-  # Answers made and not written out yet: of one connection, of the whole broker. Above a limit a fetch is answered THROTTLED.
+  # Maximum bytes of responses waiting to be sent, per connection. Above it, fetches fail with THROTTLED.
   connection_bytes_max: 32MB
+  # Maximum bytes of responses waiting to be sent, for the whole broker. Above it, fetches fail with THROTTLED.
   process_bytes_max: 128MB
-  # false: reads at level committed are answered by leaders only.
+  # Allows followers to serve reads at the committed level. If false, only leaders do.
   follower_reads: true
 
-# How batches waiting at a led partition become Raft entries.
+# How a partition leader combines record batches into Raft entries.
 append:
-  # Waiting batches are put together up to this size. At most 1984KB.
+  # Waiting batches are combined into one entry up to this size. At most 1984KB.
   entry_bytes_max: 1MB
-  # While an entry is in flight, the next one waits for so much, or until nothing is in flight: an entry costs the same whatever its size. 0: never waits.
+  # While an entry is in flight, the next one waits until it reaches this size or nothing is in flight, because every
+  # entry has a fixed cost. 0 disables the wait.
   entry_bytes_min: 512KB
-  # And up to so many of them. At most 4096.
+  # Maximum number of batches per entry. At most 4096.
   entry_batches_max: 4096
-  # Entries proposed and not committed yet, of one partition. raft.pending_bytes_max has to hold so many of the largest size.
+  # Maximum number of uncommitted entries per partition. raft.pending_bytes_max must be large enough for this many
+  # entries of the maximum size.
   entries_in_flight_max: 8
-  # An entry with batches up to this size lies in the Raft log as well as in its segment, so that the log's sync is the only one it waits for; the segment
-  # is synced with the next checkpoint. At most 4KB; 0: none.
+  # Payloads up to this size are written to the Raft log as well as the segment, so they need only one fsync; the
+  # segment is synced at the next checkpoint. At most 4KB. 0 disables this.
   inline_bytes_max: 1KB
-  # Batches waiting for their entry, of one partition; above it a produce is answered THROTTLED.
+  # Maximum bytes of batches waiting for an entry, per partition. Above it, produce requests fail with THROTTLED.
   queue_bytes_max: 32MB
 
 # --- Disk -----------------------------------------------------------------------------------------------------------------
 
+# Disk usage and caches.
 storage:
-  # Segments grow on disk in steps: 64 KB first, each as large as what the segment holds, at most this.
+  # Maximum step by which a segment file grows. Steps start at 64KB and then match the segment's current size.
   preallocate_bytes: 4MB
-  # Syncs (fdatasync) of partitions' segments and Raft logs under way at a time, all partitions together; those of elections and of the
-  # small tables are not held up. More are good for a disk that does many at once, as far as the
-  # kernel lets it: Linux' writeback throttling (/sys/block/<device>/queue/wbt_lat_usec) makes hundreds of them wait for each other.
+  # Maximum number of concurrent fdatasync calls on segments and Raft logs, across all partitions. Elections and the
+  # state store are exempt. Raise it for disks that handle many syncs in parallel, but note that Linux writeback
+  # throttling (/sys/block/DEVICE/queue/wbt_lat_usec) makes hundreds of them wait for each other.
   syncs_max: 4
-  # Threads that delete files and sync those nobody waits for, for all partitions together; what is acknowledged is synced by each
-  # partition's own log.
+  # Number of threads that delete and sync files in the background, shared by all partitions. The syncs that
+  # acknowledgements wait for do not use them.
   flusher_threads: 4
-  # Memory for the small tables (producers, checkpoints): changes not written out yet, and what is kept for reading, which holds
-  # the former too.
+  # Memory for unflushed writes to the state store (RocksDB), which holds tables such as producer state and checkpoints.
   write_cache_bytes: 16MB
+  # Total cache memory of the state store, including write_cache_bytes.
   read_cache_bytes: 24MB
-  # How often retention is looked at.
+  # Interval between retention checks.
   cleanup_interval: 1m
-  # What the record batches of all replicas on this node may take: it behaves as if its disk had no more room for them, so the reserve
-  # below counts here too. Followers still take what their leader has committed, so the limit should be about the same on all nodes.
-  # 0: as much as there is.
+  # Quota for the record batches of all replicas on this broker. It is treated like the size of the disk, so
+  # disk_reserve_bytes applies to it too. Followers still accept what their leader has committed, so use a similar value
+  # on every broker. 0 is unlimited.
   stored_bytes_max: 0
-  # Free space below which leaders go to brokers with room, and produce is refused with DISK_FULL where too few have any; it resumes by
-  # itself once a tenth more than this is free.
+  # Minimum free space. Below it, leadership moves to brokers with space, and produce requests fail with DISK_FULL if
+  # too few replicas have any. Writes resume automatically once free space is 10% above this value.
   disk_reserve_bytes: 512MB
-  # How often free space is looked at.
+  # Interval between free space checks.
   disk_check_interval: 1s
 
-# Stored records are read again from the disk in the background and held against their checksums, past the page cache. A replica that is
-# damaged is set aside and rebuilt from its peers; where it leads it hands over first. See docs/verify.md.
+# The background scrub reads stored records from disk, bypassing the page cache, and verifies their checksums. A damaged
+# replica gives up leadership, is quarantined and is rebuilt from its peers. See docs/verify.md.
 scrub:
-  # Read a second, over all partitions of this broker. 0: off. 2MB get through 1 TB in six days.
+  # Read rate across all partitions of this broker. At 2MB, 1TB takes six days. 0 disables the scrub.
   bytes_per_second: 2MB
-  # From the begin of one round through all partitions to the begin of the next; a round that takes longer is followed at once.
+  # Time between the starts of two passes. If a pass takes longer, the next one starts immediately.
   interval: 7d
 
 # --- Raft and the cluster -------------------------------------------------------------------------------------------------
 
+# Raft timeouts and log sizes. The liveness mesh usually triggers an election long before an election timeout does. The
+# timeouts cover failures that the mesh cannot detect, and are long enough for busy machines.
 raft:
-  # A follower that hears nothing from its leader stands for election after a random time between these; the leader sends
-  # heartbeats every half of the lower one. First for partitions, then for the controller group.
-  # The liveness mesh below elects much sooner; these are for what it does not see, and long enough for busy machines.
+  # Lower bound of the random time after which a partition's follower starts an election if it receives nothing from the
+  # leader. Leaders send heartbeats at half this interval.
   election_timeout_min: 2s
+  # Upper bound of the election timeout for partitions.
   election_timeout_max: 4s
+  # Lower bound of the election timeout for the controller.
   controller_election_timeout_min: 2s
+  # Upper bound of the election timeout for the controller.
   controller_election_timeout_max: 4s
-  # One call between brokers.
+  # Timeout of a Raft request between brokers.
   request_timeout: 1s
-  # How long a new member may stay without progress before it is given up.
+  # Adding a replica is aborted if it makes no progress for this long.
   catch_up_timeout: 30s
-  # Entries between checkpoints that let go of the Raft log: a broker that was killed goes through what came after the last one of each
-  # partition when it starts. And entries kept before the checkpoint for followers that have not got them yet; one further behind copies.
+  # Number of entries between a partition's checkpoints, which allow the Raft log to be trimmed. After a crash, the
+  # broker replays the entries since the last checkpoint.
   snapshot_entries: 2000
+  # Number of entries retained before the checkpoint for lagging followers. A follower that is further behind receives a
+  # snapshot.
   log_entries_kept: 20000
-  # A file of the Raft log of one group. It holds headers only; payload that was trimmed leaves the disk when the file that names it
-  # has gone, so this is small.
+  # Size of a Raft log file. The log holds entry headers, and payloads up to append.inline_bytes_max. Keep it small:
+  # deleted records stay on disk until the log file that refers to them is removed.
   log_segment_bytes: 64KB
-  # Entries between checkpoints of the controller group.
+  # Number of entries between the controller's checkpoints.
   controller_snapshot_entries: 2000
-  # Entries of one partition that wait for their commit, and their bytes; what is above is answered THROTTLED. At most 256MB.
+  # Maximum number of entries waiting to be committed, per partition. Above it, requests fail with THROTTLED.
   pending_entries_max: 1024
+  # Maximum bytes of entries waiting to be committed, per partition. Above it, requests fail with THROTTLED. At most
+  # 256MB.
   pending_bytes_max: 32MB
 
+# Broker membership.
 cluster:
-  # Each broker to each other one.
+  # Interval between the heartbeats that each broker sends to every other broker.
   heartbeat_interval: 500ms
-  # A broker silent for this long is marked as failed. At least three heartbeat intervals.
+  # A broker that sends no heartbeat for this long is marked as failed. At least three heartbeat intervals.
   broker_session_timeout: 6s
-  # A call to another broker: a change of metadata, a forwarded admin call.
+  # Timeout of a request to another broker, such as a metadata change or a forwarded admin request.
   request_timeout: 10s
 
-# The liveness mesh: brokers tell each other that they run, and the followers of a broker that fell silent elect new leaders at once.
+# The liveness mesh provides fast failover. Brokers exchange beacons, and when one stops sending them, the partitions it
+# led elect new leaders immediately.
 mesh:
-  # Each broker to each other one.
+  # Interval between the beacons that each broker sends to every other broker.
   beacon_interval: 50ms
-  # Silence after which a broker is held for dead. At least three beacon intervals. A connection that breaks counts at once.
+  # A broker that sends no beacon for this long is considered dead. At least three beacon intervals. A broken connection
+  # counts immediately.
   silence: 250ms
-  # Where beacons come unevenly, as on busy machines, the limit rises to twice the longest gap of late, at most to this.
+  # If beacons arrive irregularly, as on busy machines, the limit rises to twice the longest recent gap, up to this
+  # value.
   silence_max: 1s
-  # A broker whose disk has written nothing for so long, though something waits, asks the others to lead in its place until it writes again.
+  # A broker whose pending disk writes make no progress for this long gives up leadership until they resume.
   disk_stall: 1500ms
-  # The most up-to-date replica stands for election first, the next one so much later, and so on.
+  # Delay between successive candidates in a failover. The most up-to-date replica goes first.
   election_stagger: 300ms
-  # Elections that one broker has under way at a time.
+  # Maximum number of concurrent failover elections per broker.
   elections_max: 16
 
-# Leaders come back to the first replica of their partition, the preferred leader, when its broker is back.
+# Leader balancing returns leadership to each partition's preferred leader, which is its first replica.
 balance:
-  # By themselves; else only by gq-admin balance-leaders.
+  # Balances leaders automatically. If false, run gq-admin balance-leaders.
   enabled: true
-  # The preferred leader has to be there, and caught up, for this long. A leader moved by gq-admin transfer-leader comes back as well.
+  # How long the preferred leader must be available and caught up before leadership returns to it. This also reverts
+  # gq-admin transfer-leader.
   delay: 10s
-  # Each broker looks this often at the partitions it leads.
+  # How often each broker checks the partitions it leads.
   interval: 1s
-  # Moves that one broker has under way at a time.
+  # Maximum number of concurrent leadership transfers per broker.
   moves_max: 2
 
-# What a partition remembers of idempotent producers, so that a repeated batch is recognised.
+# State that each partition keeps about idempotent producers in order to recognize retried batches.
 producers:
-  # Producers remembered by one partition; the one silent longest is forgotten first, and a batch that it repeats afterwards is appended once more. So
-  # let it be more than write to one partition within a delivery timeout.
+  # Maximum number of producers tracked per partition. The least recently active one is evicted first, and a batch that
+  # it then retries is appended again. Keep this above the number of producers that write to one partition within a
+  # delivery timeout.
   count_max: 10000
-  # A producer silent for this long is forgotten.
+  # A producer's state is removed after it has been inactive for this long.
   expiry: 7d
-  # Producer ids a broker takes from the controller at a time.
+  # Number of producer IDs that a broker reserves from the controller at a time.
   id_block: 1000
 
 # Consumer groups.
 groups:
-  # They are spread over so many partitions of a topic of their own, each with a leader that coordinates its share. Counts when the first group is made,
-  # and stays.
+  # Number of partitions of the internal topic that stores consumer groups. The leader of each coordinates the groups
+  # stored in it. The value is fixed when the first group is created.
   shards: 16
 
 # --- Topics ---------------------------------------------------------------------------------------------------------------
 
-# What a topic gets that does not say otherwise. The same on all nodes: each one goes by its own file, so replicas of one topic would
-# differ otherwise.
+# Defaults for topics. Use the same values on every broker: each one reads its own configuration, so the replicas of a
+# topic would otherwise behave differently.
 topics:
+  # Number of partitions of a new topic.
   partitions: 1
+  # Replication factor of a new topic.
   replicas: 3
-  # Most partitions of one topic.
+  # Maximum number of partitions per topic.
   partitions_max: 1000
-  # Records appended longer ago than this are deleted, whatever time they carry, a part of it late (an eighth or so). Only while this
-  # node's clock agrees with those of most brokers; a line in the log says where it does not. 0s: kept for ever.
+  # Records appended longer ago than this are deleted, regardless of their timestamps. Deletion can be late by about an
+  # eighth of this time. It pauses, with a warning in the log, while this broker's clock disagrees with the majority of
+  # brokers. 0s keeps records forever.
   retention: 7d
-  # A partition larger than this loses its oldest segments, which are kept small beside it. 0: no limit.
+  # A partition's oldest segments are deleted when it exceeds this size. Segments are kept small relative to it. 0 is
+  # unlimited.
   retention_bytes: 0
   # A segment is sealed at this size. At most 1GB.
   segment_bytes: 256MB
-  # A segment is sealed when its first record is older than this, too. segment_ms of a topic.
+  # A segment is also sealed when its first record is older than this. The topic setting is segment_ms.
   segment_age: 7d
-  # Whether records carry their producer's time or the time they were appended: create | append
+  # Whether records carry the producer's timestamp (create) or the time the broker appended them (append).
   timestamp_type: create
-  # How producers pack batches unless they are told otherwise: none | gzip | snappy | lz4 | zstd. producer: not at all.
-  # The broker itself never packs anew.
+  # Codec used by producers that do not choose one: none, gzip, snappy, lz4 or zstd. With producer, they do not
+  # compress. The broker never recompresses.
   compression_type: producer
 
-# --- Watching it ----------------------------------------------------------------------------------------------------------
+# --- Operations -----------------------------------------------------------------------------------------------------------
 
-# /health/live, /health/ready and the metrics, on the listener http.
+# Health checks and metrics, served by the http listener.
 http:
+  # Enables the http listener, which serves /health/live, /health/ready and the metrics.
   enabled: true
+  # Serves metrics in the Prometheus text format.
   metrics_enabled: true
-  # Metrics in the Prometheus text format.
+  # URL path of the metrics.
   metrics_path: /metrics
 
+# The broker's own log. The rotation settings apply only if log_dir is set.
 logging:
-  # trace | debug | info | warn | error
+  # Minimum log level: trace, debug, info, warn or error.
   level: info
-  # text | json
+  # Log format: text or json.
   format: text
-  # Where log_dir is set: a file is closed at this size, so many closed ones are kept, none older than this (whole days), closed ones are
-  # gzipped.
+  # The log file is rotated at this size.
   file_bytes_max: 64MB
+  # Maximum number of rotated files to keep.
   files_max: 10
+  # Rotated files older than this are deleted. Counted in whole days.
   age_max: 14d
+  # Compresses rotated files with gzip.
   compress: true
 
-# A graceful stop (SIGTERM).
+# Graceful shutdown on SIGTERM.
 shutdown:
-  # For all of it; what still runs then is cut off.
+  # Time limit for the whole shutdown. Anything still running is then aborted.
   timeout: 30s
-  # Of it, for handing led partitions to other brokers.
+  # The part of that time allowed for transferring leadership to other brokers.
   transfer_timeout: 10s
