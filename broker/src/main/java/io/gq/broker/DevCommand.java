@@ -32,7 +32,12 @@ import picocli.CommandLine.Option;
         name = "dev",
         customSynopsis = "gq dev [--dir=DIR | --ephemeral] [--port-offset=N] [--set=KEY=VALUE]...",
         mixinStandardHelpOptions = true,
-        description = "Runs one broker for development, until Ctrl-C.")
+        sortOptions = false,
+        descriptionHeading = "%n",
+        optionListHeading = "%nOptions:%n",
+        footerHeading = "%nExamples:%n",
+        footer = "  gq dev --ephemeral",
+        description = {"Run a single broker for development.", "The broker runs until you press Ctrl-C."})
 final class DevCommand implements Callable<Integer> {
 
     static final int GRPC_PORT = 9092;
@@ -41,16 +46,25 @@ final class DevCommand implements Callable<Integer> {
     private static final int OK = 0;
     private static final int ERROR = 1;
 
-    @Option(names = "--dir", paramLabel = "DIR", description = "Where data and log stay. Default: gq-data.")
+    @Option(
+            names = "--dir",
+            paramLabel = "DIR",
+            description = "Directory for the data and the log file. Default: gq-data.")
     private Path dir = Path.of("gq-data");
 
-    @Option(names = "--ephemeral", description = "Begins empty and leaves nothing.")
+    @Option(names = "--ephemeral", description = "Use a temporary directory and delete it on exit.")
     private boolean ephemeral;
 
-    @Option(names = "--port-offset", paramLabel = "N", description = "Added to each port: 9092 and 8081 by default.")
+    @Option(
+            names = "--port-offset",
+            paramLabel = "N",
+            description = "Add N to every port, including 9092 (clients) and 8081 (HTTP).")
     private int portOffset;
 
-    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "Sets one option of configs/broker.yaml.")
+    @Option(
+            names = "--set",
+            paramLabel = "KEY=VALUE",
+            description = "Override a broker setting; see configs/broker.yaml. May be repeated.")
     private List<String> set = new ArrayList<>();
 
     private final PrintStream out = System.out;
@@ -111,8 +125,8 @@ final class DevCommand implements Callable<Integer> {
 
     private void greet(BrokerConfig config, Path home) {
         String bootstrap = config.listener(Listener.GRPC).advertised().toString();
-        out.println("gq " + Version.NUMBER + " is ready; Ctrl-C ends it"
-                + (ephemeral ? " and deletes its data" : ", the data stays in " + home));
+        out.println("gq " + Version.NUMBER + " is ready; Ctrl-C stops it"
+                + (ephemeral ? " and deletes its data" : " and keeps its data in " + home));
         out.println("  clients  " + bootstrap);
         if (config.http().enabled()) {
             out.println("  metrics  http://" + config.listener(Listener.HTTP).advertised()
@@ -126,7 +140,7 @@ final class DevCommand implements Callable<Integer> {
 
     private static String hint(BrokerException e) {
         return switch (e.code()) {
-            case ADDRESS_IN_USE -> "stop what listens there, or use --port-offset 100";
+            case ADDRESS_IN_USE -> "stop the process that uses the port, or use --port-offset 100";
             case DATA_DIR_IN_USE -> "stop the other broker, or use another --dir";
             default -> e.code().hint();
         };

@@ -74,8 +74,7 @@ public final class EmbeddedBroker implements AutoCloseable {
             if (!broker.awaitReady(PATIENCE)) {
                 throw new BrokerException(
                         ErrorCode.NOT_READY,
-                        "broker: not ready after " + PATIENCE.toSeconds() + " s (expected: ready; see "
-                                + LoneBroker.log(home) + ")");
+                        "the broker was not ready after " + PATIENCE.toSeconds() + " s; see " + LoneBroker.log(home));
             }
         } catch (BrokerException | InterruptedException e) {
             broker.close();

@@ -204,8 +204,8 @@ final class Joining {
                 .ifPresent(id -> {
                     throw new BrokerException(
                             ErrorCode.CLUSTER_MISMATCH,
-                            "cluster of data_dir " + runtime.config().dataDir() + ": " + membership.clusterId()
-                                    + " (expected: " + id + ", the cluster of controller node " + controller + ")");
+                            "data_dir " + runtime.config().dataDir() + " belongs to cluster " + membership.clusterId()
+                                    + ", but controller node " + controller + " belongs to cluster " + id);
                 }));
         Set<NodeId> others = new HashSet<>(addresses.controllers().keySet());
         others.remove(runtime.node());

@@ -19,17 +19,22 @@ import picocli.CommandLine.Option;
 /** The broker as a process: reads its settings, runs until SIGTERM or SIGINT, hands its leaders over and stops. */
 @Command(
         name = "gq-broker",
-        description = "Runs a gq broker until it is told to stop.",
+        customSynopsis = "gq-broker [OPTIONS]",
+        description = {
+            "Run a gq broker until it receives SIGTERM or SIGINT.",
+            "Flags override environment variables, which override the configuration file. For example,"
+                    + " storage.flusher_threads in the file is GQ_STORAGE_FLUSHER_THREADS in the environment and"
+                    + " --set storage.flusher_threads=8 as a flag. configs/broker.yaml describes every setting."
+        },
         mixinStandardHelpOptions = true,
+        sortOptions = false,
+        descriptionHeading = "%n",
+        optionListHeading = "%nOptions:%n",
+        footerHeading = "%nExamples:%n",
+        commandListHeading = "%nCommands:%n",
         version = "gq " + Broker.VERSION,
         subcommands = DevCommand.class,
-        footer = {
-            "",
-            "A setting is taken from the first of: flag, environment variable, file, default.",
-            "storage.flusher_threads in the file is GQ_STORAGE_FLUSHER_THREADS in the",
-            "environment and --set storage.flusher_threads=8 as a flag.",
-            "configs/broker.yaml lists all of them.",
-        })
+        footer = {"  gq-broker --config configs/broker1.yaml", "  gq-broker --set logging.level=debug --print-config"})
 public final class Main implements Callable<Integer> {
 
     private static final Logger LOG = LoggerFactory.getLogger(Main.class);
@@ -39,21 +44,19 @@ public final class Main implements Callable<Integer> {
     @Option(
             names = {"-c", "--config"},
             paramLabel = "FILE",
-            description = "YAML file with settings (environment: GQ_CONFIG).")
+            description = "YAML configuration file (environment: GQ_CONFIG).")
     private @Nullable Path config;
 
-    @Option(names = "--node-id", paramLabel = "N", description = "Same as --set node_id=N.")
+    @Option(names = "--node-id", paramLabel = "N", description = "ID of this broker. Same as --set node_id=N.")
     private @Nullable String nodeId;
 
-    @Option(names = "--data-dir", paramLabel = "DIR", description = "Same as --set data_dir=DIR.")
+    @Option(names = "--data-dir", paramLabel = "DIR", description = "Data directory. Same as --set data_dir=DIR.")
     private @Nullable String dataDir;
 
-    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "Sets one option; may be repeated.")
+    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "Override a setting. May be repeated.")
     private List<String> set = new ArrayList<>();
 
-    @Option(
-            names = "--print-config",
-            description = "Prints the settings in force and where each comes from, then exits.")
+    @Option(names = "--print-config", description = "Print the effective settings and the source of each, then exit.")
     private boolean printConfig;
 
     private Main() {}

@@ -46,7 +46,7 @@ final class MovableTime implements Scheduler {
     /** Returns when everything that was due has run, on this thread. */
     synchronized void advance(Duration by) {
         if (by.isNegative()) {
-            throw new IllegalArgumentException("by: " + by + " (expected: forward)");
+            throw new IllegalArgumentException("by: " + by + " (expected: >= 0)");
         }
         long left = by.toNanos();
         for (int steps = STEPS; steps > 0; steps--) {

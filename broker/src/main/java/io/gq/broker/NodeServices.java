@@ -265,7 +265,7 @@ final class NodeServices {
         runtime.metrics()
                 .gauges(
                         "gq_delayed_records",
-                        "Records that wait for their time, of partitions led here",
+                        "Delayed records that are not yet delivered, in partitions led by this broker",
                         () -> PartitionMeters.delayed(state.hosted()));
         return new PartitionScheduleService(
                 router, state.hosted(), runtime.threads().reads());

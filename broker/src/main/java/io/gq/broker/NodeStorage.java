@@ -82,7 +82,7 @@ final class NodeStorage {
         return directory
                 .clusterId()
                 .orElseThrow(() -> new BrokerException(
-                        ErrorCode.NOT_READY, "node " + runtime.node() + ": in no cluster yet (expected: a member)"));
+                        ErrorCode.NOT_READY, "node " + runtime.node() + " has not joined a cluster yet"));
     }
 
     /** Listens on the Raft ports. Replicas that may have forgotten something are marked before any group is opened. */

@@ -102,7 +102,7 @@ final class RuntimeThreads implements AutoCloseable {
         return task -> {
             Thread thread = new Thread(task, name + "-" + number.incrementAndGet());
             thread.setDaemon(true);
-            thread.setUncaughtExceptionHandler((t, e) -> LOG.error("uncaught thread={}", t.getName(), e));
+            thread.setUncaughtExceptionHandler((t, e) -> LOG.error("uncaught exception thread={}", t.getName(), e));
             return thread;
         };
     }
@@ -207,7 +207,7 @@ final class RuntimeThreads implements AutoCloseable {
                 timer, mesh, elections, metadata, hosting, deleting, reads, calls, candidates, serving, scrubbing, disk
             }) {
                 if (!executor.awaitTermination(CLOSE_WAIT_S, TimeUnit.SECONDS)) {
-                    LOG.warn("threads still busy at the end of the stop executor={}", executor);
+                    LOG.warn("threads still running after shutdown executor={}", executor);
                 }
             }
         } catch (InterruptedException e) {

@@ -22,11 +22,17 @@ import picocli.CommandLine.Option;
 @Command(
         name = "gq-admin verify",
         mixinStandardHelpOptions = true,
+        sortOptions = false,
+        descriptionHeading = "%n",
+        optionListHeading = "%nOptions:%n",
+        footerHeading = "%nExamples:%n",
         version = "gq " + Broker.VERSION,
-        description =
-                "Reads everything in the data directory of a broker that does not run and says what is not as it was written. "
-                        + "Changes nothing.",
-        footer = "Exit codes: 0 all is as it was written, 1 it is not or cannot be read, 2 usage.")
+        description = {"Check a stopped broker's data directory for corruption.", "The directory is not modified."},
+        footer = {
+            "  gq-admin verify --data-dir data/broker1",
+            "",
+            "Exit codes: 0 intact, 1 corrupt or unreadable, 2 usage."
+        })
 public final class VerifyMain implements Callable<Integer> {
 
     private static final int OK = 0;
@@ -37,14 +43,18 @@ public final class VerifyMain implements Callable<Integer> {
         JSON
     }
 
-    @Option(names = "--data-dir", required = true, paramLabel = "DIR", description = "The directory.")
+    @Option(
+            names = "--data-dir",
+            required = true,
+            paramLabel = "DIR",
+            description = "Data directory of the stopped broker.")
     private Path dataDir = Path.of("");
 
     @Option(
             names = {"-o", "--output"},
             paramLabel = "table|json",
             defaultValue = "table",
-            description = "Lines for people, or one JSON object at the end. Default: ${DEFAULT-VALUE}.")
+            description = "Output format. JSON is printed as one object at the end. Default: ${DEFAULT-VALUE}.")
     private Output output = Output.TABLE;
 
     private final PrintStream out;
@@ -83,8 +93,8 @@ public final class VerifyMain implements Callable<Integer> {
                 out.println(new ObjectMapper().writeValueAsString(json(findings, clean, verification.setAside())));
             } else {
                 out.println(verification.parts() + " parts: "
-                        + (clean ? "all is as it was written" : "NOT all is as it was written")
-                        + (verification.setAside() == 0 ? "" : "; set aside before: " + verification.setAside()));
+                        + (clean ? "all data is intact" : "verification FAILED")
+                        + (verification.setAside() == 0 ? "" : "; quarantined earlier: " + verification.setAside()));
             }
             return clean ? OK : ERROR;
         } catch (BrokerException e) {

@@ -78,7 +78,7 @@ class BrokerTest {
             assertThatThrownBy(broker::start)
                     .isInstanceOfSatisfying(
                             BrokerException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.ADDRESS_IN_USE))
-                    .hasMessageContaining("port " + taken.getLocalPort() + " is taken");
+                    .hasMessageContaining("port " + taken.getLocalPort() + " is already in use");
         }
         assertThat(dir).isEmptyDirectory();
     }

@@ -61,11 +61,11 @@ class UpgradeTest {
             await().atMost(Duration.ofSeconds(60))
                     .ignoreExceptionsInstanceOf(StatusRuntimeException.class)
                     .untilAsserted(() -> assertThat(plan(channel).getError().getMessage())
-                            .contains("broker 3 is not heard from")
+                            .contains("broker 3 is unreachable")
                             .doesNotContain("broker 1", "broker 2"));
             assertThatThrownBy(() -> admin(channel).finalizeUpgrade(FINALIZE))
                     .isInstanceOf(StatusRuntimeException.class)
-                    .hasMessageContaining("broker 3 is not heard from");
+                    .hasMessageContaining("broker 3 is unreachable");
             assertThat(marks(dir)).containsOnly("gq-data-directory 1");
 
             three.start();

@@ -1,11 +1,13 @@
 package io.gq.cli;
 
+import io.gq.cli.cluster.BenchCommand;
 import io.gq.cli.cluster.DevCommand;
 import io.gq.cli.jobs.JobsCommand;
 import io.gq.cli.queue.DeadCommand;
 import io.gq.cli.records.ConsumeCommand;
 import io.gq.cli.records.ProduceCommand;
 import io.gq.cli.schedule.ScheduleCommand;
+import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.Commands;
 import io.gq.cli.support.Terminal;
 import io.gq.core.Version;
@@ -18,11 +20,11 @@ import picocli.CommandLine.Command;
         name = "gq",
         mixinStandardHelpOptions = true,
         version = "gq " + Version.NUMBER,
-        synopsisSubcommandLabel = "produce|consume|jobs|dead|dev",
         description = {
-            "Writes records to topics and reads them.",
-            "gq bench puts load on a cluster and measures it: see gq bench --help."
+            "Produce and consume records, and run jobs.",
+            "Use gq-admin to manage topics, queues, consumer groups and the cluster."
         })
+@CommandHelp(examples = {"echo hello | gq produce logs", "gq consume logs --from-beginning --exit-at-end"})
 public final class Gq {
 
     private Gq() {}
@@ -32,6 +34,15 @@ public final class Gq {
     }
 
     static int run(Terminal terminal, String... args) {
+        return commands(terminal).run(args);
+    }
+
+    /** The complete command tree, for tools that inspect it. */
+    public static CommandLine commandLine(Terminal terminal) {
+        return commands(terminal).commandLine();
+    }
+
+    private static Commands commands(Terminal terminal) {
         CommandLine root = new CommandLine(new Gq())
                 .addSubcommand(new ProduceCommand(terminal))
                 .addSubcommand(new ConsumeCommand(terminal))
@@ -39,7 +50,8 @@ public final class Gq {
                 .addSubcommand(new ScheduleCommand(terminal))
                 .addSubcommand(JobsCommand.with(terminal))
                 .addSubcommand(new DevCommand())
+                .addSubcommand(new BenchCommand())
                 .addSubcommand(new GenerateCompletion());
-        return new Commands(root, terminal).run(args);
+        return new Commands(root, terminal);
     }
 }

@@ -15,6 +15,7 @@ import io.gq.cli.queue.CreateQueueCommand;
 import io.gq.cli.queue.DeleteQueueCommand;
 import io.gq.cli.queue.DescribeQueueCommand;
 import io.gq.cli.queue.ListQueuesCommand;
+import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.Commands;
 import io.gq.cli.support.Terminal;
 import io.gq.cli.topic.AddPartitionsCommand;
@@ -33,8 +34,9 @@ import picocli.CommandLine.Command;
         name = "gq-admin",
         mixinStandardHelpOptions = true,
         version = "gq-admin " + Version.NUMBER,
-        synopsisSubcommandLabel = "COMMAND",
-        description = "Makes, shows and changes topics, and shows the cluster.")
+        description = "Manage topics, queues, consumer groups and the cluster.")
+@CommandHelp(
+        examples = {"gq-admin create-topic logs --partitions 3", "gq-admin describe-cluster --bootstrap broker1:9092"})
 public final class GqAdmin {
 
     private GqAdmin() {}
@@ -44,6 +46,15 @@ public final class GqAdmin {
     }
 
     static int run(Terminal terminal, String... args) {
+        return commands(terminal).run(args);
+    }
+
+    /** The complete command tree, for tools that inspect it. */
+    public static CommandLine commandLine(Terminal terminal) {
+        return commands(terminal).commandLine();
+    }
+
+    private static Commands commands(Terminal terminal) {
         CommandLine root = new CommandLine(new GqAdmin())
                 .addSubcommand(new CreateTopicCommand(terminal))
                 .addSubcommand(new ListTopicsCommand(terminal))
@@ -67,6 +78,6 @@ public final class GqAdmin {
                 .addSubcommand(new DeleteQueueCommand(terminal))
                 .addSubcommand(new FinalizeUpgradeCommand(terminal))
                 .addSubcommand(new GenerateCompletion());
-        return new Commands(root, terminal).run(args);
+        return new Commands(root, terminal);
     }
 }

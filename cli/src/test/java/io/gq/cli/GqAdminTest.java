@@ -75,7 +75,7 @@ class GqAdminTest {
         assertThat(cli.outText()).startsWith("topic logs (");
         assertThat(cli.admin("create-topic", "logs", "--if-not-exists", "--partitions", "5"))
                 .isZero();
-        assertThat(cli.outText()).startsWith("exists already, left as it is: topic logs (");
+        assertThat(cli.outText()).startsWith("already exists, unchanged: topic logs (");
         assertThat(cluster.leader(new TopicPartition("logs", 1))).isNotZero();
 
         assertThat(cli.admin("delete-topic", "logs", "--if-exists")).isZero();
@@ -108,9 +108,9 @@ class GqAdminTest {
     @Test
     void shouldNameTheTimeoutOfEachCommandInItsHelp() {
         cli.admin("help", "verify");
-        assertThat(cli.outText()).containsPattern("Longest wait for the cluster[^-]+Default:\\s+10m");
+        assertThat(cli.outText()).containsPattern("Maximum time to wait for the cluster[^-]+Default:\\s+10m");
         cli.admin("list-topics", "--help");
-        assertThat(cli.outText()).containsPattern("Longest wait for the cluster[^-]+Default:\\s+10s");
+        assertThat(cli.outText()).containsPattern("Maximum time to wait for the cluster[^-]+Default:\\s+10s");
     }
 
     @Test
@@ -132,7 +132,7 @@ class GqAdminTest {
     void shouldMakeNothingWhenAskedToValidateOnly() {
         assertThat(cli.admin("create-topic", "logs", "--partitions", "2", "--validate-only"))
                 .isZero();
-        assertThat(cli.outText()).startsWith("valid, not made: topic logs");
+        assertThat(cli.outText()).startsWith("valid, not created: topic logs");
 
         assertThat(cli.admin("describe-topic", "logs")).isEqualTo(ExitCodes.NOT_FOUND);
         assertThat(cli.admin("create-topic", "logs", "--replicas", "4", "--validate-only"))
@@ -186,8 +186,8 @@ class GqAdminTest {
     void shouldFinalizeAnUpgradeOnceEveryBrokerKnowsTheLevel() {
         cluster.broker(2).kill();
         assertThat(cli.admin("finalize-upgrade")).isEqualTo(ExitCodes.ERROR);
-        assertThat(cli.outText()).contains("cannot be raised yet to 2").contains("not heard from");
-        assertThat(cli.errText()).contains("GQ-1210 UPGRADE_UNFINISHED: broker 2 is not heard from");
+        assertThat(cli.outText()).contains("cannot be raised yet to 2").contains("unreachable");
+        assertThat(cli.errText()).contains("GQ-1210 UPGRADE_UNFINISHED: broker 2 is unreachable");
 
         cluster.broker(2).start();
         for (int node = 1; node <= 3; node++) {

@@ -281,7 +281,7 @@ class GqTest {
     @Test
     void shouldSayWhatFileIsMissing() {
         assertThat(cli.gq("produce", "logs", "--file", "/no/such/file")).isEqualTo(ExitCodes.ERROR);
-        assertThat(cli.errText()).contains("/no/such/file").contains("expected: one that exists");
+        assertThat(cli.errText()).contains("/no/such/file").contains("no such file or directory");
     }
 
     @Test

@@ -39,7 +39,7 @@ final class CommandDecider {
             case PUT_QUEUE -> QueueControl.put(image, command.getPutQueue(), timestampMs);
             case DELETE_QUEUE -> QueueControl.delete(image, command.getDeleteQueue(), timestampMs);
             case COMMAND_NOT_SET ->
-                Decision.refused(image, ErrorCode.INVALID_REQUEST, "controller command: none (expected: one)");
+                Decision.refused(image, ErrorCode.INVALID_REQUEST, "the controller command is empty");
         };
     }
 

@@ -119,8 +119,7 @@ public final class ControllerProposals {
     public Proposal createTopic(ClusterImage image, Map<NodeId, BrokerLoad> loads, NewTopic topic) {
         TopicName.checkAny(topic.name());
         if (image.topic(topic.name()).isPresent()) {
-            throw new BrokerException(
-                    ErrorCode.TOPIC_EXISTS, "topic: '" + topic.name() + "' exists (expected: a new name)");
+            throw new BrokerException(ErrorCode.TOPIC_EXISTS, "topic '" + topic.name() + "' already exists");
         }
         Map<String, String> settings = settings(topic.config());
         int partitions = topic.partitions() == 0 ? config.partitionsDefault() : topic.partitions();
@@ -217,8 +216,8 @@ public final class ControllerProposals {
         if (!wanted.equals(stands)) {
             throw new BrokerException(
                     ErrorCode.INVALID_CONFIG,
-                    key + " of topic '" + topic.name() + "': " + wanted + " (expected: " + stands
-                            + ", as when it was created; to change it, create another topic)");
+                    key + " of topic '" + topic.name() + "' cannot be changed from " + stands + " to " + wanted
+                            + "; create another topic instead");
         }
     }
 
@@ -333,12 +332,13 @@ public final class ControllerProposals {
                 ? image.topic(topic.id().get()).orElse(null)
                 : image.topic(topic.name()).orElse(null);
         if (found == null) {
-            throw new BrokerException(ErrorCode.UNKNOWN_TOPIC, "topic: '" + topic + "' (expected: an existing topic)");
+            throw new BrokerException(ErrorCode.UNKNOWN_TOPIC, "topic '" + topic + "' does not exist");
         }
         if (topic.id().isPresent() && !topic.id().get().equals(found.id())) {
             throw new BrokerException(
                     ErrorCode.UNKNOWN_TOPIC_ID,
-                    "topic '" + found.name() + "': id " + topic.id().get() + " (expected: " + found.id() + ")");
+                    "topic '" + found.name() + "' has id " + found.id() + ", not "
+                            + topic.id().get());
         }
         return found;
     }

@@ -76,8 +76,8 @@ public final class ControllerStateMachine implements StateMachine {
         LogPosition position = state.position;
         checkKnown(tail, position);
         if (tail.startIndex() > position.index() + 1) {
-            throw new DamagedReplicaException("controller checkpoint: index " + position.index() + " (expected: >= "
-                    + (tail.startIndex() - 1) + ", before which the log no longer reaches)");
+            throw new DamagedReplicaException("the controller checkpoint is at index " + position.index()
+                    + ", but the log only continues from index " + (tail.startIndex() - 1));
         }
         checkpointed = position;
         if (content.isPresent()) {
@@ -117,9 +117,8 @@ public final class ControllerStateMachine implements StateMachine {
             command = known(entry);
         } catch (InvalidProtocolBufferException e) {
             state = new State(entry.position(), before.image);
-            LOG.warn("controller command refused position={} reason=malformed", entry.position());
-            return Outcome.rejected(
-                    ErrorCode.INVALID_REQUEST, "controller command: malformed (expected: a ControllerCommand)");
+            LOG.warn("controller command rejected position={} reason=malformed", entry.position());
+            return Outcome.rejected(ErrorCode.INVALID_REQUEST, "the controller command is malformed");
         }
         Decision decision = CommandDecider.decide(before.image, command);
         state = new State(entry.position(), decision.image());
@@ -249,7 +248,7 @@ public final class ControllerStateMachine implements StateMachine {
         } catch (Invariant.Violation e) {
             throw e;
         } catch (RuntimeException e) {
-            LOG.error("cluster image not taken by a listener image={}", image, e);
+            LOG.error("cluster metadata listener failed image={}", image, e);
         }
     }
 

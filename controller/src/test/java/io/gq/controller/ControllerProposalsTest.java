@@ -117,7 +117,7 @@ class ControllerProposalsTest {
                 () -> cluster.proposals.createTopic(
                         cluster.image, Map.of(), new NewTopic("a", 1, 1, Map.of("retension_ms", "1"))),
                 ErrorCode.INVALID_CONFIG,
-                "perhaps retention_ms");
+                "the closest is retention_ms");
     }
 
     @Test
@@ -173,7 +173,7 @@ class ControllerProposalsTest {
         refused(
                 () -> cluster.proposals.deleteTopic(cluster.image, TestCluster.named("none")),
                 ErrorCode.UNKNOWN_TOPIC,
-                "topic: 'none'");
+                "topic 'none' does not exist");
         refused(
                 () -> cluster.proposals.deleteTopic(cluster.image, TestCluster.named("orders", other)),
                 ErrorCode.UNKNOWN_TOPIC_ID,
@@ -214,7 +214,7 @@ class ControllerProposalsTest {
         refused(
                 () -> cluster.proposals.alterTopic(cluster.image, orders, Map.of(), List.of("segment_byte")),
                 ErrorCode.INVALID_CONFIG,
-                "perhaps segment_bytes");
+                "the closest is segment_bytes");
         refused(
                 () -> cluster.proposals.alterTopic(
                         cluster.image, orders, Map.of("segment_ms", "1"), List.of("segment_ms")),
@@ -240,15 +240,15 @@ class ControllerProposalsTest {
                 () -> cluster.proposals.alterTopic(
                         cluster.image, synced, Map.of("durability", "REPLICATED"), List.of()),
                 ErrorCode.INVALID_CONFIG,
-                "durability of topic 'synced': replicated (expected: fsync, as when it was created");
+                "durability of topic 'synced' cannot be changed from fsync to replicated");
         refused(
                 () -> cluster.proposals.alterTopic(cluster.image, fast, Map.of("durability", "fsync"), List.of()),
                 ErrorCode.INVALID_CONFIG,
-                "durability of topic 'fast': fsync (expected: replicated, as when it was created");
+                "durability of topic 'fast' cannot be changed from replicated to fsync");
         refused(
                 () -> cluster.proposals.alterTopic(cluster.image, fast, Map.of(), List.of("durability")),
                 ErrorCode.INVALID_CONFIG,
-                "durability of topic 'fast': fsync (expected: replicated");
+                "durability of topic 'fast' cannot be changed from replicated to fsync");
         cluster.take(cluster.proposals.alterTopic(
                 cluster.image, fast, Map.of("durability", "replicated", "retention_ms", "5m"), List.of()));
         assertThat(cluster.topic("fast").config()).containsEntry("retention_ms", "300000");
@@ -324,7 +324,7 @@ class ControllerProposalsTest {
                 () -> cluster.proposals.registerBroker(
                         cluster.image, new PeerId(new NodeId(1), TestCluster.incarnation(1)), 0, "", Map.of()),
                 ErrorCode.INVALID_REQUEST,
-                "process epoch: 0");
+                "process epoch 0");
         refused(
                 () -> cluster.proposals.allocateProducerIds(cluster.image, new NodeId(9), 1),
                 ErrorCode.UNKNOWN_BROKER,

@@ -187,7 +187,7 @@ class ControllerStateMachineTest {
         Outcome refused = propose(second);
 
         assertThat(refused.error()).isEqualTo(ErrorCode.TOPIC_EXISTS);
-        assertThat(refused.message()).contains("'orders' exists");
+        assertThat(refused.message()).contains("'orders' already exists");
         assertThat(published).hasSize(5);
     }
 
@@ -358,11 +358,11 @@ class ControllerStateMachineTest {
         LogTail purged = new LogTail(position.index() + 2, position.index() + 2, List.of());
         assertThatThrownBy(() -> machine(files).open(purged))
                 .isInstanceOf(DamagedReplicaException.class)
-                .hasMessageContaining("no longer reaches");
+                .hasMessageContaining("the log only continues from");
         files.delete(CHECKPOINT);
         assertThatThrownBy(() -> machine(files).open(new LogTail(1, 1, List.of())))
                 .isInstanceOf(DamagedReplicaException.class)
-                .hasMessageContaining("index -1 (expected: >= 0");
+                .hasMessageContaining("index -1, but the log only continues from index 0");
     }
 
     @Test

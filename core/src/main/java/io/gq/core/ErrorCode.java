@@ -8,20 +8,26 @@ import java.util.Optional;
  */
 public enum ErrorCode {
     // 1000: routing and availability. The same call may succeed in a moment, perhaps at another broker.
-    NOT_LEADER(1000, Kind.RETRIABLE, "refresh metadata and send to the leader"),
-    LEADER_NOT_AVAILABLE(1001, Kind.RETRIABLE, "an election is under way; try again"),
-    NO_QUORUM(1002, Kind.RETRIABLE, "bring the named replicas back"),
-    REPLICA_BEHIND(1003, Kind.RETRIABLE, "read from another replica or wait"),
+    NOT_LEADER(1000, Kind.RETRIABLE, "refresh the metadata and retry on the leader"),
+    LEADER_NOT_AVAILABLE(1001, Kind.RETRIABLE, "a leader election is in progress; try again"),
+    NO_QUORUM(1002, Kind.RETRIABLE, "restart or reconnect the missing replicas"),
+    REPLICA_BEHIND(1003, Kind.RETRIABLE, "read from another replica, or wait for this one to catch up"),
     NOT_READY(1004, Kind.RETRIABLE, "the broker or replica is still starting; try again"),
-    BROKER_UNAVAILABLE(1005, Kind.RETRIABLE, "check that the broker runs and the address is right"),
-    THROTTLED(1006, Kind.RETRIABLE, "slow down: wait as long as the answer says"),
-    TIMEOUT(1007, Kind.UNKNOWN_OUTCOME, "the call may have taken effect; an idempotent producer may repeat it"),
-    OUTCOME_UNKNOWN(1008, Kind.UNKNOWN_OUTCOME, "the call may have taken effect; an idempotent producer may repeat it"),
-    SHUTTING_DOWN(1009, Kind.RETRIABLE, "the broker is stopping; send to another"),
+    BROKER_UNAVAILABLE(1005, Kind.RETRIABLE, "check that the broker is running and the address is correct"),
+    THROTTLED(1006, Kind.RETRIABLE, "back off for the time given in the response, then retry"),
+    TIMEOUT(
+            1007,
+            Kind.UNKNOWN_OUTCOME,
+            "the request may have taken effect; an idempotent producer can safely retry it"),
+    OUTCOME_UNKNOWN(
+            1008,
+            Kind.UNKNOWN_OUTCOME,
+            "the request may have taken effect; an idempotent producer can safely retry it"),
+    SHUTTING_DOWN(1009, Kind.RETRIABLE, "the broker is shutting down; retry on another broker"),
 
     // 1100: names and places that do not exist.
     UNKNOWN_TOPIC(1100, Kind.NOT_FOUND, "see gq-admin list-topics"),
-    UNKNOWN_TOPIC_ID(1101, Kind.NOT_FOUND, "the topic was deleted and made again; refresh metadata"),
+    UNKNOWN_TOPIC_ID(1101, Kind.NOT_FOUND, "the topic was deleted and recreated; refresh the metadata"),
     UNKNOWN_PARTITION(1102, Kind.NOT_FOUND, "see gq-admin describe-topic"),
     UNKNOWN_BROKER(1103, Kind.NOT_FOUND, "see gq-admin describe-cluster"),
     OFFSET_OUT_OF_RANGE(1104, Kind.FATAL, "seek to an offset within the range"),
@@ -29,54 +35,58 @@ public enum ErrorCode {
     // 1200: bad input.
     INVALID_REQUEST(1200, Kind.FATAL, "correct the request"),
     INVALID_TOPIC(1201, Kind.FATAL, "choose another name"),
-    TOPIC_EXISTS(1202, Kind.FATAL, "choose another name or use the topic"),
+    TOPIC_EXISTS(1202, Kind.FATAL, "choose another name or use the existing topic"),
     INVALID_CONFIG(1203, Kind.FATAL, "correct the setting"),
     INVALID_PARTITIONS(1204, Kind.FATAL, "correct the number of partitions"),
-    INVALID_REPLICAS(1205, Kind.FATAL, "start more brokers or ask for fewer replicas"),
+    INVALID_REPLICAS(1205, Kind.FATAL, "start more brokers or request fewer replicas"),
     MESSAGE_TOO_LARGE(1206, Kind.FATAL, "send smaller records or raise max_message_size"),
-    CORRUPT_BATCH(1207, Kind.FATAL, "the bytes were damaged on the way or the client is wrong; send the batch again"),
+    CORRUPT_BATCH(1207, Kind.FATAL, "the batch was corrupted in transit or encoded incorrectly; send it again"),
     UNSUPPORTED_COMPRESSION(1208, Kind.FATAL, "use none, gzip, snappy, lz4 or zstd"),
     UNSUPPORTED_VERSION(1209, Kind.FATAL, "use the newer version; for brokers see docs/upgrade.md"),
-    UPGRADE_UNFINISHED(1210, Kind.FATAL, "upgrade or start the brokers named, then finalize again"),
+    UPGRADE_UNFINISHED(1210, Kind.FATAL, "upgrade or start the listed brokers, then finalize again"),
 
     // 1300: idempotent producers.
-    OUT_OF_ORDER_SEQUENCE(1300, Kind.FATAL, "an earlier batch of this producer is missing"),
-    UNKNOWN_PRODUCER_ID(1301, Kind.FATAL, "the broker forgot this producer; take a new producer id"),
-    PRODUCER_FENCED(1302, Kind.FATAL, "a newer producer with the same id has taken over"),
+    OUT_OF_ORDER_SEQUENCE(
+            1300, Kind.FATAL, "an earlier batch from this producer is missing; resend the batches in order"),
+    UNKNOWN_PRODUCER_ID(1301, Kind.FATAL, "the producer's state has expired or was evicted; request a new producer id"),
+    PRODUCER_FENCED(1302, Kind.FATAL, "a newer producer with the same id has taken over; close this one"),
 
     // 1400: disks and replicas.
-    DISK_FULL(1400, Kind.RETRIABLE, "free disk space or add retention; produce resumes by itself"),
-    STORAGE_ERROR(1401, Kind.RETRIABLE, "look at the broker's log; the replica was stopped"),
-    REPLICA_DAMAGED(1402, Kind.RETRIABLE, "the replica is being rebuilt from its peers; read elsewhere"),
+    DISK_FULL(1400, Kind.RETRIABLE, "free disk space or lower the retention; writes resume automatically"),
+    STORAGE_ERROR(1401, Kind.RETRIABLE, "the replica was stopped; check the broker's log"),
+    REPLICA_DAMAGED(1402, Kind.RETRIABLE, "the replica is being rebuilt from its peers; read from another replica"),
     DATA_DIR_IN_USE(1403, Kind.FATAL, "stop the other process or use another data_dir"),
     DATA_DIR_MISMATCH(1404, Kind.FATAL, "point the node at its own data directory"),
-    CLUSTER_MISMATCH(1405, Kind.FATAL, "connect to brokers of one cluster"),
-    ADDRESS_IN_USE(1406, Kind.FATAL, "stop what listens there or choose another port"),
+    CLUSTER_MISMATCH(1405, Kind.FATAL, "check that all configured addresses belong to the same cluster"),
+    ADDRESS_IN_USE(1406, Kind.FATAL, "stop the process that uses the port, or choose another port"),
     NOTHING_TO_RECOVER(1407, Kind.FATAL, "see gq-admin why-no-leader"),
 
     // 1500: permission.
-    UNAUTHENTICATED(1500, Kind.FATAL, "log in"),
-    UNAUTHORIZED(1501, Kind.FATAL, "ask for permission"),
+    UNAUTHENTICATED(1500, Kind.FATAL, "connect with valid credentials"),
+    UNAUTHORIZED(1501, Kind.FATAL, "use an identity that is permitted to perform this operation"),
 
     // 1600: consumer groups.
     UNKNOWN_GROUP(1600, Kind.NOT_FOUND, "see gq-admin list-groups"),
-    UNKNOWN_MEMBER(1601, Kind.FATAL, "join the group again"),
-    MEMBER_FENCED(1602, Kind.FATAL, "another consumer has taken over; its offsets count"),
+    UNKNOWN_MEMBER(1601, Kind.FATAL, "rejoin the group"),
+    MEMBER_FENCED(1602, Kind.FATAL, "another consumer has taken over; stop processing and committing these partitions"),
     GROUP_NOT_EMPTY(1603, Kind.FATAL, "stop the group's consumers first"),
     PROTOCOL_MISMATCH(1604, Kind.FATAL, "use the protocol of the group's other consumers, or stop them first"),
-    REBALANCE_IN_PROGRESS(1605, Kind.FATAL, "join the group again; its other consumers do so too"),
-    STALE_GENERATION(1606, Kind.FATAL, "join the group again; it has gone on without this consumer"),
+    REBALANCE_IN_PROGRESS(1605, Kind.FATAL, "the group is rebalancing; rejoin it"),
+    STALE_GENERATION(1606, Kind.FATAL, "the group has rebalanced without this consumer; rejoin it"),
 
     // 1700: queues.
     UNKNOWN_QUEUE(1700, Kind.NOT_FOUND, "see gq-admin list-queues"),
-    QUEUE_EXISTS(1701, Kind.FATAL, "choose another name or use the queue"),
-    LEASE_LOST(1702, Kind.FATAL, "leave the record alone: it was settled, or another worker may have it"),
+    QUEUE_EXISTS(1701, Kind.FATAL, "choose another name or use the existing queue"),
+    LEASE_LOST(
+            1702,
+            Kind.FATAL,
+            "stop processing the record: it was already settled or" + " may have been redelivered to another worker"),
 
     // 1800: delayed records.
-    UNKNOWN_SCHEDULE(1800, Kind.NOT_FOUND, "it was delivered or cancelled; see gq schedule list"),
+    UNKNOWN_SCHEDULE(1800, Kind.NOT_FOUND, "the record was already delivered or cancelled; see gq schedule list"),
 
     // 1900: defects of ours.
-    INTERNAL(1900, Kind.UNKNOWN_OUTCOME, "look at the broker's log and report it");
+    INTERNAL(1900, Kind.UNKNOWN_OUTCOME, "check the broker's log and report the error as a bug");
 
     /** Whether a failed call took effect, and whether a retry can succeed. */
     public enum Kind {

@@ -12,7 +12,7 @@ public final class UnsupportedVersionException extends BrokerException {
     public UnsupportedVersionException(String found) {
         super(
                 ErrorCode.UNSUPPORTED_VERSION,
-                found + "; a newer gq wrote it, this one knows feature levels up to " + Feature.LEVEL_KNOWN
-                        + " (expected: a gq at least as new as the one that ran here last)");
+                found + "; a newer gq wrote it, and this version supports feature levels up to " + Feature.LEVEL_KNOWN
+                        + ". Run a version at least as new as the one that last used this data");
     }
 }

@@ -71,7 +71,7 @@ class PartitionStateMachineTest {
         Outcome outcome = source.machine.apply(entry(0, "0102"));
         assertThat(outcome.error()).isEqualTo(ErrorCode.INVALID_REQUEST);
         assertThat(source.machine.applied().index()).isZero();
-        assertThat(source.machine.verify(1, ByteBuffer.wrap(new byte[] {1, 2}))).contains("cut short");
+        assertThat(source.machine.verify(1, ByteBuffer.wrap(new byte[] {1, 2}))).contains("truncated");
     }
 
     @Test
@@ -264,7 +264,7 @@ class PartitionStateMachineTest {
         assertThatThrownBy(() -> install(Integer.MAX_VALUE)).isInstanceOf(IOException.class);
         assertThat(target.troubles).as("it cannot go on").isNotEmpty();
         target.files.limitBytes(Long.MAX_VALUE);
-        assertThatThrownBy(() -> install(Integer.MAX_VALUE)).hasMessageContaining("an earlier one failed");
+        assertThatThrownBy(() -> install(Integer.MAX_VALUE)).hasMessageContaining("an earlier write failed");
         target.restart();
         target.troubles.clear();
         install(Integer.MAX_VALUE);

@@ -159,13 +159,13 @@ final class AppendGate {
         Scheduler.Cancellable timeout = scheduler.after(
                 FLUSH_POLL.multipliedBy(FLUSH_POLLS_MAX),
                 () -> settled.completeExceptionally(
-                        new ServerNotReadyException("group " + group + ": the log does not get to the disk")));
+                        new ServerNotReadyException("group " + group + ": log writes are not reaching the disk")));
         return settled.whenComplete((nothing, failure) -> timeout.cancel());
     }
 
     private AppendEntriesReplyProto refusalOnly(AppendEntriesReplyProto reply) {
         if (reply.getResult() == AppendResult.SUCCESS) {
-            throw new CompletionException(new ServerNotReadyException("group " + group + ": the term is over"));
+            throw new CompletionException(new ServerNotReadyException("group " + group + ": the term has ended"));
         }
         return reply;
     }
@@ -188,7 +188,7 @@ final class AppendGate {
         try {
             checkOpen();
             if (log.currentTerm() != term) {
-                throw new ServerNotReadyException("group " + group + ": the term is over");
+                throw new ServerNotReadyException("group " + group + ": the term has ended");
             }
             if (log.flushIndex() >= index) {
                 flushed.complete(null);

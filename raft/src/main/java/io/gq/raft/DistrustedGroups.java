@@ -77,7 +77,8 @@ public final class DistrustedGroups {
             if (registry.distrust(group, why)) {
                 marked.add(group);
                 LOG.warn(
-                        "group distrusted, its files stay until it is dismissed group={} reason=\"{}\"",
+                        "group distrusted, its files are kept until the replica"
+                                + " is removed from the group group={} reason=\"{}\"",
                         group,
                         why.reason());
             }
@@ -124,7 +125,8 @@ public final class DistrustedGroups {
             if (!holding.last().equals(expected)) {
                 throw new BrokerException(
                         ErrorCode.INVALID_REQUEST,
-                        "last entry of group " + group + ": " + holding.last() + " (expected: " + expected + ")");
+                        "the last entry of group " + group + " is " + holding.last() + ", not the approved "
+                                + expected);
             }
             salvage.cut(expected);
             if (!registry.move(group, GroupRegistry.State.DISTRUSTED, GroupRegistry.State.CREATED)) {
@@ -166,9 +168,7 @@ public final class DistrustedGroups {
     }
 
     private static BrokerException notDistrusted(GroupId group) {
-        return new BrokerException(
-                ErrorCode.INVALID_REQUEST,
-                "group " + group + ": trusted (expected: one that may lack entries it acknowledged)");
+        return new BrokerException(ErrorCode.INVALID_REQUEST, "group " + group + " is already trusted");
     }
 
     /** The groups that wait to be opened as new members. Reads the disk for each of them. */

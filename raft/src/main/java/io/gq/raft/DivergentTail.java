@@ -48,7 +48,7 @@ final class DivergentTail {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", e);
         } catch (TimeoutException e) {
-            throw new IOException("truncation of the log from index " + first.getIndex() + " on: not in time", e);
+            throw new IOException("truncating the log from index " + first.getIndex() + " timed out", e);
         } catch (ExecutionException e) {
             throw new IOException("truncation of the log from index " + first.getIndex() + " on", e);
         }

@@ -78,7 +78,7 @@ final class GroupFiles {
         Optional<GroupRegistry.Entry> known = registry.find(group);
         boolean present = Files.exists(directory(group));
         if (known.isPresent() && known.get().state() == GroupRegistry.State.DELETING) {
-            throw new BrokerException(ErrorCode.INVALID_REQUEST, "group: " + group + " is being deleted");
+            throw new BrokerException(ErrorCode.INVALID_REQUEST, "group " + group + " is being deleted");
         }
         if (known.isPresent() && known.get().state() == GroupRegistry.State.CREATED) {
             if (present) {
@@ -87,14 +87,15 @@ final class GroupFiles {
             if (!founders.isEmpty()) {
                 throw new BrokerException(
                         ErrorCode.REPLICA_DAMAGED,
-                        "group: " + group + " was created here before and its files are gone");
+                        "group " + group + " was created on this broker, but its files are gone");
             }
         } else if (known.isPresent() && known.get().state() == GroupRegistry.State.DISTRUSTED) {
             Distrust why = known.get().distrust();
             if (!dismissed) {
                 throw new BrokerException(
                         ErrorCode.REPLICA_DAMAGED,
-                        "group: " + group + ": " + why.reason() + " (expected: it is dismissed first, and rejoins)");
+                        "group " + group + ": " + why.reason()
+                                + "; the replica must be removed from the group before it can rejoin");
             }
             if (why.damaged()) {
                 setAside(group, factory);
@@ -102,7 +103,7 @@ final class GroupFiles {
                 factory.delete(group);
             }
         } else if (known.isEmpty() && present) {
-            String missing = "registry entry: missing (expected: one for " + group + ")";
+            String missing = "the registry entry of group " + group + " is missing";
             registry.put(
                     group,
                     new GroupRegistry.Entry(GroupRegistry.State.DISTRUSTED, List.of(), Distrust.damaged(missing)));
@@ -181,6 +182,6 @@ final class GroupFiles {
         }
         factory.setAside(group, target);
         Directories.sync(target);
-        LOG.warn("damaged group set aside group={} directory={}", group, target);
+        LOG.warn("damaged group quarantined group={} directory={}", group, target);
     }
 }

@@ -23,7 +23,7 @@ final class GroupOwner implements MachineOwner {
 
     /** By its own configuration it would be a member again after each start. */
     private static final Distrust DISMISSED =
-            new Distrust(true, "the group's leader says that this replica was dismissed, which it has not heard of");
+            new Distrust(true, "the leader reports that this replica was removed from the group");
 
     private final OpenGroups groups;
     private final DistrustedGroups distrusted;
@@ -181,7 +181,8 @@ final class GroupOwner implements MachineOwner {
             return;
         }
         if (hosted.isNoMember()) {
-            failed(new GroupFailure(GroupFailure.Kind.DISMISSED, "the configuration is without this replica", null));
+            failed(new GroupFailure(
+                    GroupFailure.Kind.DISMISSED, "the configuration does not include this replica", null));
             return;
         }
         // The leader may have told Ratis to close, which says so only when it has done it.

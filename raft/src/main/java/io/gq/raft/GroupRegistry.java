@@ -146,7 +146,8 @@ final class GroupRegistry {
         int end = text.indexOf('\n');
         String body = text.substring(end + 1);
         if (end < 0 || !text.substring(0, end).equals(MAGIC + checksum(body))) {
-            throw new IOException("group registry: " + file + " (expected: " + MAGIC + "and a checksum that fits)");
+            throw new IOException("group registry " + file + " is damaged: the header " + MAGIC
+                    + "is missing or the checksum does not match");
         }
         try {
             return new Entry(
@@ -157,7 +158,7 @@ final class GroupRegistry {
                     values(body, "founder ").map(PeerId::parse).toList(),
                     distrust(body));
         } catch (IllegalArgumentException | NoSuchElementException e) {
-            throw new IOException("group registry: " + file + " (expected: a state and founders): " + e, e);
+            throw new IOException("group registry " + file + " has no valid state and founders: " + e, e);
         }
     }
 

@@ -144,7 +144,7 @@ final class HostedGroup implements AppendGate.Log {
     /** @throws BrokerException NOT_READY where the group was ended */
     void checkStands() {
         if (ended()) {
-            throw new BrokerException(ErrorCode.NOT_READY, "group: " + id + " is closed here");
+            throw new BrokerException(ErrorCode.NOT_READY, "group " + id + " is closed on this broker");
         }
     }
 

@@ -56,8 +56,8 @@ final class MemberTrust extends X509ExtendedTrustManager {
 
     private void checkMember(X509Certificate certificate) throws CertificateException {
         if (!member.test(certificate)) {
-            throw new CertificateException("certificate of " + certificate.getSubjectX500Principal()
-                    + " (expected: one of a server of this cluster)");
+            throw new CertificateException("the certificate of " + certificate.getSubjectX500Principal()
+                    + " does not belong to a broker of this cluster");
         }
     }
 

@@ -59,7 +59,8 @@ final class MembershipChanges {
     CompletableFuture<Long> dismiss(NodeId node) throws IOException {
         if (node(server.getId().toString()).equals(node)) {
             throw new BrokerException(
-                    ErrorCode.INVALID_REQUEST, "node: " + node + " leads (expected: another leads before it leaves)");
+                    ErrorCode.INVALID_REQUEST,
+                    "node " + node + " is the leader; transfer leadership before removing it");
         }
         Collection<RaftPeer> present = hosted.division().getRaftConf().getCurrentPeers();
         long others = present.stream().filter(peer -> !is(peer, node)).count();
@@ -67,8 +68,8 @@ final class MembershipChanges {
             // one of them would be left to decide alone; a second damaged replica waits until the first is back
             throw new BrokerException(
                     ErrorCode.NOT_READY,
-                    "voters of group " + hosted.id() + ": " + present.size() + ", " + node
-                            + " among them (expected: more, so that a majority is left without it)");
+                    "cannot remove " + node + " from group " + hosted.id() + ": the rest of its " + present.size()
+                            + " voters would not form a majority");
         }
         return change((voters, learners) -> {
                     voters.removeIf(peer -> is(peer, node));
@@ -113,8 +114,8 @@ final class MembershipChanges {
         if (present.isPresent() && !is(present.get(), peer)) {
             throw new BrokerException(
                     ErrorCode.INVALID_REQUEST,
-                    "peer: " + peer + " (expected: no other incarnation in the group, dismiss "
-                            + present.get().getId() + " first)");
+                    "cannot add peer " + peer + " until its earlier incarnation "
+                            + present.get().getId() + " is removed");
         }
         return change((voters, learners) -> {
             learners.removeIf(learner -> is(learner, peer));
@@ -185,7 +186,7 @@ final class MembershipChanges {
     }
 
     private void stepDown(IllegalStateException cause) {
-        LOG.warn("change of members failed in the middle, leadership is given up group={}", hosted.id(), cause);
+        LOG.warn("membership change failed partway, stepping down as leader group={}", hosted.id(), cause);
         try {
             CompletableFuture<?> unused = server.transferLeadershipAsync(new TransferLeadershipRequest(
                     clientId,

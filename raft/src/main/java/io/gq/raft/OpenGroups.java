@@ -179,7 +179,7 @@ final class OpenGroups {
         try {
             hosted.machine().close();
         } catch (IOException | RuntimeException e) {
-            LOG.warn("machine did not close group={}", hosted.id(), e);
+            LOG.warn("cannot close state machine group={}", hosted.id(), e);
         }
         forget(hosted);
     }
@@ -187,7 +187,7 @@ final class OpenGroups {
     /** Closes all groups and the server. */
     void close() {
         for (HostedGroup hosted : all()) {
-            hosted.end("the server closes");
+            hosted.end("the server is shutting down");
             hosted.machine().stopping();
         }
         try {
@@ -200,7 +200,7 @@ final class OpenGroups {
             try {
                 hosted.machine().close();
             } catch (IOException | RuntimeException e) {
-                LOG.warn("machine did not close group={}", hosted.id(), e);
+                LOG.warn("cannot close state machine group={}", hosted.id(), e);
             }
             forget(hosted);
         }

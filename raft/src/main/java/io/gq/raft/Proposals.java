@@ -47,8 +47,8 @@ final class Proposals {
         if (!enter(proposal.size())) {
             return CompletableFuture.failedFuture(new BrokerException(
                     ErrorCode.THROTTLED,
-                    "pending proposals of group " + group + ": too many (expected: <= " + config.pendingEntriesMax()
-                            + " with <= " + config.pendingBytesMax() + " bytes)"));
+                    "group " + group + " has too many pending proposals; the limits are " + config.pendingEntriesMax()
+                            + " entries and " + config.pendingBytesMax() + " bytes"));
         }
         open.add(proposal);
         CompletableFuture<?> unused = submit.apply(proposal).whenComplete((reply, failure) -> {
@@ -70,8 +70,8 @@ final class Proposals {
 
     /** Answers what nobody has, once Ratis has let go of the group. */
     void abandon() {
-        open.forEach(proposal -> proposal.fail(
-                new BrokerException(ErrorCode.OUTCOME_UNKNOWN, "group: " + group + " was closed before the answer")));
+        open.forEach(proposal -> proposal.fail(new BrokerException(
+                ErrorCode.OUTCOME_UNKNOWN, "group " + group + " was closed before the request completed")));
     }
 
     private boolean enter(int bytes) {

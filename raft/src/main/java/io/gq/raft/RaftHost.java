@@ -123,8 +123,8 @@ public final class RaftHost implements AutoCloseable {
     private static BrokerException inUse(RaftNode node, Exception cause) {
         return new BrokerException(
                 ErrorCode.ADDRESS_IN_USE,
-                "raft " + node.kind().label() + " listener: " + node.bindHost() + ":" + node.bindPort()
-                        + " cannot be bound (expected: a free port of this machine)",
+                "the " + node.kind().label() + " Raft listener cannot bind to " + node.bindHost() + ":"
+                        + node.bindPort() + "; choose a free port on this machine",
                 cause);
     }
 
@@ -193,7 +193,7 @@ public final class RaftHost implements AutoCloseable {
         Optional<RatisGroup> open = groups.get(group);
         if (open.isPresent()) {
             if (open.get().hosted().ended()) {
-                throw new BrokerException(ErrorCode.NOT_READY, "group: " + group + " is still closing");
+                throw new BrokerException(ErrorCode.NOT_READY, "group " + group + " is still closing");
             }
             return open.get();
         }
@@ -234,8 +234,8 @@ public final class RaftHost implements AutoCloseable {
         try {
             LogPosition position = machine.open(tail);
             if (tail.startIndex() > position.index() + 1) {
-                throw new DamagedReplicaException("checkpoint: " + position + " (expected: not before the log's start "
-                        + tail.startIndex() + ")");
+                throw new DamagedReplicaException(
+                        "the checkpoint " + position + " precedes the start of the log at index " + tail.startIndex());
             }
             new ConfigurationFile(current).mend(tail, position);
             RaftLogFiles.dropCovered(current, tail, position.index());
@@ -267,7 +267,8 @@ public final class RaftHost implements AutoCloseable {
     /** What a group's machine stores could not be written or synced: the group is closed; the listener is told. */
     public void storageFailed(GroupId group, Exception cause) {
         hosted(group)
-                .ifPresent(hosted -> hosted.machine().storageFailed("write or sync of the machine's files", cause));
+                .ifPresent(
+                        hosted -> hosted.machine().storageFailed("write or sync of the state machine's files", cause));
     }
 
     /**

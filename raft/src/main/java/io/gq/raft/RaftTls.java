@@ -63,8 +63,8 @@ public record RaftTls(Path certFile, Path keyFile, Path caFile, Predicate<X509Ce
     private BrokerException unusable(Exception cause) {
         return new BrokerException(
                 ErrorCode.INVALID_CONFIG,
-                "tls of raft: " + certFile + ", " + keyFile + ", " + caFile
-                        + " (expected: PEM files of a certificate, its private key and its authority): " + cause,
+                "cannot load the Raft TLS certificate " + certFile + ", private key " + keyFile + " and CA " + caFile
+                        + " as PEM files: " + cause,
                 cause);
     }
 }

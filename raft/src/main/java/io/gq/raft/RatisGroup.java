@@ -92,7 +92,7 @@ public final class RatisGroup implements ReplicatedGroup {
             // Applied, so committed; and not older than the snapshot, whose position is fixed by now.
             LogEntryProto configuration = new ConfigurationFile(hosted.currentDirectory())
                     .read()
-                    .orElseThrow(() -> new IOException("configuration: not whole (expected: whole)"));
+                    .orElseThrow(() -> new IOException("the Raft configuration is damaged"));
             return SnapshotConfiguration.before(configuration, snapshot);
         } catch (IOException | RuntimeException e) {
             snapshot.close();
@@ -132,7 +132,8 @@ public final class RatisGroup implements ReplicatedGroup {
         }
         RaftPeerId leader = division.getInfo().getLeaderId();
         if (leader == null) {
-            throw new BrokerException(ErrorCode.LEADER_NOT_AVAILABLE, "group: " + hosted.id() + " has no leader now");
+            throw new BrokerException(
+                    ErrorCode.LEADER_NOT_AVAILABLE, "group " + hosted.id() + " currently has no leader");
         }
         return server.getServerRpc()
                 .async()
@@ -143,7 +144,7 @@ public final class RatisGroup implements ReplicatedGroup {
                     if (failure != null || !reply.getServerReply().getSuccess()) {
                         throw new BrokerException(
                                 ErrorCode.LEADER_NOT_AVAILABLE,
-                                "group: " + hosted.id() + ": " + leader + " does not lead or is not ready",
+                                leader + " is not the leader of group " + hosted.id() + ", or is not ready",
                                 failure);
                     }
                     return reply.getReadIndex();
@@ -350,7 +351,7 @@ public final class RatisGroup implements ReplicatedGroup {
         Scheduler.Cancellable timer = scheduler.after(
                 timeout,
                 () -> bounded.completeExceptionally(new BrokerException(
-                        late, name + " of group " + hosted.id() + ": no answer within " + timeout.toMillis() + " ms")));
+                        late, name + " of group " + hosted.id() + " timed out after " + timeout.toMillis() + " ms")));
         CompletableFuture<?> unused = result.whenComplete((value, failure) -> {
             timer.cancel();
             if (failure == null) {

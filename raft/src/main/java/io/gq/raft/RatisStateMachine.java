@@ -165,8 +165,8 @@ final class RatisStateMachine extends BaseStateMachine {
 
     /** Breaks off what would keep the group from closing. */
     void stopping() {
-        waiters.fail(new IllegalStateException("the group closes"));
-        copy.cancel("the group closes");
+        waiters.fail(new IllegalStateException("the group is closing"));
+        copy.cancel("the group is closing");
     }
 
     /** The machine stays open, for another adapter to take over. */
@@ -274,12 +274,13 @@ final class RatisStateMachine extends BaseStateMachine {
                 proposal.answer(outcome[0]);
             } else {
                 proposal.fail(new BrokerException(
-                        ErrorCode.OUTCOME_UNKNOWN, "group: " + group + ": appended, then: the machine is broken"));
+                        ErrorCode.OUTCOME_UNKNOWN,
+                        "the state machine of group " + group + " failed after the entry was appended"));
             }
         }
         return done
                 ? CompletableFuture.completedFuture(new OutcomeMessage(outcome[0]))
-                : CompletableFuture.failedFuture(new IllegalStateException("the machine is broken"));
+                : CompletableFuture.failedFuture(new IllegalStateException("the state machine has failed"));
     }
 
     @Override
@@ -316,7 +317,7 @@ final class RatisStateMachine extends BaseStateMachine {
     CompletableFuture<Void> awaitApplied(long index) {
         return waiters.await(index, () -> applied.index()).thenRun(() -> {
             if (broken) {
-                throw new IllegalStateException("the machine is broken");
+                throw new IllegalStateException("the state machine has failed");
             }
         });
     }
@@ -326,7 +327,7 @@ final class RatisStateMachine extends BaseStateMachine {
     @Override
     public long takeSnapshot() throws IOException {
         if (broken || copy.waitsToBeLoaded()) {
-            throw new IOException(broken ? "the machine is broken" : "an installed snapshot waits to be loaded");
+            throw new IOException(broken ? "the state machine has failed" : "an installed snapshot waits to be loaded");
         }
         LogPosition position;
         lock.lock();
@@ -339,7 +340,7 @@ final class RatisStateMachine extends BaseStateMachine {
         } catch (RuntimeException | Error e) {
             broken = true;
             owner.failed(new GroupFailure(GroupFailure.Kind.DEFECT, "checkpoint", e));
-            throw new IOException("the machine is broken", e);
+            throw new IOException("the state machine has failed", e);
         } finally {
             lock.unlock();
         }
@@ -358,7 +359,7 @@ final class RatisStateMachine extends BaseStateMachine {
     public CompletableFuture<TermIndex> notifyInstallSnapshotFromLeader(RoleInfoProto role, TermIndex firstAvailable) {
         RaftPeerId leader = division().getInfo().getLeaderId(); // it may be no member that is known here yet
         return leader == null
-                ? CompletableFuture.failedFuture(new IOException("leader: unknown (expected: who sent the notice)"))
+                ? CompletableFuture.failedFuture(new IOException("the leader that sent the snapshot notice is unknown"))
                 : copy.start(
                         PeerId.parse(leader.toString()),
                         firstAvailable.getIndex(),
@@ -481,7 +482,7 @@ final class RatisStateMachine extends BaseStateMachine {
         try {
             Directories.sync(currentDirectory());
         } catch (IOException e) {
-            owner.failed(new GroupFailure(GroupFailure.Kind.STORAGE, "sync of the own vote", e));
+            owner.failed(new GroupFailure(GroupFailure.Kind.STORAGE, "sync of this replica's vote", e));
         }
     }
 

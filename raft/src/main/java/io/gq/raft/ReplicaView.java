@@ -176,7 +176,8 @@ final class ReplicaView {
                     machine.checkpointed().index(),
                     leadership.role() == Leadership.Role.LEADER ? lags(division, lastIndex) : Map.of());
         } catch (IllegalStateException e) { // Ratis has no log yet
-            throw new BrokerException(ErrorCode.NOT_READY, "group: " + hosted.id() + " is starting here");
+            throw new BrokerException(
+                    ErrorCode.NOT_READY, "group " + hosted.id() + " is still starting on this broker");
         } catch (IOException e) {
             throw Replies.exception(e);
         }

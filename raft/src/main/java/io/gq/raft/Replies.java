@@ -32,13 +32,14 @@ final class Replies {
             if (reply.getMessage() instanceof OutcomeMessage message) {
                 return message.outcome();
             }
-            throw new BrokerException(ErrorCode.OUTCOME_UNKNOWN, "reply: none (expected: an outcome)");
+            throw new BrokerException(ErrorCode.OUTCOME_UNKNOWN, "the Raft reply contains no outcome");
         }
         Throwable cause = failure != null ? unwrap(failure) : reply == null ? null : reply.getException();
         if (proposal.enteredLog()) {
             // Even a NotLeaderException comes for entries that stay in the log and may yet be committed by the next
             // leader.
-            throw new BrokerException(ErrorCode.OUTCOME_UNKNOWN, "appended, then: " + text(cause), cause);
+            throw new BrokerException(
+                    ErrorCode.OUTCOME_UNKNOWN, "failed after the entry was appended: " + text(cause), cause);
         }
         throw exception(cause);
     }

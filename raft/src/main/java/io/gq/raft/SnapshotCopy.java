@@ -142,7 +142,7 @@ final class SnapshotCopy {
             }
             synchronized (this) {
                 if (running.brokenOff) {
-                    throw new IOException("broken off");
+                    throw new IOException("aborted");
                 }
                 running.reader = reader;
             }

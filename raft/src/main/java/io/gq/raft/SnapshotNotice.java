@@ -50,7 +50,7 @@ final class SnapshotNotice {
         try {
             group.machine().copy().await(WAIT);
             if (!group.notices().tryLock(WAIT.toMillis(), TimeUnit.MILLISECONDS)) {
-                throw new IOException("another notice is being answered, or the group is renewed");
+                throw new IOException("another snapshot notice is in progress, or the group is being reopened");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -43,7 +43,7 @@ public final class StoredGroups {
             try {
                 all.add(GroupId.parse(name));
             } catch (IllegalArgumentException e) {
-                throw new IOException(directory + ": " + name + " (expected: names of groups)", e);
+                throw new IOException(directory + " contains " + name + ", which is not a Raft group", e);
             }
         }
         return all;
@@ -63,7 +63,7 @@ public final class StoredGroups {
     public String state(GroupId group) throws IOException, DamagedReplicaException {
         Path file = directory.resolve("registry").resolve(group.toString());
         if (!Files.exists(file)) {
-            throw new DamagedReplicaException("registry entry: missing (expected: " + file + ")");
+            throw new DamagedReplicaException("the registry entry " + file + " is missing");
         }
         try {
             return GroupRegistry.decode(file).state().name();
@@ -80,7 +80,7 @@ public final class StoredGroups {
     public LogTail log(GroupId group) throws IOException, DamagedReplicaException {
         Path current = directory.resolve("groups").resolve(group.toString()).resolve("current");
         if (!Files.isDirectory(current)) {
-            throw new DamagedReplicaException("Raft log: missing (expected: " + current + ")");
+            throw new DamagedReplicaException("the Raft log " + current + " is missing");
         }
         return RaftLogFiles.verify(current, entryBytesMax);
     }

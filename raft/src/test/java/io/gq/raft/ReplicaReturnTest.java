@@ -116,7 +116,7 @@ final class ReplicaReturnTest {
             host.start();
             PayloadExamination whole = (g, tail) -> new PayloadExtent(LogPosition.NONE, tail.endIndex(), 0, 2);
             assertThatThrownBy(() -> host.raft.distrusted().holding(group, whole))
-                    .hasMessageContaining("trusted (expected: one that may lack");
+                    .hasMessageContaining("is already trusted");
             host.raft.distrusted().addAll();
 
             DistrustedHolding holding = host.raft.distrusted().holding(group, whole);
@@ -125,7 +125,7 @@ final class ReplicaReturnTest {
             LogPosition another =
                     new LogPosition(holding.last().term(), holding.last().index() + 1);
             assertThatThrownBy(() -> host.raft.distrusted().trust(group, another, whole))
-                    .hasMessageContaining("expected: " + another);
+                    .hasMessageContaining("not the approved " + another);
             assertThat(host.raft.presence(group)).isEqualTo(Presence.DISTRUSTED);
 
             host.raft.distrusted().trust(group, holding.last(), whole);

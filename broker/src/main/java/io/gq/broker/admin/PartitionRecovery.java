@@ -135,8 +135,8 @@ public final class PartitionRecovery {
         if (!request.getApprovedList().containsAll(response.getTrustedList())) {
             throw new BrokerException(
                     ErrorCode.INVALID_REQUEST,
-                    "approved replicas: " + text(request.getApprovedList()) + " (expected: "
-                            + text(response.getTrustedList()) + ", as the replicas say now)");
+                    "the replicas changed after the plan was approved: it was " + text(request.getApprovedList())
+                            + " and is now " + text(response.getTrustedList()) + "; run the command again");
         }
         LOG.warn(
                 "recovering partition={} group={} trusting={} mostComplete={}",
@@ -155,7 +155,7 @@ public final class PartitionRecovery {
     private void checkLeaderless(GroupId group) {
         if (leader(group) != 0) {
             throw new BrokerException(
-                    ErrorCode.NOTHING_TO_RECOVER, "leader: node " + leader(group) + " (expected: none)");
+                    ErrorCode.NOTHING_TO_RECOVER, "node " + leader(group) + " is the leader, so no recovery is needed");
         }
     }
 

@@ -80,23 +80,23 @@ final class RecoveryRule {
         if (trusted.size() >= majority || trusted.stream().anyMatch(Replica::follows)) {
             throw new BrokerException(
                     ErrorCode.NOTHING_TO_RECOVER,
-                    "trusted replicas: " + nodes(trusted) + " (expected: less than a majority, " + majority + " of "
-                            + voters.size() + ", and no leader); they take the others in by themselves");
+                    "no recovery is needed: the trusted replicas " + nodes(trusted)
+                            + " have a leader or form a majority (" + majority + " of " + voters.size()
+                            + ") and will rebuild the others automatically");
         }
         if (trusted.size() + distrusted.size() < majority) {
             throw new BrokerException(
                     ErrorCode.NO_QUORUM,
-                    "voters that answer and hold something: "
+                    "recovery needs at least " + majority + " of the replicas " + nodes(replicas)
+                            + ", but only the voters "
                             + nodes(Stream.concat(trusted.stream(), distrusted.stream())
-                                    .toList())
-                            + " (expected: at least " + majority + " of the replicas " + nodes(replicas) + ")");
+                                    .toList()) + " respond and hold data");
         }
         if (!missing.isEmpty() && !allowMissing) {
             throw new BrokerException(
                     ErrorCode.NO_QUORUM,
-                    "replicas that do not answer or hold nothing of use: " + nodes(missing)
-                            + " (expected: none, since they may hold more than the others; bring them back, or give them up by"
-                            + " --allow-missing)");
+                    "replicas " + nodes(missing) + " are unreachable or unusable and may hold more records than the"
+                            + " others; bring them back, or abandon them with --allow-missing");
         }
         List<Replica> trust = distrusted.stream()
                 .sorted(MOST_ADVANCED_FIRST)

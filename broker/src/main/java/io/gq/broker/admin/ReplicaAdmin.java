@@ -95,8 +95,7 @@ public final class ReplicaAdmin {
         }
         LeaderTable.Leader leader = leaders.leaderOf(partition.group())
                 .orElseThrow(() -> new NotLeaderException(
-                        "leader of " + new TopicPartition(topic.name(), partition.partition())
-                                + ": none at the moment (expected: an elected one)",
+                        new TopicPartition(topic.name(), partition.partition()) + " currently has no leader",
                         Optional.empty(),
                         0));
         return leader.node().equals(to)

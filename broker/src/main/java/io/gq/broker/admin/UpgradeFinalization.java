@@ -112,13 +112,12 @@ public final class UpgradeFinalization {
 
     private Optional<String> inTheWay(Optional<BrokerImage> registered, Optional<Known> known, int level) {
         if (known.isEmpty()) {
-            return Optional.of(
-                    "is not heard from (expected: running; while it is down, any version may be started there)");
+            return Optional.of("is unreachable, so its version cannot be confirmed");
         }
         if (known.get().featureLevel() < level) {
             String version = known.get().version();
             return Optional.of("runs " + (version.isEmpty() ? "an older gq" : "gq " + version)
-                    + ", which knows feature levels up to " + known.get().featureLevel());
+                    + ", which supports feature levels up to " + known.get().featureLevel());
         }
         return registered.isPresent()
                         && versions.said(
@@ -134,7 +133,7 @@ public final class UpgradeFinalization {
                 marks.add(others.acceptFeatureLevel(node, level, MARK_TIMEOUT).exceptionally(failure -> {
                     throw unfinished(
                             level,
-                            "broker " + node + " did not mark its data directory: "
+                            "broker " + node + " could not record the feature level in its data directory: "
                                     + ErrorMapping.toBrokerException(failure).getMessage());
                 }));
             }
@@ -152,6 +151,6 @@ public final class UpgradeFinalization {
     private static BrokerException unfinished(int level, String inTheWay) {
         return new BrokerException(
                 ErrorCode.UPGRADE_UNFINISHED,
-                "feature level " + level + ": not known to every broker (expected: all): " + inTheWay);
+                "feature level " + level + " is not supported by every broker: " + inTheWay);
     }
 }

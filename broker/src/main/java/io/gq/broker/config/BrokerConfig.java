@@ -122,7 +122,7 @@ public record BrokerConfig(
             checks.that(names.add(l.name()), prefix + "name", l.name(), "each name once");
             String other = l.bind().port() == 0 ? null : bound.putIfAbsent(l.bind(), l.name());
             checks.that(
-                    other == null, prefix + "bind", l.bind(), "an address that listener " + other + " has not taken");
+                    other == null, prefix + "bind", l.bind(), "an address that listener " + other + " does not use");
             checks.that(
                     insecure
                             || l.insecure()
@@ -130,8 +130,8 @@ public record BrokerConfig(
                             || l.bind().loopback(),
                     prefix + "bind",
                     l.bind(),
-                    "a loopback address, or protocol: tls, or insecure: true of this listener to let anyone on the network in"
-                            + " unencrypted");
+                    "a loopback address, or protocol: tls, or insecure: true on this"
+                            + " listener to allow unencrypted access from the network");
             checkPeers(checks, l, peerIdentities);
         }
         for (String name : List.of(Listener.RAFT, Listener.RAFT_REPLICATED, Listener.CONTROLLER, Listener.HTTP)) {
@@ -145,7 +145,7 @@ public record BrokerConfig(
                     grpc.get().tls().get().clientAuth() != ListenerTls.ClientAuth.NONE,
                     "listeners." + grpc.get().name() + ".tls.client_auth",
                     grpc.get().tls().get().clientAuth(),
-                    "optional or required, because brokers show their certificate there");
+                    "optional or required, because brokers present their certificates on this listener");
         }
     }
 
@@ -160,12 +160,13 @@ public record BrokerConfig(
                 tls.clientAuth() == ListenerTls.ClientAuth.REQUIRED,
                 prefix + "client_auth",
                 tls.clientAuth(),
-                "required, because brokers prove themselves to each other there");
+                "required, because brokers authenticate each other on this listener");
         checks.that(
                 tls.caFile().isPresent(),
                 prefix + "ca_file",
                 "",
-                "the authority that signs the brokers' certificates, because brokers prove themselves to each other there");
+                "the CA that signs the brokers' certificates, because"
+                        + " brokers authenticate each other on this listener");
         checkIdentities(checks, l, peerIdentities);
     }
 
@@ -174,6 +175,6 @@ public record BrokerConfig(
                 !peerIdentities.isEmpty(),
                 "peer_identities",
                 peerIdentities,
-                "the certificate names of the brokers, because listener " + l.name() + " speaks tls");
+                "the certificate names of the brokers, because listener " + l.name() + " uses TLS");
     }
 }

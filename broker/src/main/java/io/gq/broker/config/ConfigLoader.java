@@ -126,9 +126,8 @@ public final class ConfigLoader {
             ListenerKey.parseEnvironment(name.substring(PREFIX.length()))
                     .ifPresentOrElse(
                             k -> values.put(k.key(), raw),
-                            () -> warnings.add(
-                                    "environment: " + name + " is ignored (expected: a known option; the nearest is "
-                                            + nearest(name, ConfigLoader::variable) + ")"));
+                            () -> warnings.add("ignoring unknown environment variable " + name
+                                    + "; the closest setting is " + nearest(name, ConfigLoader::variable)));
         });
         return values;
     }

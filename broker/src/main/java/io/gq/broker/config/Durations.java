@@ -30,7 +30,7 @@ public final class Durations {
                 default -> Duration.ofDays(value);
             };
         } catch (ArithmeticException e) {
-            throw new IllegalArgumentException("duration: '" + text + "' (expected: less)", e);
+            throw new IllegalArgumentException("duration: '" + text + "' (expected: a shorter duration)", e);
         }
     }
 

@@ -26,6 +26,6 @@ public final class InvalidConfigException extends BrokerException {
     }
 
     private static String count(List<Problem> problems) {
-        return problems.size() == 1 ? "1 setting is wrong:" : problems.size() + " settings are wrong:";
+        return problems.size() == 1 ? "1 setting is invalid:" : problems.size() + " settings are invalid:";
     }
 }

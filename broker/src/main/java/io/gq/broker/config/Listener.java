@@ -36,7 +36,11 @@ public record Listener(
 
     public Listener {
         new Checks("listeners." + name + ".")
-                .that(NAME.matcher(name).matches(), "name", name, "1 to 32 of [a-z0-9_], a letter first")
+                .that(
+                        NAME.matcher(name).matches(),
+                        "name",
+                        name,
+                        "1 to 32 characters of [a-z0-9_], starting with a letter")
                 .that(
                         !advertised.wildcard(),
                         "advertised",
@@ -51,8 +55,8 @@ public record Listener(
                         !name.equals(HTTP) || protocol == Protocol.PLAINTEXT,
                         "protocol",
                         protocol,
-                        "plaintext: metrics and health are not served over tls; insecure: true of this listener lets"
-                                + " other machines read them")
+                        "plaintext, because metrics and health checks do not support TLS; set"
+                                + " insecure: true on this listener to expose them to other machines")
                 .done();
     }
 

@@ -47,7 +47,7 @@ public final class LoggingSetup {
         try {
             configurator.doConfigure(description);
         } catch (JoranException e) {
-            throw new BrokerException(ErrorCode.INVALID_CONFIG, "logging: " + logging + " (expected: usable): " + e, e);
+            throw new BrokerException(ErrorCode.INVALID_CONFIG, "cannot set up logging with " + logging + ": " + e, e);
         }
     }
 }

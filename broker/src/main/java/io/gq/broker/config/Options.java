@@ -25,7 +25,7 @@ final class Options {
     static BrokerConfig bind(Settings s) {
         return s.section(() -> new BrokerConfig(
                 s.text("cluster_name", ""),
-                s.value("node_id", "1", text -> new NodeId(Integer.parseInt(text)), "a whole number from 1 on"),
+                s.value("node_id", "1", text -> new NodeId(Integer.parseInt(text)), "a positive integer"),
                 s.text("rack", ""),
                 s.value("data_dir", "data/broker1", Options::path, "a directory"),
                 s.optionalText("log_dir").map(Path::of),

@@ -18,7 +18,7 @@ public record ScrubConfig(ByteSize bytesPerSecond, Duration interval) {
                         bytesPerSecond.bytes() == 0 || bytesPerSecond.bytes() >= 4096,
                         "bytes_per_second",
                         bytesPerSecond,
-                        "0 for none, or at least 4KB")
+                        "0 to disable scrubbing, or at least 4KB")
                 .range("interval", interval, "100ms", "365d")
                 .done();
     }

@@ -91,7 +91,8 @@ final class Settings {
     }
 
     ByteSize size(String key, String byDefault) {
-        return value(key, byDefault, ByteSize::parse, "a whole number of bytes, with a unit if any: KB, MB, GB or TB");
+        return value(
+                key, byDefault, ByteSize::parse, "a whole number of bytes with an optional unit: KB, MB, GB or TB");
     }
 
     <E extends Enum<E>> E choice(String key, E byDefault) {

@@ -48,14 +48,12 @@ final class YamlSettings {
             int line = e.getLocation() == null ? 0 : e.getLocation().getLineNr();
             throw new BrokerException(
                     ErrorCode.INVALID_CONFIG,
-                    "config: " + file + ":" + line + " (expected: valid YAML): " + e.getOriginalMessage(),
+                    "config file " + file + ":" + line + " is not valid YAML: " + e.getOriginalMessage(),
                     e);
         } catch (NoSuchFileException e) {
-            throw new BrokerException(
-                    ErrorCode.INVALID_CONFIG, "config: " + file + " (expected: a file that exists)", e);
+            throw new BrokerException(ErrorCode.INVALID_CONFIG, "config file " + file + " does not exist", e);
         } catch (IOException e) {
-            throw new BrokerException(
-                    ErrorCode.INVALID_CONFIG, "config: " + file + " (expected: a readable file): " + e, e);
+            throw new BrokerException(ErrorCode.INVALID_CONFIG, "cannot read config file " + file + ": " + e, e);
         }
     }
 
@@ -99,8 +97,7 @@ final class YamlSettings {
         item.map(parser, "");
         RawValue name = item.values.remove("name");
         if (name == null || name.text().isEmpty()) {
-            throw new BrokerException(
-                    ErrorCode.INVALID_CONFIG, "listeners: an item without name (expected: a name) [" + at + "]");
+            throw new BrokerException(ErrorCode.INVALID_CONFIG, "every item of listeners needs a name [" + at + "]");
         }
         for (Map.Entry<String, RawValue> field : item.values.entrySet()) {
             String key = "listeners." + name.text() + "." + field.getKey();

@@ -49,7 +49,7 @@ public final class AddressCache {
                             .put(fields[1], HostPort.parse(fields[2])));
             return nodes;
         } catch (IOException | RuntimeException e) {
-            log.warn("address cache not readable, going on without file={} error={}", file, e.toString());
+            log.warn("ignoring unreadable address cache file={} error={}", file, e.toString());
             return new TreeMap<>();
         }
     }
@@ -68,7 +68,7 @@ public final class AddressCache {
         try {
             DurableFiles.replace(file, text + DurableFiles.crc(text.toString()) + "\n");
         } catch (IOException e) {
-            log.warn("address cache not written file={} error={}", file, e.toString());
+            log.warn("cannot write address cache file={} error={}", file, e.toString());
         }
     }
 }

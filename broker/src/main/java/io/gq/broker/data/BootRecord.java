@@ -50,7 +50,7 @@ public final class BootRecord {
             return Optional.of(Files.readString(source, StandardCharsets.UTF_8).trim())
                     .filter(id -> !id.isEmpty());
         } catch (IOException e) {
-            LOG.warn("the machine tells no boot id file={} cause={}", source, e.toString());
+            LOG.warn("cannot read the machine's boot id file={} cause={}", source, e.toString());
             return Optional.empty();
         }
     }
@@ -67,7 +67,7 @@ public final class BootRecord {
             }
             return bootId.isEmpty() || !lines.contains("state=running") || !lines.contains("boot_id=" + bootId.get());
         } catch (IOException e) {
-            throw new BrokerException(ErrorCode.STORAGE_ERROR, "file: " + file + " (expected: readable): " + e, e);
+            throw new BrokerException(ErrorCode.STORAGE_ERROR, "cannot read " + file + ": " + e, e);
         }
     }
 
@@ -80,7 +80,7 @@ public final class BootRecord {
         if (!text.startsWith(MAGIC)
                 || crcAt < 0
                 || !text.substring(crcAt).trim().equals("crc32c=" + DurableFiles.crc(text.substring(0, crcAt)))) {
-            LOG.warn("not a whole record, taken for none file={}", file);
+            LOG.warn("ignoring corrupt boot record file={}", file);
             return List.of();
         }
         return text.substring(0, crcAt).lines().toList();
@@ -101,7 +101,7 @@ public final class BootRecord {
         try {
             DurableFiles.replace(file, body + "crc32c=" + DurableFiles.crc(body) + "\n");
         } catch (IOException e) {
-            throw new BrokerException(ErrorCode.STORAGE_ERROR, "file: " + file + " (expected: writable): " + e, e);
+            throw new BrokerException(ErrorCode.STORAGE_ERROR, "cannot write " + file + ": " + e, e);
         }
     }
 }

@@ -68,10 +68,7 @@ public final class DataDirectory implements Closeable {
             return new DataDirectory(path, lock, meta(path, node, random));
         } catch (IOException e) {
             closeQuietly(lock);
-            throw new BrokerException(
-                    ErrorCode.STORAGE_ERROR,
-                    "data_dir: " + path + " (expected: a directory the broker can write to): " + e,
-                    e);
+            throw new BrokerException(ErrorCode.STORAGE_ERROR, "cannot write to data_dir " + path + ": " + e, e);
         } catch (RuntimeException e) {
             closeQuietly(lock);
             throw e;
@@ -152,7 +149,7 @@ public final class DataDirectory implements Closeable {
         try {
             next.write(path.resolve(MetaFile.NAME));
         } catch (IOException e) {
-            throw new BrokerException(ErrorCode.STORAGE_ERROR, "data_dir: " + path + " (expected: writable): " + e, e);
+            throw new BrokerException(ErrorCode.STORAGE_ERROR, "cannot write to data_dir " + path + ": " + e, e);
         }
         meta = next;
     }
@@ -162,8 +159,8 @@ public final class DataDirectory implements Closeable {
         meta.clusterId().filter(own -> !own.equals(clusterId)).ifPresent(own -> {
             throw new BrokerException(
                     ErrorCode.CLUSTER_MISMATCH,
-                    "cluster of data_dir " + path + ": " + own + " (expected: " + clusterId
-                            + ", the cluster of the other controllers)");
+                    "data_dir " + path + " belongs to cluster " + own + ", but the other controllers belong to cluster "
+                            + clusterId);
         });
     }
 
@@ -177,9 +174,9 @@ public final class DataDirectory implements Closeable {
         try {
             renewed.write(path.resolve(MetaFile.NAME));
         } catch (IOException e) {
-            throw new BrokerException(ErrorCode.STORAGE_ERROR, "data_dir: " + path + " (expected: writable): " + e, e);
+            throw new BrokerException(ErrorCode.STORAGE_ERROR, "cannot write to data_dir " + path + ": " + e, e);
         }
-        log.warn("data directory is a new storage dir={} peer={} before={}", path, renewed.peer(), meta.peer());
+        log.warn("data directory was given a new identity dir={} peer={} before={}", path, renewed.peer(), meta.peer());
     }
 
     /** Makes all files below these places of the directory durable, when nothing writes to them any more. */
@@ -202,8 +199,7 @@ public final class DataDirectory implements Closeable {
             if (!meta.peer().node().equals(node)) {
                 throw new BrokerException(
                         ErrorCode.DATA_DIR_MISMATCH,
-                        "node of data_dir " + path + ": " + meta.peer().node() + " (expected: " + node
-                                + ", the configured node_id)");
+                        "data_dir " + path + " belongs to node " + meta.peer().node() + ", but node_id is " + node);
             }
             return meta;
         }
@@ -223,8 +219,8 @@ public final class DataDirectory implements Closeable {
             if (stranger.isPresent() && !formatted(path)) { // not by another broker in this very moment
                 throw new BrokerException(
                         ErrorCode.DATA_DIR_MISMATCH,
-                        "data_dir: " + path + " holds " + stranger.get().getFileName() + " but no " + MetaFile.NAME
-                                + " (expected: a data directory of gq, or an empty one)");
+                        "data_dir " + path + " contains " + stranger.get().getFileName() + " but no " + MetaFile.NAME
+                                + "; use an empty directory or an existing gq data directory");
             }
         }
     }

@@ -64,7 +64,7 @@ final class DirectoryLock implements Closeable {
 
     private static BrokerException inUse(Path path) {
         return new BrokerException(
-                ErrorCode.DATA_DIR_IN_USE, "data_dir: " + path + " (expected: not used by another running broker)");
+                ErrorCode.DATA_DIR_IN_USE, "data_dir " + path + " is in use by another running broker");
     }
 
     /** Harmless when repeated. */

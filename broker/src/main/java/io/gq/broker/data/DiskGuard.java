@@ -104,8 +104,8 @@ public final class DiskGuard {
 
     private String describe(State now) {
         return now == State.UNWRITABLE
-                ? "disk: not writable (expected: a disk that takes writes)"
-                : "disk free: " + freeBytes + " bytes (expected: >= " + reserveBytes + ", storage.disk_reserve_bytes)";
+                ? "the disk is not writable"
+                : "the disk has " + freeBytes + " bytes free, but storage.disk_reserve_bytes requires " + reserveBytes;
     }
 
     /** Called after each change of state. */
@@ -123,7 +123,12 @@ public final class DiskGuard {
         if (now == State.OK) {
             log.info("disk writable again freeBytes={} reserveBytes={}", freeBytes, reserveBytes);
         } else {
-            log.error("disk refuses appends state={} freeBytes={} reserveBytes={}", now, freeBytes, reserveBytes);
+            log.error(
+                    "rejecting writes because the disk is full or not"
+                            + " writable state={} freeBytes={} reserveBytes={}",
+                    now,
+                    freeBytes,
+                    reserveBytes);
         }
         listeners.forEach(Runnable::run);
     }

@@ -53,7 +53,7 @@ record MetaFile(PeerId peer, Optional<String> clusterId, List<PeerId> founders, 
         String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
         int crcAt = text.lastIndexOf("crc32c=");
         if (!text.startsWith(MAGIC + " ")) {
-            throw damaged(file, "begins with " + MAGIC);
+            throw damaged(file, "the header " + MAGIC);
         }
         String version = text.substring(MAGIC.length() + 1, Math.max(text.indexOf('\n'), MAGIC.length() + 1));
         if (!version.equals(VERSION) && !version.equals(WITH_LEVEL)) {
@@ -92,7 +92,7 @@ record MetaFile(PeerId peer, Optional<String> clusterId, List<PeerId> founders, 
                             .toList(),
                     level);
         } catch (IllegalArgumentException e) {
-            throw damaged(file, "legal fields: " + e.getMessage());
+            throw damaged(file, "valid fields: " + e.getMessage());
         }
     }
 
@@ -117,6 +117,6 @@ record MetaFile(PeerId peer, Optional<String> clusterId, List<PeerId> founders, 
 
     private static BrokerException damaged(Path file, String expected) {
         return new BrokerException(
-                ErrorCode.STORAGE_ERROR, "file: " + file + " is damaged (expected: " + expected + ")");
+                ErrorCode.STORAGE_ERROR, "file " + file + " is damaged: it should contain " + expected);
     }
 }

@@ -28,8 +28,7 @@ public final class StoppedDirectory implements Closeable {
         Path path = directory.toAbsolutePath().normalize();
         if (!Files.exists(path.resolve(DirectoryLock.NAME))) {
             throw new BrokerException(
-                    ErrorCode.DATA_DIR_MISMATCH,
-                    "data_dir: " + path + " (expected: a data directory of gq, with " + DirectoryLock.NAME + ")");
+                    ErrorCode.DATA_DIR_MISMATCH, path + " is not a gq data directory: it has no " + DirectoryLock.NAME);
         }
         try {
             return new StoppedDirectory(path, DirectoryLock.take(path, StandardOpenOption.WRITE));

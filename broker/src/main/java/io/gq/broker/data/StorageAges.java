@@ -67,7 +67,8 @@ public final class StorageAges {
                 return before;
             }
             LOG.error(
-                    "data directory is an older copy, nothing in it is believed dir={} storage={} age={} seenByOthers={}",
+                    "data directory is an older copy, so its replicas are not"
+                            + " trusted dir={} storage={} age={} seenByOthers={}",
                     file.getParent(),
                     self,
                     own,
@@ -111,7 +112,7 @@ public final class StorageAges {
             if (!text.startsWith(MAGIC)
                     || crcAt < 0
                     || !text.substring(crcAt).trim().equals("crc32c=" + DurableFiles.crc(text.substring(0, crcAt)))) {
-                throw new IOException("it does not fit its checksum");
+                throw new IOException("checksum mismatch");
             }
             boolean first = true;
             for (String line : text.substring(MAGIC.length(), crcAt).lines().toList()) {
@@ -129,7 +130,7 @@ public final class StorageAges {
                 first = false;
             }
         } catch (IOException | IllegalArgumentException e) {
-            LOG.warn("not readable, taken for none file={} cause={}", file, e.toString());
+            LOG.warn("ignoring unreadable storage age file={} cause={}", file, e.toString());
             own = 0;
             seen.clear();
         }
@@ -150,7 +151,7 @@ public final class StorageAges {
         try {
             DurableFiles.replace(file, text);
         } catch (IOException e) {
-            throw new BrokerException(ErrorCode.STORAGE_ERROR, "file: " + file + " (expected: writable): " + e, e);
+            throw new BrokerException(ErrorCode.STORAGE_ERROR, "cannot write " + file + ": " + e, e);
         }
     }
 }

@@ -56,12 +56,12 @@ final class AliasingMarshaller<T extends MessageLite> implements MethodDescripto
             return message;
         } catch (InvalidProtocolBufferException e) {
             throw Status.INVALID_ARGUMENT
-                    .withDescription("message: not readable")
+                    .withDescription("cannot parse the message")
                     .withCause(e)
                     .asRuntimeException();
         } catch (IOException e) {
             throw Status.INTERNAL
-                    .withDescription("message: not received whole")
+                    .withDescription("the message is incomplete")
                     .withCause(e)
                     .asRuntimeException();
         }

@@ -19,7 +19,7 @@ final class Answers {
             try {
                 action.accept(value, failure);
             } catch (RuntimeException e) {
-                log.error("answer not sent", e);
+                log.error("cannot send response", e);
             }
         });
     }

@@ -125,7 +125,7 @@ public final class BrokerEndpoint implements BindableService {
 
     private void checkRunning() {
         if (draining) {
-            throw new BrokerException(ErrorCode.SHUTTING_DOWN, "broker: stopping (expected: running)");
+            throw new BrokerException(ErrorCode.SHUTTING_DOWN, "the broker is shutting down");
         }
     }
 
@@ -152,12 +152,14 @@ public final class BrokerEndpoint implements BindableService {
                 .setMessageBytesMax(info.messageBytesMax());
         if (info.clusterId().isEmpty()) {
             hello.setError(ErrorMapping.toProto(new BrokerException(
-                    ErrorCode.NOT_READY, "cluster: none yet (expected: all configured controllers started once)")));
+                    ErrorCode.NOT_READY,
+                    "the cluster has not formed yet; its first start needs all configured controllers")));
         } else if (!request.getExpectedClusterId().isEmpty()
                 && !request.getExpectedClusterId().equals(info.clusterId())) {
             hello.setError(ErrorMapping.toProto(new BrokerException(
                     ErrorCode.CLUSTER_MISMATCH,
-                    "cluster: " + info.clusterId() + " (expected: " + request.getExpectedClusterId() + ")")));
+                    "the broker belongs to cluster " + info.clusterId() + ", but the client requires cluster "
+                            + request.getExpectedClusterId())));
         }
         return hello.build();
     }

@@ -48,12 +48,12 @@ final class CallGate implements ServerInterceptor {
         try {
             Connection connection = call.getAttributes().get(Connection.ATTRIBUTE);
             if (connection == null) {
-                throw new BrokerException(ErrorCode.INTERNAL, "connection: none (expected: a tracked connection)");
+                throw new BrokerException(ErrorCode.INTERNAL, "the request arrived on an untracked connection");
             }
             String method = call.getMethodDescriptor().getFullMethodName();
             Operation operation = MethodTable.operation(method)
                     .orElseThrow(() -> new BrokerException(
-                            ErrorCode.UNAUTHORIZED, "method: " + method + " (expected: one with a permission)"));
+                            ErrorCode.UNAUTHORIZED, "no permission is defined for method " + method));
             authorizer.check(connection.principal(), operation, Resource.CLUSTER);
             ServerCall.Listener<Q> listener = Contexts.interceptCall(
                     Context.current().withValue(Connection.CONTEXT, connection), call, headers, next);

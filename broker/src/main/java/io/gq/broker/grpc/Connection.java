@@ -24,7 +24,7 @@ public record Connection(
     static Connection current() {
         Connection connection = CONTEXT.get();
         if (connection == null) {
-            throw new BrokerException(ErrorCode.INTERNAL, "connection: none (expected: a call through the front door)");
+            throw new BrokerException(ErrorCode.INTERNAL, "the request did not arrive through a gRPC listener");
         }
         return connection;
     }

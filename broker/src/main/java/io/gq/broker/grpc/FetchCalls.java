@@ -190,8 +190,7 @@ final class FetchCalls {
     private FetchResponse throttled(FetchRequest request) {
         BrokerException e = new BrokerException(
                 ErrorCode.THROTTLED,
-                "answers not written out yet: over the budget (expected: below fetch.connection_bytes_max and"
-                        + " fetch.process_bytes_max)");
+                "pending fetch responses exceed fetch.connection_bytes_max or fetch.process_bytes_max");
         FetchResponse.Builder response = FetchResponse.newBuilder();
         for (FetchPartition p : request.getPartitionsList()) {
             metrics.refused(e.code());

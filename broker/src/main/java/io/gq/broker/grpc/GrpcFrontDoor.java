@@ -230,8 +230,8 @@ public final class GrpcFrontDoor implements FrontDoor {
                     || message.contains("Address already in use")) {
                 return new BrokerException(
                         ErrorCode.ADDRESS_IN_USE,
-                        "listeners." + listener.name() + ".bind: " + listener.bind() + " (expected: a free port; port "
-                                + listener.bind().port() + " is taken)",
+                        "cannot listen on " + listener.bind() + " (listeners." + listener.name() + ".bind): port "
+                                + listener.bind().port() + " is already in use",
                         e);
             }
         }

@@ -122,7 +122,7 @@ final class LeaderWatches {
         synchronized void end() {
             if (!ended && !out.isCancelled()) {
                 out.onError(ErrorMapping.toStatus(
-                        new BrokerException(ErrorCode.SHUTTING_DOWN, "broker: stopping (expected: running)")));
+                        new BrokerException(ErrorCode.SHUTTING_DOWN, "the broker is shutting down")));
             }
             ended = true;
         }

@@ -102,7 +102,7 @@ final class ProduceStream implements StreamObserver<ProduceRequest> {
         }
         CompletableFuture<Produced> answer = draining
                 ? CompletableFuture.failedFuture(
-                        new BrokerException(ErrorCode.SHUTTING_DOWN, "broker: stopping (expected: running)"))
+                        new BrokerException(ErrorCode.SHUTTING_DOWN, "the broker is shutting down"))
                 : handOn(request, p);
         Answers.whenDone(answer, (produced, failure) -> {
             answer(p, failure == null ? success(p, produced) : refusal(p, failure));
@@ -153,9 +153,9 @@ final class ProduceStream implements StreamObserver<ProduceRequest> {
                             p,
                             new BrokerException(
                                     ErrorCode.TIMEOUT,
-                                    "produce to " + p.key.topic() + "-" + p.key.partition() + ": no answer after "
-                                            + (now - p.startNanos) / 1_000_000 + " ms (expected: within "
-                                            + p.timeout.toMillis() + " ms)")));
+                                    "produce to " + p.key.topic() + "-" + p.key.partition() + " timed out after "
+                                            + (now - p.startNanos) / 1_000_000 + " ms (timeout: " + p.timeout.toMillis()
+                                            + " ms)")));
         }
     }
 
@@ -249,8 +249,8 @@ final class ProduceStream implements StreamObserver<ProduceRequest> {
         boolean draining = state == State.DRAINING;
         state = State.CLOSED;
         if (draining) {
-            out.onError(ErrorMapping.toStatus(
-                    new BrokerException(ErrorCode.SHUTTING_DOWN, "broker: stopping (expected: running)")));
+            out.onError(
+                    ErrorMapping.toStatus(new BrokerException(ErrorCode.SHUTTING_DOWN, "the broker is shutting down")));
         } else {
             out.onCompleted();
         }

@@ -47,7 +47,7 @@ public final class TlsContexts {
     private static BrokerException unusable(String listener, ListenerTls tls, Exception cause) {
         return new BrokerException(
                 ErrorCode.INVALID_CONFIG,
-                "listeners." + listener + ".tls: " + tls + " (expected: PEM files that fit together): " + cause,
+                "cannot load the PEM files of listeners." + listener + ".tls (" + tls + "): " + cause,
                 cause);
     }
 }

@@ -129,7 +129,7 @@ public final class ControllerDuties {
                     if (failure == null) {
                         LOG.info("{}", done);
                     } else if (!(failure instanceof BrokerException)) {
-                        LOG.warn("controller duty failed duty={} cause={}", done, failure.toString());
+                        LOG.warn("controller task failed duty={} cause={}", done, failure.toString());
                     }
                 });
     }

@@ -84,7 +84,7 @@ final class DistrustedReplicas {
         Lane lane = lane(group)
                 .orElseThrow(() -> new BrokerException(
                         ErrorCode.INVALID_REQUEST,
-                        "replica of group " + group + " on node " + self.node() + ": trusted (expected: distrusted)"));
+                        "the replica of group " + group + " on node " + self.node() + " is already trusted"));
         checkSameStorage(group, lane.groups().holding(group, lane.payloads()));
         lane.groups().trust(group, last, lane.payloads());
         lane.reopen().accept(group);
@@ -95,8 +95,8 @@ final class DistrustedReplicas {
         if (holding.voters().stream().anyMatch(voter -> voter.node().equals(self.node()) && !voter.equals(self))) {
             throw new BrokerException(
                     ErrorCode.REPLICA_DAMAGED,
-                    "group: " + group + ": replica of an older copy of the data directory (expected: one of " + self
-                            + ")");
+                    "the replica of group " + group
+                            + " comes from an older copy of the data directory and does not belong to " + self);
         }
     }
 

@@ -32,7 +32,7 @@ record HostedMisplacedLeader(HostedPartition partition, NodeId preferred, Replic
         return replicas.describe(preferred, partition.id(), false).thenCompose(status -> {
             if (status.getDamaged()) { // it would hand it back
                 throw new BrokerException(
-                        ErrorCode.REPLICA_DAMAGED, "replica on node " + preferred + ": damaged (expected: whole)");
+                        ErrorCode.REPLICA_DAMAGED, "the replica on node " + preferred + " is damaged");
             }
             return partition.group().transferLeadership(preferred, timeout);
         });

@@ -189,8 +189,7 @@ public final class HostedPartition implements ScrubTarget {
     public void checkServing() {
         if (!serving) {
             throw new BrokerException(
-                    ErrorCode.REPLICA_DAMAGED,
-                    name + ": this replica is being rebuilt from its peers (expected: a whole replica)");
+                    ErrorCode.REPLICA_DAMAGED, "this replica of " + name + " is being rebuilt from its peers");
         }
     }
 }

@@ -73,7 +73,7 @@ final class LeaderHandover {
         if (left.isEmpty()) {
             LOG.info("leaders handed over groups={}", led.size());
         } else {
-            LOG.warn("leaders not handed over, nobody takes them groups={} of={}", left.size(), led.size());
+            LOG.warn("leadership transfer incomplete, no replica took over groups={} of={}", left.size(), led.size());
         }
     }
 

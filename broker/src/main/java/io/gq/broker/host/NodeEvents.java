@@ -65,7 +65,7 @@ public final class NodeEvents {
         if (joined != null) {
             joined.damaged(group, what);
         } else if (open != null) {
-            LOG.error("stored bytes fail their checksum, in no cluster yet group={} what={}", group, what);
+            LOG.error("checksum mismatch in stored data before joining a cluster group={} what={}", group, what);
             calls.execute(() -> open.damaged(group, what));
         }
     }

@@ -248,8 +248,7 @@ public final class NodeHost implements AutoCloseable {
     public List<String> notLiveReasons() {
         return rafts().stream()
                 .filter(RaftHost::closedByItself)
-                .map(raft -> "raft server " + raft.kind().label()
-                        + ": closed by itself (expected: open until the broker stops)")
+                .map(raft -> "the " + raft.kind().label() + " Raft server stopped unexpectedly")
                 .toList();
     }
 
@@ -308,7 +307,7 @@ public final class NodeHost implements AutoCloseable {
         try {
             store.flush();
         } catch (IOException e) {
-            LOG.warn("tables not flushed cause={}", e.toString());
+            LOG.warn("cannot flush state store cause={}", e.toString());
         }
     }
 

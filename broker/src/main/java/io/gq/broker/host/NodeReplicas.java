@@ -94,8 +94,7 @@ public final class NodeReplicas implements Replicas {
     public CompletableFuture<Long> append(GroupId group, ByteBuffer batch) {
         HostedPartition partition = hosted.find(group)
                 .orElseThrow(() -> new BrokerException(
-                        ErrorCode.NOT_LEADER,
-                        "group " + group + ": not on node " + self.node() + " (expected: its leader)"));
+                        ErrorCode.NOT_LEADER, "node " + self.node() + " has no replica of group " + group));
         return partition.appender().append(batch).thenApply(Appended::baseOffset);
     }
 
@@ -154,8 +153,7 @@ public final class NodeReplicas implements Replicas {
     public CompletableFuture<ReplicaVerification> verify(GroupId group, long fromOffset, long toOffset) {
         HostedPartition partition = hosted.find(group)
                 .orElseThrow(() -> new BrokerException(
-                        ErrorCode.NOT_READY,
-                        "group " + group + ": not open on node " + self.node() + " (expected: an open replica)"));
+                        ErrorCode.NOT_READY, "group " + group + " is not open on node " + self.node()));
         partition.checkServing();
         return verifier.verify(partition, fromOffset, toOffset);
     }
@@ -165,7 +163,7 @@ public final class NodeReplicas implements Replicas {
         Leadership leadership = replica.leadership();
         if (leadership.role() != Leadership.Role.LEADER || !leadership.ready()) {
             throw new NotLeaderException(
-                    "leader of group " + group + ": asked node " + self.node() + " (expected: its leader)",
+                    "node " + self.node() + " is not the leader of group " + group,
                     leadership.leader().filter(l -> !l.equals(self.node())),
                     leadership.term());
         }
@@ -179,8 +177,7 @@ public final class NodeReplicas implements Replicas {
     private RatisGroup replica(GroupId group) {
         Optional<RatisGroup> found =
                 rafts.stream().flatMap(raft -> raft.group(group).stream()).findFirst();
-        return found.orElseThrow(() -> new BrokerException(
-                ErrorCode.NOT_READY,
-                "group " + group + ": not open on node " + self.node() + " (expected: an open replica)"));
+        return found.orElseThrow(() ->
+                new BrokerException(ErrorCode.NOT_READY, "group " + group + " is not open on node " + self.node()));
     }
 }

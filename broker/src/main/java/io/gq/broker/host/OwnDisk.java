@@ -68,10 +68,10 @@ final class OwnDisk implements Mesh.OwnDisk {
         disk.look(logs.get(), nanoClock.getAsLong());
         if (disk.stalled() && !said) {
             said = true;
-            disks.execute(() -> LOG.warn("the disk writes nothing, others are to lead until it does"));
+            disks.execute(() -> LOG.warn("disk writes are stalled, transferring leadership until they resume"));
         } else if (said && !disk.stalled()) {
             said = false;
-            disks.execute(() -> LOG.info("the disk writes again"));
+            disks.execute(() -> LOG.info("disk writes have resumed"));
         }
     }
 

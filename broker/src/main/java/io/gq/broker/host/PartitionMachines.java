@@ -112,7 +112,7 @@ public final class PartitionMachines implements StateMachineFactory, PayloadExam
         return images.image()
                 .group(group)
                 .orElseThrow(() -> new BrokerException(
-                        ErrorCode.UNKNOWN_PARTITION, "group " + group + ": in no topic (expected: an assigned one)"));
+                        ErrorCode.UNKNOWN_PARTITION, "group " + group + " does not belong to any topic"));
     }
 
     @Override

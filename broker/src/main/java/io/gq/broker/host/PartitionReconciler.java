@@ -169,7 +169,7 @@ public final class PartitionReconciler {
 
     private void stranger(GroupId group) {
         if (strangers.add(group)) {
-            LOG.warn("a group on this disk is in no topic and no tombstone of the cluster: left alone group={}", group);
+            LOG.warn("ignoring a Raft group on disk that belongs to no current or deleted topic group={}", group);
         }
     }
 }

@@ -130,11 +130,12 @@ final class ReplicaOpening {
         return new BrokerException(
                 ErrorCode.NO_QUORUM,
                 "group " + group + ": " + why.reason()
-                        + " (expected: a leader among the other replicas, which takes this one in anew; bring them back; where they are no"
-                        + " majority: gq-admin recover-partitions, for the cluster's metadata with --controller)");
+                        + ". This replica can rejoin once the others have a leader, so bring"
+                        + " them back. If they cannot form a majority, run gq-admin"
+                        + " recover-partitions (with --controller for the cluster metadata)");
     }
 
     private static BrokerException closedMeanwhile(GroupId group) {
-        return new BrokerException(ErrorCode.NOT_READY, "group " + group + ": closed while it rejoined");
+        return new BrokerException(ErrorCode.NOT_READY, "group " + group + " was closed while rejoining");
     }
 }

@@ -63,6 +63,6 @@ final class ReplicaRejoin {
                 .filter(node -> !node.equals(self.node()))
                 .orElseThrow(() -> new BrokerException(
                         ErrorCode.LEADER_NOT_AVAILABLE,
-                        "leader of group " + group + ": none known (expected: one that takes this replica in)"));
+                        "this replica cannot rejoin group " + group + " until the group has a leader"));
     }
 }

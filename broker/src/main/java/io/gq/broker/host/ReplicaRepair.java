@@ -149,7 +149,8 @@ final class ReplicaRepair {
         Optional<NodeId> leader = group.leadership().leader().filter(node -> !node.equals(self));
         if (leader.isEmpty() || !othersAreMajority(voters, self, alive)) {
             LOG.error(
-                    "damaged, left as it is until others are a majority and one of them leads partition={} voters={} leader={} what=\"{}\"",
+                    "damaged replica cannot be rebuilt until the others form a majority and"
+                            + " elect a leader partition={} voters={} leader={} what=\"{}\"",
                     damaged.name(),
                     voters,
                     leader.map(NodeId::toString).orElse("none"),
@@ -158,7 +159,8 @@ final class ReplicaRepair {
         }
         if (replicas.describe(leader.get(), damaged.id(), false).join().getDamaged()) {
             LOG.warn(
-                    "damaged, left as it is until a whole replica leads partition={} leader={}",
+                    "damaged replica cannot be rebuilt until an intact"
+                            + " replica is the leader partition={} leader={}",
                     damaged.name(),
                     leader.get());
             return false;

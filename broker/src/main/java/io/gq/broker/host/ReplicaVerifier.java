@@ -43,7 +43,7 @@ final class ReplicaVerifier {
             verdict = partition.view().verify(fromOffset, toOffset);
         } catch (IOException e) {
             throw new BrokerException(
-                    ErrorCode.NOT_READY, partition.name() + ": not read to its end: " + e.getMessage(), e);
+                    ErrorCode.NOT_READY, "cannot read " + partition.name() + " to the end: " + e.getMessage(), e);
         }
         LOG.info(
                 "verified partition={} offsets=[{},{}) bytes={} damage={}",

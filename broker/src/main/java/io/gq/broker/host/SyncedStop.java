@@ -52,7 +52,7 @@ public final class SyncedStop {
             data.sync(unsynced);
             record.stopped();
         } catch (IOException | BrokerException e) {
-            LOG.error("not everything could be synced at the stop cause={}", e.toString());
+            LOG.error("cannot sync all data during shutdown cause={}", e.toString());
         }
     }
 }

@@ -100,7 +100,7 @@ public final class HttpFrontDoor {
             return page.get();
         } catch (RuntimeException e) {
             log.error("http page failed path={}", path, e);
-            return error(500, "path: " + path + " failed: " + e);
+            return error(500, "request for " + path + " failed: " + e);
         }
     }
 

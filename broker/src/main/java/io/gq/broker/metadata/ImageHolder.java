@@ -40,7 +40,7 @@ public final class ImageHolder implements Features {
         ClusterImage present = image;
         if (present.clusterId().isEmpty()) {
             throw new BrokerException(
-                    ErrorCode.NOT_READY, "cluster metadata: none yet (expected: a controller with a leader)");
+                    ErrorCode.NOT_READY, "cluster metadata is not available until the controller has a leader");
         }
         return present;
     }
@@ -54,7 +54,7 @@ public final class ImageHolder implements Features {
         if (!current) {
             throw new BrokerException(
                     ErrorCode.NOT_READY,
-                    "cluster metadata: perhaps outdated (expected: a registration since the start)");
+                    "cluster metadata may be stale until this broker has registered with the controller");
         }
         return ready();
     }

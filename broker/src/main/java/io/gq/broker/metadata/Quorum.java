@@ -26,7 +26,7 @@ public final class Quorum {
         }
         return Optional.of(new BrokerException(
                 ErrorCode.NO_QUORUM,
-                name + ": " + (replicas - missing.size()) + " of " + replicas + " replicas alive, missing nodes "
-                        + missing + " (expected: at least " + needed + " alive)"));
+                name + " has no quorum: " + (replicas - missing.size()) + " of " + replicas
+                        + " replicas alive, missing nodes " + missing + "; at least " + needed + " are required"));
     }
 }

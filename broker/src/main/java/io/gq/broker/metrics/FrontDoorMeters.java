@@ -25,18 +25,24 @@ final class FrontDoorMeters implements FrontDoorMetrics {
     FrontDoorMeters(BrokerMetrics metrics) {
         metrics.gauge("gq_connections", "Open gRPC connections", Map.of(), connections::get);
         connectionsRefused = metrics.counter(
-                "gq_connections_refused", "Connections closed because of server.connections_max", Map.of());
-        produceBatches = metrics.counter("gq_produce_batches", "Record batches received", Map.of());
-        produceBytes = metrics.counter("gq_produce_bytes", "Bytes of record batches received", Map.of());
+                "gq_connections_refused", "Connections rejected because server.connections_max was reached", Map.of());
+        produceBatches = metrics.counter("gq_produce_batches", "Record batches received from producers", Map.of());
+        produceBytes = metrics.counter("gq_produce_bytes", "Bytes of record batches received from producers", Map.of());
         producePauses = metrics.counter(
-                "gq_produce_pauses", "Times reading from a produce stream paused for a byte budget", Map.of());
-        produceTime = metrics.timer("gq_produce", "From a batch's arrival to its commit", Map.of());
+                "gq_produce_pauses",
+                "Times a produce stream was paused because a limit on in-flight bytes was reached",
+                Map.of());
+        produceTime =
+                metrics.timer("gq_produce", "Produce latency, from the arrival of a batch to its commit", Map.of());
         fetchBytes = metrics.counter("gq_fetch_bytes", "Bytes of record batches sent to consumers", Map.of());
-        fetchTime = metrics.timer("gq_fetch", "From a fetch's arrival to its answer, its wait included", Map.of());
+        fetchTime = metrics.timer("gq_fetch", "Fetch latency, including the time spent in a long poll", Map.of());
         for (ErrorCode code : ErrorCode.values()) {
             refused.put(
                     code,
-                    metrics.counter("gq_refused", "Calls and parts of calls refused", Map.of("code", code.name())));
+                    metrics.counter(
+                            "gq_refused",
+                            "Requests, or parts of requests, that were rejected, by error code",
+                            Map.of("code", code.name())));
         }
     }
 

@@ -18,21 +18,19 @@ public final class GroupMeters implements GroupMetrics {
 
     public GroupMeters(BrokerMetrics metrics) {
         rebalances = metrics.counter(
-                "gq_group_rebalances",
-                "Times that partitions of a group coordinated here went to other consumers",
-                Map.of());
-        moved = metrics.counter("gq_group_partitions_moved", "Partitions that went to other consumers", Map.of());
+                "gq_group_rebalances", "Rebalances of the consumer groups coordinated by this broker", Map.of());
+        moved = metrics.counter(
+                "gq_group_partitions_moved", "Partitions reassigned to another consumer by a rebalance", Map.of());
         unread = metrics.timer(
-                "gq_group_partition_unread",
-                "For each partition that changed hands: from when its consumer had stopped until the next one began",
-                Map.of());
+                "gq_group_partition_unread", "Time a reassigned partition had no active consumer", Map.of());
     }
 
     /** @param lags of the groups coordinated here */
     public static void register(BrokerMetrics metrics, Supplier<List<GroupLag>> lags) {
         metrics.gauges(
                 "gq_group_lag_records",
-                "Records behind the committed offset, of groups coordinated here; of 10,000 partitions at most",
+                "Consumer lag in records after the committed offset, for up to"
+                        + " 10,000 partitions of the groups coordinated by this broker",
                 () -> lags.get().stream()
                         .limit(PARTITIONS_SHOWN_MAX)
                         .map(lag -> new BrokerMetrics.Labelled(

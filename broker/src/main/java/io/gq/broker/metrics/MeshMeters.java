@@ -31,41 +31,52 @@ public final class MeshMeters implements MeshMetrics {
                         cause,
                         metrics.counter(
                                 "gq_mesh_deaths",
-                                "Times another broker was held for dead",
+                                "Times this broker declared another broker dead, by cause",
                                 Map.of("cause", cause.name().toLowerCase(Locale.ROOT))));
             }
         }
         stood = metrics.counter(
-                "gq_mesh_elections", "Elections replicas here stood in because a leader's broker died", Map.of());
+                "gq_mesh_elections",
+                "Elections started by this broker's replicas because their leader's broker died",
+                Map.of());
         couldNotStand = metrics.counter(
-                "gq_mesh_elections_refused", "Replicas here that were to stand and could not any more", Map.of());
+                "gq_mesh_elections_refused",
+                "Failover elections that this broker's replicas were due to start but could not",
+                Map.of());
         decidedAnew = metrics.counter(
                 "gq_mesh_elections_repeated",
-                "Times a replica here got its turn again because an election left its group without a leader",
+                "Failover elections retried because the previous one produced no leader",
                 Map.of());
         succession = metrics.timer(
-                "gq_mesh_succession", "From a broker's death, as noticed, to another leader of its group", Map.of());
+                "gq_mesh_succession",
+                "Time from detecting a broker's failure until a Raft group it led has a new leader",
+                Map.of());
         leftToTimeouts = metrics.counter(
-                "gq_mesh_left_to_timeouts", "Groups of dead brokers left to Raft's own election timeouts", Map.of());
+                "gq_mesh_left_to_timeouts",
+                "Raft groups for which fast failover gave way to the ordinary election timeout",
+                Map.of());
         metrics.gauge(
                 "gq_mesh_peers_alive",
-                "Other brokers that live, as seen from here",
+                "Other brokers that this broker considers alive",
                 Map.of(),
                 () -> peers(mesh).filter(p -> p.state().equals("ALIVE")).count());
         metrics.gauge(
                 "gq_mesh_peers_dead",
-                "Other brokers that are held for dead",
+                "Other brokers that this broker considers dead or stalled",
                 Map.of(),
                 () -> peers(mesh)
                         .filter(p -> p.state().equals("DEAD") || p.state().equals("STALLED"))
                         .count());
         metrics.gauge(
                 "gq_mesh_gap_max_seconds",
-                "Longest gap between the beacons of a broker in the last 10 to 20 s",
+                "Longest interval between another broker's liveness beacons in the last 10 to 20 seconds",
                 Map.of(),
                 () -> peers(mesh).mapToLong(MeshPeer::gapMaxMs).max().orElse(0) / 1000.0);
         metrics.gauge(
-                "gq_mesh_pauses", "Times this broker found that it had been paused or starved itself", Map.of(), () -> {
+                "gq_mesh_pauses",
+                "Times this broker detected that its own process had been paused or starved of CPU",
+                Map.of(),
+                () -> {
                     Mesh present = mesh.get();
                     return present == null ? 0 : present.pauses();
                 });

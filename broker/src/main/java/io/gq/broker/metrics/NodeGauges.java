@@ -24,46 +24,47 @@ public final class NodeGauges {
             DiskGuard disk) {
         metrics.gauge(
                 "gq_partitions_distrusted",
-                "Replicas that are damaged or may have forgotten records, and were not taken in anew yet",
+                "Replicas that are damaged or may have lost records," + " and have not yet rejoined their Raft group",
                 Map.of(),
                 distrusted::getAsInt);
         metrics.gauge(
                 "gq_partitions_hosted",
-                "Replicas open on this node",
+                "Partition replicas open on this broker",
                 Map.of(),
                 () -> hosted.all().size());
         metrics.gauge(
                 "gq_partitions_led",
-                "Partitions this node leads and serves",
+                "Partitions that this broker leads and is ready to serve",
                 Map.of(),
                 () -> hosted.all().stream().filter(HostedPartition::leadsReady).count());
         metrics.gauge(
                 "gq_partitions_leaderless",
-                "Partitions hosted here that have no leader anybody knows of",
+                "Partitions with a replica on this broker and no known leader",
                 Map.of(),
                 () -> hosted.all().stream()
                         .filter(p -> leaders.leaderOf(p.id()).isEmpty())
                         .count());
         metrics.gauge(
                 "gq_partitions_rebuilding",
-                "Replicas that are being rebuilt from their peers",
+                "Replicas on this broker that are being rebuilt from their peers",
                 Map.of(),
                 () -> hosted.all().stream().filter(p -> !p.serving()).count());
-        metrics.gauge("gq_stored_bytes", "Bytes of record batches on this node's disk", Map.of(), hosted::storedBytes);
+        metrics.gauge(
+                "gq_stored_bytes", "Bytes of record batches stored on this broker", Map.of(), hosted::storedBytes);
         metrics.gauge(
                 "gq_produce_rate_bytes",
-                "Bytes a second of record batches received, over the last seconds; new partitions keep away from it",
+                "Recent produce throughput in bytes per second, used" + " to place new partitions on less busy brokers",
                 Map.of(),
                 produceBytesPerS::getAsLong);
-        metrics.gauge("gq_disk_free_bytes", "Free bytes on the disk of data_dir", Map.of(), disk::freeBytes);
+        metrics.gauge("gq_disk_free_bytes", "Free bytes on the disk that holds data_dir", Map.of(), disk::freeBytes);
         metrics.gauge(
                 "gq_disk_refuses",
-                "1 while produce is refused for want of disk space",
+                "1 while produce requests are rejected for lack of disk space, otherwise 0",
                 Map.of(),
                 () -> disk.full() ? 1 : 0);
         metrics.gauge(
                 "gq_image_version",
-                "Version of the cluster image",
+                "Version of the cluster metadata that this broker has applied",
                 Map.of(),
                 () -> images.image().version());
     }

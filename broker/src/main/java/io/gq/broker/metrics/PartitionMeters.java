@@ -30,21 +30,36 @@ public final class PartitionMeters implements PartitionMetrics {
 
     public PartitionMeters(BrokerMetrics metrics) {
         batches = metrics.counter(
-                "gq_partition_committed_batches", "Record batches committed, on every replica", Map.of());
-        records = metrics.counter("gq_partition_committed_records", "Records committed, on every replica", Map.of());
-        bytes = metrics.counter("gq_partition_committed_bytes", "Bytes committed, on every replica", Map.of());
-        duplicates = metrics.counter("gq_partition_duplicates", "Batches a producer repeated", Map.of());
-        entries = metrics.counter("gq_partition_proposed_entries", "Raft entries proposed by leaders here", Map.of());
-        entryBytes = metrics.counter("gq_partition_proposed_bytes", "Payload bytes of entries proposed here", Map.of());
-        checkpoints = metrics.counter("gq_partition_checkpoints", "Checkpoints that became durable", Map.of());
-        deliveries = metrics.counter("gq_delayed_delivered", "Delayed records given to readers", Map.of());
-        lateness = metrics.timer("gq_delayed_late", "How late delayed records were given to readers", Map.of());
+                "gq_partition_committed_batches",
+                "Record batches committed on this broker's replicas, both leaders and followers",
+                Map.of());
+        records = metrics.counter(
+                "gq_partition_committed_records",
+                "Records committed on this broker's replicas, both leaders and followers",
+                Map.of());
+        bytes = metrics.counter(
+                "gq_partition_committed_bytes",
+                "Bytes committed on this broker's replicas, both leaders and followers",
+                Map.of());
+        duplicates = metrics.counter(
+                "gq_partition_duplicates", "Batches recognized as duplicates and not appended again", Map.of());
+        entries = metrics.counter(
+                "gq_partition_proposed_entries",
+                "Raft entries proposed by the partition leaders on this broker",
+                Map.of());
+        entryBytes = metrics.counter(
+                "gq_partition_proposed_bytes", "Payload bytes of the Raft entries proposed by this broker", Map.of());
+        checkpoints = metrics.counter("gq_partition_checkpoints", "Partition checkpoints written durably", Map.of());
+        deliveries =
+                metrics.counter("gq_delayed_delivered", "Delayed records that became visible to consumers", Map.of());
+        lateness = metrics.timer(
+                "gq_delayed_late", "Time between the due time of delayed records and their delivery", Map.of());
         for (ErrorCode code : ErrorCode.values()) {
             refusals.put(
                     code,
                     metrics.counter(
                             "gq_partition_refused",
-                            "Batches refused before they were proposed",
+                            "Batches rejected by a partition leader before replication, by error code",
                             Map.of("code", code.name().toLowerCase(Locale.ROOT))));
         }
     }

@@ -18,18 +18,19 @@ public final class ScrubMeters implements ScrubMetrics {
     private final AtomicLong completedMs = new AtomicLong();
 
     public ScrubMeters(BrokerMetrics metrics) {
-        bytes = metrics.counter("gq_scrub_bytes", "Bytes read again in the background and verified", Map.of());
-        damage = metrics.counter("gq_scrub_damage", "Places found that are not as they were written", Map.of());
-        rounds = metrics.counter("gq_scrub_rounds", "Complete rounds through all replicas of this node", Map.of());
-        metrics.gauge("gq_scrub_round_bytes", "Bytes verified in this round", Map.of(), roundBytes::get);
+        bytes = metrics.counter("gq_scrub_bytes", "Bytes verified by the background scrub", Map.of());
+        damage = metrics.counter("gq_scrub_damage", "Corrupt locations found by the background scrub", Map.of());
+        rounds =
+                metrics.counter("gq_scrub_rounds", "Completed scrub passes over all replicas on this broker", Map.of());
+        metrics.gauge("gq_scrub_round_bytes", "Bytes verified in the current scrub pass", Map.of(), roundBytes::get);
         metrics.gauge(
                 "gq_scrub_round_bytes_expected",
-                "Bytes of record batches there were when this round began",
+                "Bytes of record batches stored when the current scrub pass started",
                 Map.of(),
                 roundBytesExpected::get);
         metrics.gauge(
                 "gq_scrub_last_round_timestamp_seconds",
-                "When the last complete round ended, in seconds since 1970; 0: none since the start",
+                "Unix time at which the last scrub pass completed; 0 if none has since the broker started",
                 Map.of(),
                 () -> completedMs.get() / MS_PER_S);
     }

@@ -102,8 +102,9 @@ public final class AgeExchange {
         for (int poll = 0; !othersLed.isDone(); poll++) {
             if (poll % POLLS_PER_REPORT == 0) {
                 LOG.warn(
-                        "an older copy of a data directory joins anew, once the other brokers have a leader; where all of them"
-                                + " were put back: stop all, delete {} from every data directory, start",
+                        "this older copy of a data directory will rejoin once the other"
+                                + " brokers have a leader; if every broker was restored from a backup,"
+                                + " stop them all, delete {} from every data directory and restart",
                         StorageAges.NAME);
             }
             CompletableFuture<Void> unused = ask();
@@ -153,7 +154,7 @@ public final class AgeExchange {
         try {
             ages.grow();
         } catch (BrokerException e) {
-            LOG.warn("age of the storage not written cause={}", e.getMessage());
+            LOG.warn("cannot write storage age cause={}", e.getMessage());
         }
     }
 

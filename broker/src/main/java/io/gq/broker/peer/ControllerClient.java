@@ -77,13 +77,13 @@ public final class ControllerClient {
         Optional<? extends ReplicatedGroup> group = local.get();
         if (group.isEmpty()) {
             return CompletableFuture.failedFuture(
-                    new NotLeaderException("controller: not open on node " + self, Optional.empty(), 0));
+                    new NotLeaderException("the controller is not open on node " + self, Optional.empty(), 0));
         }
         Leadership leadership = group.get().leadership();
         if (leadership.role() != Leadership.Role.LEADER || !leadership.ready()) {
             Optional<NodeId> leader = leadership.leader().filter(l -> !l.equals(self));
             return CompletableFuture.failedFuture(new NotLeaderException(
-                    "controller leader: node " + self + " (expected: "
+                    "node " + self + " is not the controller leader (current leader: "
                             + leader.map(l -> "node " + l).orElse("none elected yet") + ")",
                     leader,
                     leadership.term()));
@@ -144,8 +144,8 @@ public final class ControllerClient {
         if (last.code() == ErrorCode.LEADER_NOT_AVAILABLE || last.code() == ErrorCode.BROKER_UNAVAILABLE) {
             return new BrokerException(
                     ErrorCode.NO_QUORUM,
-                    "controller group: no leader within the deadline (expected: a majority of the controllers "
-                            + candidates + " alive); last: " + last.getMessage(),
+                    "the controller had no leader before the deadline; a majority of the controllers " + candidates
+                            + " must be running. Last error: " + last.getMessage(),
                     last);
         }
         return last;

@@ -276,7 +276,7 @@ public final class ElectionDriver {
         if (elapsed > GIVE_UP.toNanos() && !death.open.isEmpty()) {
             death.open.forEach(group -> metrics.leftToTimeouts());
             LOG.warn(
-                    "groups of a dead broker left to their election timeouts node={} groups={} of={}",
+                    "fast failover incomplete, falling back to election timeouts node={} groups={} of={}",
                     death.node,
                     death.open.size(),
                     death.groups);

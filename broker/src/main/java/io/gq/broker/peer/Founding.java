@@ -151,7 +151,7 @@ public final class Founding {
                 NodeId node = new NodeId(response.getNodeId());
                 if (!node.equals(ask.getKey())) {
                     LOG.warn(
-                            "controllers: node {} is configured at {} but node {} answered there",
+                            "controllers lists node {} at {}, but that address belongs to node {}",
                             ask.getKey(),
                             controllers.get(ask.getKey()),
                             node);
@@ -234,7 +234,7 @@ public final class Founding {
                         clients.call(endpoint, PROBE_TIMEOUT_MS, (stub, out) -> stub.found(request, out));
                 FoundResponse response = answer.get();
                 if (!response.getAccepted()) {
-                    LOG.warn("founding refused node={} reason={}", founder, response.getReason());
+                    LOG.warn("request to form the cluster rejected node={} reason={}", founder, response.getReason());
                 }
             } catch (ExecutionException e) {
                 // It will learn the cluster id from its own probes.

@@ -54,10 +54,11 @@ public final class FoundingRule {
                 continue;
             }
             if (founded.isPresent() && !founded.get().clusterId().equals(answer.clusterId())) {
-                return new Step.Refuse("node " + founded.get().peer().node() + " belongs to cluster "
+                return new Step.Refuse("the controllers are from different clusters: node "
+                        + founded.get().peer().node() + " belongs to cluster "
                         + founded.get().clusterId().get() + " and node "
                         + answer.peer().node() + " to cluster "
-                        + answer.clusterId().get() + " (expected: controllers of one cluster)");
+                        + answer.clusterId().get());
             }
             founded = Optional.of(answer);
         }

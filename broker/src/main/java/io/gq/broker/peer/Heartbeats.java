@@ -197,7 +197,7 @@ public final class Heartbeats {
 
     private void refused(NodeId other, HeartbeatResponse response) {
         LOG.warn(
-                "heartbeat refused node={} error={} message={}",
+                "heartbeat rejected node={} error={} message={}",
                 other,
                 response.getError().getName(),
                 response.getError().getMessage());

@@ -366,7 +366,7 @@ public final class Mesh implements MeshLink.Owner {
                 obituaries.accept(from, obituary);
             }
         } catch (IllegalArgumentException e) {
-            LOG.warn("obituary not understood from={} cause={}", from, e.getMessage());
+            LOG.warn("cannot parse broker failure report from={} cause={}", from, e.getMessage());
             link.end(ErrorMapping.toStatus(e));
             ended(link, e);
         }
@@ -383,13 +383,13 @@ public final class Mesh implements MeshLink.Owner {
                 || said.getNodeId() == self.node().value()
                 || (opened && !new NodeId(said.getNodeId()).equals(link.node()))) {
             if (refused.add(said)) {
-                LOG.warn("mesh stream refused node={} cluster={}", said.getNodeId(), said.getClusterId());
+                LOG.warn("liveness stream rejected node={} cluster={}", said.getNodeId(), said.getClusterId());
             }
             links.values().remove(link);
             link.end(ErrorMapping.toStatus(new BrokerException(
                     ErrorCode.CLUSTER_MISMATCH,
-                    "mesh hello: node " + said.getNodeId() + " of cluster " + said.getClusterId()
-                            + " (expected: another node of cluster " + clusterId + ")")));
+                    "node " + said.getNodeId() + " of cluster " + said.getClusterId() + " is not a peer in cluster "
+                            + clusterId)));
             return false;
         }
         NodeId node = new NodeId(said.getNodeId());

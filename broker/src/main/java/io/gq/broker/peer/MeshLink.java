@@ -103,7 +103,7 @@ final class MeshLink implements ClientResponseObserver<MeshMessage, MeshMessage>
         ended = true;
         CallStreamObserver<MeshMessage> stream = out;
         if (stream instanceof ClientCallStreamObserver<MeshMessage> call) {
-            call.cancel("the mesh ends the stream", cause);
+            call.cancel("the liveness stream was closed", cause);
         } else if (stream != null && cause != null) {
             stream.onError(cause);
         } else if (stream != null) {

@@ -81,8 +81,8 @@ public final class PeerClients implements AutoCloseable {
 
     private Endpoint endpoint(NodeId node) {
         return peers.endpoint(node, "grpc")
-                .orElseThrow(() -> new BrokerException(
-                        ErrorCode.UNKNOWN_BROKER, "node: " + node + " (expected: a broker whose address is known)"));
+                .orElseThrow(() ->
+                        new BrokerException(ErrorCode.UNKNOWN_BROKER, "the address of node " + node + " is not known"));
     }
 
     /** A broker that was away is tried anew soon: a growing pause between tries would hide from it for seconds that it is back. */

@@ -298,7 +298,7 @@ public final class PeerEndpoint extends PeerGrpc.PeerImplBase {
         Member node = member;
         if (node == null) {
             throw new BrokerException(
-                    ErrorCode.NOT_READY, "node " + self.node() + ": starting (expected: a member of a cluster)");
+                    ErrorCode.NOT_READY, "node " + self.node() + " is starting and has not joined a cluster yet");
         }
         return node;
     }
@@ -308,8 +308,8 @@ public final class PeerEndpoint extends PeerGrpc.PeerImplBase {
         if (!node.clusterId().equals(clusterId)) {
             throw new BrokerException(
                     ErrorCode.CLUSTER_MISMATCH,
-                    "cluster id: " + clusterId + " (expected: " + node.clusterId() + ", the cluster of node "
-                            + self.node() + ")");
+                    "the request is for cluster " + clusterId + ", but node " + self.node() + " belongs to cluster "
+                            + node.clusterId());
         }
         return node;
     }

@@ -32,7 +32,7 @@ final class RemoteSnapshot implements SnapshotReader {
             throws IOException {
         try {
             if (!messages.hasNext()) {
-                throw new IOException("snapshot: no frame (expected: at least one)");
+                throw new IOException("the snapshot is empty");
             }
             return new RemoteSnapshot(context, messages, messages.next());
         } catch (StatusRuntimeException e) {

@@ -28,7 +28,7 @@ final class UnaryAnswer<T> implements StreamObserver<T> {
     public void onCompleted() {
         T answer = value;
         if (answer == null) {
-            future.completeExceptionally(new IllegalStateException("the call ended without an answer"));
+            future.completeExceptionally(new IllegalStateException("the call ended without a response"));
         } else {
             future.complete(answer);
         }

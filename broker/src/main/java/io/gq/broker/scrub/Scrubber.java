@@ -114,7 +114,7 @@ public final class Scrubber {
                     .forEach(left::add);
             metrics.begun(left.stream().mapToLong(ScrubTarget::bytes).sum());
         } catch (RuntimeException e) {
-            LOG.warn("scrub round not begun cause={}", e.toString());
+            LOG.warn("cannot start scrub pass cause={}", e.toString());
             left.clear();
         }
         stretch();

@@ -16,7 +16,7 @@ public interface Authorizer {
         if (!allows(principal, operation, resource)) {
             throw new BrokerException(
                     ErrorCode.UNAUTHORIZED,
-                    "principal: " + principal + " (expected: one allowed to " + operation + " on " + resource + ")");
+                    "principal " + principal + " is not allowed to " + operation + " on " + resource);
         }
     }
 

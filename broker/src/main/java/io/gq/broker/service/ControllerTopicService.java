@@ -139,9 +139,9 @@ public final class ControllerTopicService implements TopicService {
             if (without != null) {
                 throw new BrokerException(
                         ErrorCode.TIMEOUT, // whoever asks again is told that the topic exists
-                        "topic '" + topic.name() + "' is created; leader of "
-                                + new TopicPartition(topic.name(), without.partition()) + ": none after "
-                                + waitMax.toMillis() + " ms (expected: an elected one)");
+                        "topic '" + topic.name() + "' was created, but "
+                                + new TopicPartition(topic.name(), without.partition()) + " has no leader after "
+                                + waitMax.toMillis() + " ms");
             }
             return descriptions.topic(topic(images.ready(), id));
         });
@@ -173,7 +173,7 @@ public final class ControllerTopicService implements TopicService {
 
     private static TopicImage topic(ClusterImage image, TopicId id) {
         return image.topic(id)
-                .orElseThrow(() ->
-                        new BrokerException(ErrorCode.UNKNOWN_TOPIC, "topic with id " + id + ": deleted meanwhile"));
+                .orElseThrow(() -> new BrokerException(
+                        ErrorCode.UNKNOWN_TOPIC, "the topic with id " + id + " was deleted during the request"));
     }
 }

@@ -28,7 +28,8 @@ public final class DiskRoom {
     Optional<String> refusal(TopicPartition partition, Supplier<List<NodeId>> replicas) {
         Optional<String> here = own.get();
         if (here.isPresent()) {
-            return here.map(why -> "leader of " + partition + " on node " + self + ": " + why + "; reads go on");
+            return here.map(why -> "the leader of " + partition + " on node " + self + " cannot accept writes: " + why
+                    + "; reads are not affected");
         }
         return peers.anyDiskFull() ? followers(partition, replicas.get()) : Optional.empty();
     }
@@ -40,9 +41,8 @@ public final class DiskRoom {
         int needed = replicas.size() / 2 + 1;
         return replicas.size() - full.size() >= needed
                 ? Optional.empty()
-                : Optional.of(
-                        "replicas of " + partition + " with room on their disks: " + (replicas.size() - full.size())
-                                + ", full: nodes " + full + " (expected: at least " + needed
-                                + " with storage.disk_reserve_bytes free); reads go on");
+                : Optional.of(partition + " needs " + needed + " replicas with storage.disk_reserve_bytes free but has "
+                        + (replicas.size() - full.size()) + ": the disks of nodes " + full
+                        + " are full; reads are not affected");
     }
 }

@@ -159,9 +159,7 @@ public final class ImageClusterService implements ClusterService {
 
     private static TopicMetadata unknown(String name) {
         return new TopicMetadata(
-                name,
-                null,
-                new BrokerException(ErrorCode.UNKNOWN_TOPIC, "topic: '" + name + "' (expected: an existing topic)"));
+                name, null, new BrokerException(ErrorCode.UNKNOWN_TOPIC, "topic '" + name + "' does not exist"));
     }
 
     private static List<TopicImage> named(ClusterImage image, List<String> topics) {

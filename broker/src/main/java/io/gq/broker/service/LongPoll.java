@@ -149,8 +149,9 @@ final class LongPoll {
             return refused(
                     new BrokerException(
                             ErrorCode.REPLICA_BEHIND,
-                            "high watermark of " + replica.name() + " on this replica: " + highWatermark
-                                    + " (expected: >= " + Math.max(wanted.offset(), wanted.highWatermarkSeen()) + ")"),
+                            "this replica of " + replica.name() + " is lagging: its high watermark is " + highWatermark
+                                    + ", but the consumer has already seen "
+                                    + Math.max(wanted.offset(), wanted.highWatermarkSeen())),
                     highWatermark,
                     logStart,
                     wanted.offset());

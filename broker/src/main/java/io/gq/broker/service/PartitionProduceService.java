@@ -49,8 +49,8 @@ public final class PartitionProduceService implements ProduceService {
             if (!known.getAsBoolean()) {
                 throw new BrokerException(
                         ErrorCode.UNSUPPORTED_VERSION,
-                        "headers for the broker, such as a delay: not known to the whole cluster (expected: run gq-admin"
-                                + " finalize-upgrade once every broker is upgraded)");
+                        "broker headers, such as a delay, need a higher feature level; run"
+                                + " gq-admin finalize-upgrade once every broker is upgraded");
             }
             return TimedBatch.of(batch, time.get(), calendar);
         }
@@ -75,8 +75,7 @@ public final class PartitionProduceService implements ProduceService {
             if (TopicName.isInternal(replica.name().topic())) {
                 throw new BrokerException(
                         ErrorCode.INVALID_TOPIC,
-                        "topic: " + replica.name().topic()
-                                + " (expected: one that brokers do not keep for themselves)");
+                        "topic " + replica.name().topic() + " is internal; clients cannot produce to it");
             }
             Optional<String> noRoom = room.refusal(
                     replica.name(),
@@ -116,8 +115,8 @@ public final class PartitionProduceService implements ProduceService {
         List<NodeId> missing = router.missing(Router.partition(router.topic(topic), partition));
         return new BrokerException(
                 ErrorCode.TIMEOUT,
-                replica.name() + ": not committed within " + timeout.toMillis() + " ms; replicas missing: "
-                        + (missing.isEmpty() ? "none" : "nodes " + missing) + " (expected: a majority that answers)");
+                "the write to " + replica.name() + " was not committed by a majority within " + timeout.toMillis()
+                        + " ms; replicas missing: " + (missing.isEmpty() ? "none" : "nodes " + missing));
     }
 
     private static BrokerException stoppingInstead(BrokerException e) {

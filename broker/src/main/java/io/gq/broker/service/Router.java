@@ -44,7 +44,8 @@ public final class Router {
         ClusterImage image = images.image();
         if (image.clusterId().isEmpty()) {
             throw new BrokerException(
-                    ErrorCode.NOT_READY, "node " + self + ": no cluster metadata yet (expected: a controller leader)");
+                    ErrorCode.NOT_READY,
+                    "node " + self + " has no cluster metadata yet; it is waiting for a controller leader");
         }
         if (spec.id().isPresent()) {
             TopicId id = spec.id().get();
@@ -54,11 +55,11 @@ public final class Router {
             }
             throw new BrokerException(
                     image.topic(spec.name()).isPresent() ? ErrorCode.UNKNOWN_TOPIC_ID : ErrorCode.UNKNOWN_TOPIC,
-                    "topic: '" + spec.name() + "' with id " + id + " (expected: an existing topic)");
+                    "topic '" + spec.name() + "' with id " + id + " does not exist");
         }
         return image.topic(spec.name())
-                .orElseThrow(() -> new BrokerException(
-                        ErrorCode.UNKNOWN_TOPIC, "topic: '" + spec.name() + "' (expected: an existing topic)"));
+                .orElseThrow(() ->
+                        new BrokerException(ErrorCode.UNKNOWN_TOPIC, "topic '" + spec.name() + "' does not exist"));
     }
 
     /** @throws BrokerException UNKNOWN_PARTITION */
@@ -95,14 +96,13 @@ public final class Router {
                 leaders.leaderOf(partition.group()).filter(l -> !l.node().equals(self));
         if (leader.isPresent()) {
             return new NotLeaderException(
-                    "leader of " + name + ": asked node " + self + " (expected: node "
-                            + leader.get().node() + ")",
+                    "node " + self + " is not the leader of " + name + "; the leader is node "
+                            + leader.get().node(),
                     leader.map(LeaderTable.Leader::node),
                     leader.get().term());
         }
         return Quorum.missing(name, partition, node -> node.equals(self) || alive.test(node))
-                .orElseGet(() -> new NotLeaderException(
-                        "leader of " + name + ": none at the moment (expected: an elected one)", Optional.empty(), 0));
+                .orElseGet(() -> new NotLeaderException(name + " currently has no leader", Optional.empty(), 0));
     }
 
     /** The replicas' nodes that have not been heard of lately. */

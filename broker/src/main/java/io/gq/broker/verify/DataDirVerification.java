@@ -76,7 +76,7 @@ public final class DataDirVerification {
         Path file = directory.path().resolve("gq.meta");
         try {
             Optional<String> clusterId = directory.clusterId();
-            found("meta", file, clusterId.map(id -> "cluster " + id).orElse("of no cluster yet"), List.of());
+            found("meta", file, clusterId.map(id -> "cluster " + id).orElse("not in a cluster yet"), List.of());
             return clusterId;
         } catch (BrokerException e) {
             found("meta", file, "", List.of(String.valueOf(e.getMessage())));
@@ -153,12 +153,12 @@ public final class DataDirVerification {
         try {
             String state = groups.state(group);
             if (state.equals("CREATING") || state.equals("DELETING")) {
-                summary = state.equals("CREATING") ? "never finished, and will be made anew" : "being deleted";
+                summary = state.equals("CREATING") ? "incomplete, will be created again" : "being deleted";
             } else {
                 LogTail tail = groups.log(group);
                 summary = "log [" + tail.startIndex() + "," + tail.endIndex() + ")";
                 if (tables == null) {
-                    damage.add("records not read, because the tables could not be");
+                    damage.add("records not checked because the state store is unreadable");
                 } else {
                     Path segments = directory.path().resolve("partitions").resolve(group.toString());
                     StoredPartition stored = new PartitionExamination(files, tables).verify(group, segments, tail);
@@ -167,7 +167,7 @@ public final class DataDirVerification {
                             + stored.bytes();
                 }
                 if (state.equals("DISTRUSTED")) {
-                    summary += ", may have forgotten records and waits to be taken in anew";
+                    summary += ", may have lost records and is waiting to rejoin";
                 }
             }
         } catch (DamagedReplicaException | IOException | RuntimeException e) {

@@ -43,12 +43,12 @@ public final class ErrorMapping {
             return fromStatus(e.getStatus(), e.getTrailers());
         }
         if (cause instanceof TimeoutException) {
-            return new BrokerException(ErrorCode.TIMEOUT, "no answer in time: " + cause.getMessage(), cause);
+            return new BrokerException(ErrorCode.TIMEOUT, "the request timed out: " + cause.getMessage(), cause);
         }
         if (cause instanceof CancellationException) {
-            return new BrokerException(ErrorCode.SHUTTING_DOWN, "the call was called off by the broker", cause);
+            return new BrokerException(ErrorCode.SHUTTING_DOWN, "the broker cancelled the request", cause);
         }
-        return new BrokerException(ErrorCode.INTERNAL, "unexpected: " + cause, cause);
+        return new BrokerException(ErrorCode.INTERNAL, "unexpected error: " + cause, cause);
     }
 
     public static Error toProto(BrokerException e) {
@@ -100,7 +100,7 @@ public final class ErrorMapping {
             try {
                 return fromProto(Error.parseFrom(bytes));
             } catch (InvalidProtocolBufferException e) {
-                return new BrokerException(ErrorCode.INTERNAL, "unreadable error of status " + status, e);
+                return new BrokerException(ErrorCode.INTERNAL, "cannot parse the error details of status " + status, e);
             }
         }
         ErrorCode code = switch (status.getCode()) {

@@ -120,9 +120,9 @@ class ConfigLoaderTest {
         assertThat(loaded.config()).isEqualTo(BrokerConfig.defaults());
         assertThat(loaded.warnings())
                 .containsExactly(
-                        "environment: GQ_DATA_DRI is ignored (expected: a known option; the nearest is GQ_DATA_DIR)",
-                        "environment: GQ_RETENTION is ignored (expected: a known option; the nearest is"
-                                + " GQ_TOPICS_RETENTION)");
+                        "ignoring unknown environment variable GQ_DATA_DRI; the closest setting is GQ_DATA_DIR",
+                        "ignoring unknown environment variable GQ_RETENTION; the closest setting is"
+                                + " GQ_TOPICS_RETENTION");
     }
 
     @Test
@@ -205,7 +205,7 @@ class ConfigLoaderTest {
         assertThat(problem(e, "logging.level").expected()).isEqualTo("one of trace, debug, info, warn, error");
         assertThat(problem(e, "append.entry_bytes_max").origin()).isEqualTo("flag --set");
         assertThat(e)
-                .hasMessageContaining("9 settings are wrong")
+                .hasMessageContaining("9 settings are invalid")
                 .hasMessageContaining("storage.flusher_threads: 0 (expected");
     }
 
@@ -309,7 +309,7 @@ class ConfigLoaderTest {
                 Map.of());
 
         assertThat(problem(e, "listeners.grpc.advertised").expected()).contains("wildcard");
-        assertThat(problem(e, "listeners.controller.bind").expected()).contains("listener raft has not taken");
+        assertThat(problem(e, "listeners.controller.bind").expected()).contains("listener raft does not use");
         assertThat(problem(e, "listeners.controller.protocol").expected()).contains("tls.cert_file");
         assertThat(problem(e, "listeners.http.bind").expected()).isEqualTo(HostPort.EXPECTED);
         assertThat(problem(e, "listeners.more.bind").origin()).isEqualTo("missing");
@@ -365,11 +365,11 @@ class ConfigLoaderTest {
         assertRefusedFile("- a\n- b\n", "a map of settings");
         assertRefusedFile("rack: a\nrack: b\n", "Duplicate");
         assertRefusedFile("controllers: [[1]]\n", "a list of plain values");
-        assertRefusedFile("listeners:\n  - {bind: \"127.0.0.1:1\"}\n", "without name");
+        assertRefusedFile("listeners:\n  - {bind: \"127.0.0.1:1\"}\n", "needs a name");
         assertThatThrownBy(() -> ConfigLoader.load(
                         flags("--config", dir.resolve("absent.yaml").toString()), Map.of()))
                 .isInstanceOf(BrokerException.class)
-                .hasMessageContaining("absent.yaml (expected: a file that exists)");
+                .hasMessageContaining("absent.yaml does not exist");
     }
 
     private void assertRefusedFile(String text, String expected) throws IOException {

@@ -100,7 +100,9 @@ class DataDirectoryTest {
         DataDirectory.open(temp, NODE, random).close();
 
         assertRefused(
-                ErrorCode.DATA_DIR_MISMATCH, ": 2 (expected: 3", () -> DataDirectory.open(temp, new NodeId(3), random));
+                ErrorCode.DATA_DIR_MISMATCH,
+                "node 2, but node_id is 3",
+                () -> DataDirectory.open(temp, new NodeId(3), random));
     }
 
     @Test
@@ -117,7 +119,9 @@ class DataDirectoryTest {
         Path file = Files.writeString(temp.resolve("file"), "");
 
         assertRefused(
-                ErrorCode.STORAGE_ERROR, "can write to", () -> DataDirectory.open(file.resolve("below"), NODE, random));
+                ErrorCode.STORAGE_ERROR,
+                "cannot write to",
+                () -> DataDirectory.open(file.resolve("below"), NODE, random));
     }
 
     @ParameterizedTest

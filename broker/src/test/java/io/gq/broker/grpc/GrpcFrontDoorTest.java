@@ -47,8 +47,8 @@ class GrpcFrontDoorTest {
             assertThatThrownBy(() -> new FrontDoorFixture("listeners.grpc.bind=" + taken).close())
                     .isInstanceOfSatisfying(
                             BrokerException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.ADDRESS_IN_USE))
-                    .hasMessageContaining("listeners.grpc.bind: " + taken)
-                    .hasMessageContaining("port " + f.address().port() + " is taken");
+                    .hasMessageContaining(taken + " (listeners.grpc.bind)")
+                    .hasMessageContaining("port " + f.address().port() + " is already in use");
         }
     }
 

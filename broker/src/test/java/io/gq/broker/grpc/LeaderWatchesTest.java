@@ -94,7 +94,7 @@ class LeaderWatchesTest {
 
             assertThat(Status.fromThrowable(watcher.failure.get(10, TimeUnit.SECONDS))
                             .getDescription())
-                    .contains("stopping");
+                    .contains("shutting down");
         }
     }
 

@@ -100,7 +100,7 @@ class HttpFrontDoorTest {
                     assertThat(mapped.code()).isEqualTo(ErrorCode.ADDRESS_IN_USE);
                     assertThat(mapped)
                             .hasMessageContaining("listeners.http.bind")
-                            .hasMessageContaining("is taken");
+                            .hasMessageContaining("is already in use");
                 });
     }
 

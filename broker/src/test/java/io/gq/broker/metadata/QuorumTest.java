@@ -26,7 +26,8 @@ final class QuorumTest {
         assertThat(missing).hasValueSatisfying(e -> {
             assertThat(e.code()).isEqualTo(ErrorCode.NO_QUORUM);
             assertThat(e)
-                    .hasMessage("orders-0: 1 of 3 replicas alive, missing nodes [1, 3] (expected: at least 2 alive)");
+                    .hasMessage(
+                            "orders-0 has no quorum: 1 of 3 replicas alive, missing nodes [1, 3]; at least 2 are required");
         });
     }
 

@@ -1,7 +1,9 @@
 package io.gq.cli.cluster;
 
 import io.gq.cli.support.AdminCommand;
+import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.Subject;
 import io.gq.cli.support.Terminal;
 import io.gq.client.admin.Admin;
 import io.gq.client.admin.LeaderBalance;
@@ -14,9 +16,12 @@ import picocli.CommandLine.Command;
         name = "balance-leaders",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        description =
-                "Moves every partition back to its preferred leader, the first of its replicas, now. Brokers do this by themselves "
-                        + "a while after the preferred leader is back (balance.delay).")
+        description = {
+            "Move leadership back to the preferred replicas.",
+            "A partition's preferred leader is its first replica. Brokers also do this"
+                    + " automatically once that replica has been available for balance.delay."
+        })
+@CommandHelp(subject = Subject.CLUSTER, examples = "gq-admin balance-leaders")
 public final class BalanceLeadersCommand extends AdminCommand {
 
     public BalanceLeadersCommand(Terminal terminal) {
@@ -32,7 +37,7 @@ public final class BalanceLeadersCommand extends AdminCommand {
         json.put("left", balance.left());
         done(
                 json,
-                "moved " + balance.moved() + ", led by the preferred leader before " + balance.preferred() + ", left "
+                "moved " + balance.moved() + ", already on the preferred leader " + balance.preferred() + ", not moved "
                         + balance.left());
         return balance.left() == 0 ? ExitCodes.OK : ExitCodes.UNHEALTHY;
     }

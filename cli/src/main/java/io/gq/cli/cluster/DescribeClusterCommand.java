@@ -1,8 +1,10 @@
 package io.gq.cli.cluster;
 
 import io.gq.cli.support.AdminCommand;
+import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
 import io.gq.cli.support.Shown;
+import io.gq.cli.support.Subject;
 import io.gq.cli.support.Terminal;
 import io.gq.cli.support.UnhealthyException;
 import io.gq.client.GqException;
@@ -20,6 +22,7 @@ import picocli.CommandLine.Command;
             "Brokers, controller, and whether all is well.",
             "Exits with 10 where a broker is down or none answers, no controller leads, or a partition has no leader."
         })
+@CommandHelp(subject = Subject.CLUSTER, examples = "gq-admin describe-cluster")
 public final class DescribeClusterCommand extends AdminCommand {
 
     public DescribeClusterCommand(Terminal terminal) {

@@ -1,5 +1,7 @@
 package io.gq.cli.cluster;
 
+import io.gq.cli.support.CommandHelp;
+import io.gq.cli.support.Subject;
 import io.gq.cli.support.UsageException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,24 +15,34 @@ import picocli.CommandLine.Option;
         name = "dev",
         customSynopsis = "gq dev [--dir=DIR | --ephemeral] [--port-offset=N] [--set=KEY=VALUE]...",
         mixinStandardHelpOptions = true,
-        description = "Runs one broker for development, until Ctrl-C.")
+        description = {"Run a single broker for development.", "The broker runs until you press Ctrl-C."})
 @SuppressWarnings("UnusedVariable") // the options are for help and completion
+@CommandHelp(subject = Subject.DEVELOPMENT, examples = "gq dev --ephemeral")
 public final class DevCommand implements Callable<Integer> {
 
-    @Option(names = "--dir", paramLabel = "DIR", description = "Where data and log stay. Default: gq-data.")
+    @Option(
+            names = "--dir",
+            paramLabel = "DIR",
+            description = "Directory for the data and the log file. Default: gq-data.")
     private Path dir = Path.of("gq-data");
 
-    @Option(names = "--ephemeral", description = "Begins empty and leaves nothing.")
+    @Option(names = "--ephemeral", description = "Use a temporary directory and delete it on exit.")
     private boolean ephemeral;
 
-    @Option(names = "--port-offset", paramLabel = "N", description = "Added to each port: 9092 and 8081 by default.")
+    @Option(
+            names = "--port-offset",
+            paramLabel = "N",
+            description = "Add N to every port, including 9092 (clients) and 8081 (HTTP).")
     private int portOffset;
 
-    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "Sets one option of configs/broker.yaml.")
+    @Option(
+            names = "--set",
+            paramLabel = "KEY=VALUE",
+            description = "Override a broker setting; see configs/broker.yaml. May be repeated.")
     private List<String> set = new ArrayList<>();
 
     @Override
     public Integer call() {
-        throw new UsageException("dev: not the first argument (expected: gq dev [options])");
+        throw new UsageException("dev must be the first argument: gq dev [options]");
     }
 }

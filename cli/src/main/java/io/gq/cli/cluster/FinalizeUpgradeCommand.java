@@ -1,7 +1,9 @@
 package io.gq.cli.cluster;
 
 import io.gq.cli.support.AdminCommand;
+import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.Subject;
 import io.gq.cli.support.Table;
 import io.gq.cli.support.Terminal;
 import io.gq.client.GqException;
@@ -21,13 +23,15 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Ends the upgrade of a cluster once every broker runs the new version: what it brings may be used from then on, and "
-                    + "no broker can go back to the old one. Refused, with the brokers in the way, before that.",
-            "Shows the version of each broker and the feature levels it knows. Harmless when repeated."
+            "Enable new features after upgrading every broker.",
+            "Raises the cluster's feature level. Brokers cannot be downgraded afterwards. The"
+                    + " command fails, and names the brokers, if any are down or still run an older version.",
+            "Prints each broker's version and highest supported feature level. It is safe to run again."
         })
+@CommandHelp(subject = Subject.CLUSTER, examples = "gq-admin finalize-upgrade --dry-run")
 public final class FinalizeUpgradeCommand extends AdminCommand {
 
-    @Option(names = "--dry-run", description = "Say whether it would be done, and change nothing.")
+    @Option(names = "--dry-run", description = "Check whether the upgrade can be finalized, without changing anything.")
     boolean dryRun;
 
     public FinalizeUpgradeCommand(Terminal terminal) {
@@ -65,12 +69,12 @@ public final class FinalizeUpgradeCommand extends AdminCommand {
     }
 
     private static String text(UpgradePlan plan, boolean raised) {
-        Table table = new Table("NODE", "VERSION", "KNOWS LEVEL");
+        Table table = new Table("NODE", "VERSION", "MAX LEVEL");
         for (BrokerVersion broker : plan.brokers()) {
             table.row(
                     broker.node(),
                     broker.version().isEmpty() ? "-" : broker.version(),
-                    broker.featureLevel() == 0 ? "not heard from" : broker.featureLevel());
+                    broker.featureLevel() == 0 ? "unreachable" : broker.featureLevel());
         }
         String state;
         if (raised) {

@@ -29,7 +29,7 @@ record LeaderDiagnosis(boolean healthy, String sentence) {
             return ofLeader(partition, leader, serving);
         }
         if (reachable.size() < majority) {
-            return sick("nodes " + missing(partition, reachable) + " do not answer and "
+            return sick("nodes " + missing(partition, reachable) + " are unreachable and "
                     + replicas(majority - reachable.size()) + " more of "
                     + partition.replicas().size()
                     + " must be up for a majority: start those brokers, or repair their network");
@@ -38,27 +38,26 @@ record LeaderDiagnosis(boolean healthy, String sentence) {
                 .filter(replica -> replica.role().equals("DISTRUSTED"))
                 .toList();
         if (serving.size() < majority && !distrusted.isEmpty()) {
-            return sick("the replicas of nodes " + nodes(distrusted)
-                    + " are damaged or may have forgotten records (see ERROR), so they may not vote, and "
+            return sick("the replicas on nodes " + nodes(distrusted)
+                    + " are damaged or may have lost records (see ERROR) and cannot vote. A majority needs "
                     + replicas(majority - serving.size())
-                    + " more of the others must: bring those back; where there are none, gq-admin recover-partitions "
-                    + topic
-                    + " " + partition.partition() + " shows what is left, asks, and opens the partition with it");
+                    + " more: bring the others back. If there are none, run gq-admin recover-partitions " + topic + " "
+                    + partition.partition() + " to review the remaining data and reopen the partition");
         }
         if (serving.size() < majority) {
             List<Integer> silent = missing(partition, reachable);
             List<Integer> idle = missing(partition, serving).stream()
                     .filter(node -> !silent.contains(node))
                     .toList();
-            return sick("nodes " + idle + " are up, but their replicas do not serve (see ERROR)"
-                    + (silent.isEmpty() ? "" : ", nodes " + silent + " do not answer") + ", and "
-                    + replicas(majority - serving.size()) + " more must serve: "
-                    + (silent.isEmpty() ? "" : "start the brokers that do not answer; ")
-                    + "wait where replicas are being opened or rebuilt, else look at the logs of those brokers");
+            return sick("nodes " + idle + " are up, but their replicas are not serving (see ERROR)"
+                    + (silent.isEmpty() ? "" : ", and nodes " + silent + " are unreachable") + ". A majority needs "
+                    + replicas(majority - serving.size()) + " more: "
+                    + (silent.isEmpty() ? "" : "start the unreachable brokers; ")
+                    + "wait if replicas are being opened or rebuilt, otherwise check the logs of those brokers");
         }
         if (serving.stream().allMatch(ReplicaDescription::diskFull)) {
             return sick("the disks of nodes " + nodes(serving)
-                    + " are full: free space or lower the retention, writes go on by themselves");
+                    + " are full: free space or lower the retention, and writes will resume automatically");
         }
         long highestTerm =
                 serving.stream().mapToLong(ReplicaDescription::term).max().orElse(0);
@@ -68,31 +67,31 @@ record LeaderDiagnosis(boolean healthy, String sentence) {
         return sick("a majority is up (nodes " + nodes(serving) + ", term " + highestTerm
                 + ") and has not elected a leader yet; node " + furthest.node() + " has the longest log, to index "
                 + furthest.lastIndex()
-                + ": wait an election timeout (raft.election_timeout_max), and if terms keep growing "
-                + "look at the load of these brokers and the network between them");
+                + ": wait one election timeout (raft.election_timeout_max), and if the term keeps"
+                + " rising, check the load on these brokers and the network between them");
     }
 
     private static LeaderDiagnosis ofLeader(
             PartitionDescription partition, ReplicaDescription leader, List<ReplicaDescription> serving) {
         String head = "node " + leader.node() + " leads in term " + leader.term();
         if (leader.diskFull()) {
-            return sick(head + ", but its disk is full: free space or lower the retention, writes go on by themselves");
+            return sick(head + ", but its disk is full: free space or lower the"
+                    + " retention, and writes will resume automatically");
         }
         List<Integer> astray = serving.stream()
                 .filter(replica -> replica.node() != leader.node() && replica.follows() != leader.node())
                 .map(ReplicaDescription::node)
                 .toList();
         if (serving.size() - astray.size() < partition.replicas().size() / 2 + 1) {
-            return sick(
-                    head + ", but nodes " + astray
-                            + " do not follow it: wait an election timeout, and if that lasts look at the network between them");
+            return sick(head + ", but nodes " + astray + " do not follow it: wait one election timeout, and if"
+                    + " this persists, check the network between them");
         }
         if (partition.leader() != leader.node()) {
-            return sick(head + ", and the broker asked takes "
+            return sick(head + ", but the queried broker reports "
                     + (partition.leader() == 0 ? "nobody" : "node " + partition.leader())
-                    + " for the leader: wait a moment for the news to spread");
+                    + " as the leader: wait for its metadata to catch up");
         }
-        return new LeaderDiagnosis(true, head + ": nothing is missing");
+        return new LeaderDiagnosis(true, head + ": no problem found");
     }
 
     private static LeaderDiagnosis sick(String sentence) {

@@ -1,8 +1,10 @@
 package io.gq.cli.cluster;
 
 import io.gq.cli.support.AdminCommand;
+import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
 import io.gq.cli.support.Reply;
+import io.gq.cli.support.Subject;
 import io.gq.cli.support.Terminal;
 import io.gq.cli.support.UsageException;
 import io.gq.client.GqException;
@@ -30,13 +32,18 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Opens partitions again that nobody can lead, because too many of their replicas may not vote: they were found damaged, or "
-                    + "(topics with durability=replicated) may have forgotten records when their machines went down. Here an "
-                    + "operator accepts what is lost.",
-            "Shows what each replica still holds whole and what may be lost, asks, and then trusts the most complete replicas, so "
-                    + "many as a majority needs. The others copy from them. All replicas have to answer, since one that does "
-                    + "not may hold more. Refused where the others are a majority: they rebuild such replicas by themselves."
+            "Reopen partitions without a quorum, accepting data loss.",
+            "Use this if a partition cannot elect a leader because too many replicas are damaged"
+                    + " or, with durability=replicated, may have lost records in a power failure.",
+            "Shows what each replica holds and what may be lost, and asks for confirmation."
+                    + " It then trusts enough of the most complete replicas to form a majority, and"
+                    + " the others are rebuilt from them. Every replica must respond, because a"
+                    + " missing one may hold more records. The command is rejected if the healthy"
+                    + " replicas form a majority: they rebuild the others automatically."
         })
+@CommandHelp(
+        subject = Subject.RECOVERY,
+        examples = {"gq-admin recover-partitions --validate-only", "gq-admin recover-partitions logs 0"})
 public final class RecoverPartitionsCommand extends AdminCommand {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -46,30 +53,31 @@ public final class RecoverPartitionsCommand extends AdminCommand {
             index = "0",
             arity = "0..1",
             paramLabel = "TOPIC",
-            description = "The topic. Default: every partition of every topic that waits for an operator.")
+            description = "Topic name. Default: every partition of any topic that needs manual recovery.")
     String topic = "";
 
     @Parameters(
             index = "1",
             arity = "0..1",
             paramLabel = "PARTITION",
-            description = "The partition. Default: all of the topic that have no leader.")
+            description = "Partition number. Default: all of the topic's partitions that have no leader.")
     int partition = ALL;
 
     @Option(
             names = "--controller",
-            description = "In place of a topic: the cluster's metadata, where the controller group has no leader.")
+            description = "Recover the cluster metadata instead of a topic. Use this if the controller has no leader.")
     boolean controller;
 
     @Option(
             names = "--allow-missing",
-            description = "Go on although replicas do not answer or are damaged. What only they hold is lost.")
+            description = "Continue even if some replicas are unreachable or"
+                    + " unusable. Records that only they hold are lost.")
     boolean allowMissing;
 
-    @Option(names = "--validate-only", description = "Show what would be done, and change nothing.")
+    @Option(names = "--validate-only", description = "Show the recovery plan without changing anything.")
     boolean validateOnly;
 
-    @Option(names = "--yes", description = "Do not ask. Needed where stdin is not a terminal.")
+    @Option(names = "--yes", description = "Do not ask for confirmation. Required if standard input is not a terminal.")
     boolean yes;
 
     public RecoverPartitionsCommand(Terminal terminal) {
@@ -79,7 +87,7 @@ public final class RecoverPartitionsCommand extends AdminCommand {
     @Override
     protected int run(Admin admin) {
         if (controller && !topic.isEmpty()) {
-            throw new UsageException("--controller: given with the topic " + topic + " (expected: one of the two)");
+            throw new UsageException("--controller cannot be combined with a topic (" + topic + ")");
         }
         List<RecoveryPlan> plans = topic.isEmpty() && !controller
                 ? stuck(admin)
@@ -89,7 +97,8 @@ public final class RecoverPartitionsCommand extends AdminCommand {
         if (plans.isEmpty()) {
             done(
                     Map.of("partitions", List.of()),
-                    "nothing to recover: no partition waits for an operator (of one without a leader see gq-admin why-no-leader)");
+                    "nothing to recover: no partition needs manual recovery"
+                            + " (if one has no leader, run gq-admin why-no-leader)");
             return ExitCodes.OK;
         }
         if (!common.json()) {
@@ -155,11 +164,10 @@ public final class RecoverPartitionsCommand extends AdminCommand {
             return true;
         }
         if (!terminal.answering()) {
-            throw new UsageException(
-                    "--yes: missing (expected: given where stdin is not a terminal); nothing was changed");
+            throw new UsageException("--yes is required because standard input is not a terminal; nothing was changed");
         }
         try {
-            return terminal.confirms("Give up what may be lost, and open " + partitions + " partition(s) again?");
+            return terminal.confirms("Accept the possible data loss and reopen " + partitions + " partition(s)?");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -68,9 +68,9 @@ final class RecoveryText {
         ReplicaDescription best = plan.mostComplete().orElseThrow();
         long end = best.logEndOffset();
         if (plan.partition().equals(TopicPartition.CONTROLLER)) {
-            return "Node " + best.node() + " holds the most complete copy of the cluster's metadata, of version " + end
-                    + ". What was changed after it is lost, if there was anything: in the last moments before machines went down, or"
-                    + " behind what is damaged. No replica asked holds it whole." + givenUp(plan);
+            return "Node " + best.node() + " holds the most complete copy of the cluster's metadata, at version " + end
+                    + ". Any later changes are lost: those made just before the machines went down, or stored"
+                    + " after the damaged data. No responding replica holds an intact copy of them." + givenUp(plan);
         }
         StringBuilder text = new StringBuilder();
         text.append("Node ")
@@ -79,19 +79,19 @@ final class RecoveryText {
                 .append(end)
                 .append(" are kept. Records from offset ")
                 .append(end)
-                .append(
-                        " on are lost, if there were any: acknowledged in the last moments before machines went down, or behind")
-                .append(" what is damaged.")
-                .append(
-                        " No replica asked holds them whole. Their offsets will be given to new records, so consumers that have read")
+                .append(" on are lost, if there were any: those acknowledged just"
+                        + " before the machines went down, or stored after")
+                .append(" the damaged data.")
+                .append(" No responding replica holds an intact copy of them. Their"
+                        + " offsets will be reused, so consumers that have read")
                 .append(" further must go back to offset ")
                 .append(end)
                 .append('.');
         List<Integer> longer = nodes(plan, r -> tells(r) && r.logEndOffset() > end && r.lastTerm() < best.lastTerm());
         if (!longer.isEmpty()) {
-            text.append(" What nodes ")
+            text.append(" The additional entries on nodes ")
                     .append(longer)
-                    .append(" hold beyond that is of an older term: a later leader had replaced it.");
+                    .append(" are from an older term and had been replaced by a later leader.");
         }
         return text.append(givenUp(plan)).toString();
     }
@@ -100,7 +100,8 @@ final class RecoveryText {
         List<Integer> missing = nodes(plan, r -> !tells(r));
         return missing.isEmpty()
                 ? ""
-                : " NODES " + missing + " ARE GIVEN UP: what only they hold is lost too, even if they come back.";
+                : " NODES " + missing
+                        + " ARE ABANDONED: records that only they hold are also lost, even if they come back.";
     }
 
     private static String fate(RecoveryPlan plan, ReplicaDescription replica) {
@@ -114,7 +115,7 @@ final class RecoveryText {
         if (tells(replica)) {
             return replica.error().isEmpty() ? "votes" + most : "copies from the leader";
         }
-        return "given up: " + replica.error();
+        return "abandoned: " + replica.error();
     }
 
     private static boolean tells(ReplicaDescription replica) {

@@ -1,7 +1,9 @@
 package io.gq.cli.cluster;
 
 import io.gq.cli.support.AdminCommand;
+import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.Subject;
 import io.gq.cli.support.Terminal;
 import io.gq.cli.support.UsageException;
 import io.gq.client.admin.Admin;
@@ -17,16 +19,20 @@ import picocli.CommandLine.Parameters;
         name = "transfer-leader",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        description = "Hands the lead of a partition to another of its replicas.")
+        description = "Move a partition's leadership to another replica.")
+@CommandHelp(subject = Subject.CLUSTER, examples = "gq-admin transfer-leader logs --partition 0 --to 2")
 public final class TransferLeaderCommand extends AdminCommand {
 
-    @Parameters(paramLabel = "NAME", description = "The topic.")
+    @Parameters(paramLabel = "NAME", description = "Topic name.")
     String name = "";
 
-    @Option(names = "--partition", paramLabel = "N", required = true, description = "The partition.")
+    @Option(names = "--partition", paramLabel = "N", required = true, description = "Partition number.")
     int partition;
 
-    @Option(names = "--to", paramLabel = "NODE", description = "Default: the preferred leader.")
+    @Option(
+            names = "--to",
+            paramLabel = "NODE",
+            description = "Node ID of the new leader. Default: the preferred leader.")
     int to;
 
     public TransferLeaderCommand(Terminal terminal) {
@@ -43,7 +49,7 @@ public final class TransferLeaderCommand extends AdminCommand {
         json.put("topic", name);
         json.put("partition", partition);
         json.put("to", to);
-        done(json, "leader of " + name + "-" + partition + ": " + (to == 0 ? "the preferred one" : "node " + to));
+        done(json, "leader of " + name + "-" + partition + ": " + (to == 0 ? "the preferred leader" : "node " + to));
         return ExitCodes.OK;
     }
 }

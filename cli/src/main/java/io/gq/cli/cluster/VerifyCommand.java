@@ -1,7 +1,9 @@
 package io.gq.cli.cluster;
 
 import io.gq.cli.support.AdminCommand;
+import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.Subject;
 import io.gq.cli.support.Table;
 import io.gq.cli.support.Terminal;
 import io.gq.cli.support.UsageException;
@@ -29,31 +31,35 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Whether what is stored is what was written. Every replica of the topic (or of all topics) reads all its committed records "
-                    + "from its disk, holds them against their checksums, and makes a digest to be compared with the other "
-                    + "replicas'. A damaged replica is rebuilt from its peers then. Exit code 1 where anything is wrong.",
-            "With --data-dir: looks through the directory of a broker that does not run, and changes nothing."
+            "Check stored records for corruption.",
+            "Every replica reads its committed records from disk, verifies their checksums and"
+                    + " computes a digest, which is compared with those of the other replicas. A damaged"
+                    + " replica is then rebuilt from its peers. Exits with 1 if any check fails.",
+            "With --data-dir, checks the directory of a stopped broker instead, without modifying it."
         })
+@CommandHelp(
+        subject = Subject.RECOVERY,
+        examples = {"gq-admin verify logs", "gq-admin verify --data-dir data/broker1"})
 public final class VerifyCommand extends AdminCommand {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
     private static final int DIGEST_SHOWN = 16;
 
-    @Parameters(index = "0", arity = "0..1", paramLabel = "TOPIC", description = "The topic. Default: all topics.")
+    @Parameters(index = "0", arity = "0..1", paramLabel = "TOPIC", description = "Topic name. Default: all topics.")
     String topic = "";
 
     @Parameters(
             index = "1",
             arity = "0..1",
             paramLabel = "PARTITION",
-            description = "The partition. Default: all of them.")
+            description = "Partition number. Default: all partitions.")
     @Nullable
     Integer partition;
 
     @Option(
             names = "--data-dir",
             paramLabel = "DIR",
-            description = "Look through this directory of a broker that does not run, without asking anybody.")
+            description = "Check this data directory of a stopped broker, without connecting to a cluster.")
     String dataDir = "";
 
     public VerifyCommand(Terminal terminal) {
@@ -63,8 +69,8 @@ public final class VerifyCommand extends AdminCommand {
     @Override
     protected int run(Admin admin) {
         if (!dataDir.isEmpty()) {
-            throw new UsageException(
-                    "--data-dir: " + dataDir + " (expected: bin/gq-admin, which starts the broker's verification)");
+            throw new UsageException("checking --data-dir " + dataDir
+                    + " needs the broker's libraries; run the command through bin/gq-admin");
         }
         List<PartitionVerification> verified = new ArrayList<>();
         wanted(admin).forEach(p -> verified.add(admin.verify(p)));
@@ -86,8 +92,7 @@ public final class VerifyCommand extends AdminCommand {
             }
         }
         if (wanted.isEmpty() && partition != null) {
-            throw new GqException(
-                    ErrorCode.UNKNOWN_PARTITION, "partition: " + partition + " (expected: one of topic " + topic + ")");
+            throw new GqException(ErrorCode.UNKNOWN_PARTITION, "topic " + topic + " has no partition " + partition);
         }
         return wanted;
     }
@@ -155,7 +160,7 @@ public final class VerifyCommand extends AdminCommand {
             }
         }
         return table.text() + "\n" + verified.size() + " partitions, " + replicas + " replicas: "
-                + (clean ? "all is as it was written" : "NOT all is as it was written") + "\n";
+                + (clean ? "all data is intact" : "verification FAILED") + "\n";
     }
 
     private static String result(PartitionVerification p, ReplicaVerification r) {

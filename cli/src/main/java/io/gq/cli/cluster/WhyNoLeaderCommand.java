@@ -1,7 +1,9 @@
 package io.gq.cli.cluster;
 
 import io.gq.cli.support.AdminCommand;
+import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.Subject;
 import io.gq.cli.support.Table;
 import io.gq.cli.support.Terminal;
 import io.gq.client.GqException;
@@ -22,15 +24,18 @@ import picocli.CommandLine.Parameters;
         name = "why-no-leader",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        description =
-                "Why nobody leads a partition: what each replica says of itself, and in one sentence what is missing and "
-                        + "what to do. A broker that does not answer is waited for ten seconds.")
+        description = {
+            "Explain why a partition has no leader.",
+            "Shows the status of each replica, the cause and what to do."
+                    + " Waits up to ten seconds for an unresponsive broker."
+        })
+@CommandHelp(subject = Subject.RECOVERY, examples = "gq-admin why-no-leader logs 0")
 public final class WhyNoLeaderCommand extends AdminCommand {
 
-    @Parameters(index = "0", paramLabel = "TOPIC", description = "The topic.")
+    @Parameters(index = "0", paramLabel = "TOPIC", description = "Topic name.")
     String topic = "";
 
-    @Parameters(index = "1", paramLabel = "PARTITION", description = "The partition.")
+    @Parameters(index = "1", paramLabel = "PARTITION", description = "Partition number.")
     int partition;
 
     public WhyNoLeaderCommand(Terminal terminal) {

@@ -89,7 +89,7 @@ public final class Drill {
         target.createTopic(settings.topic(), settings.partitions(), replicas);
         try (DrillLoad load = new DrillLoad(target, settings.topic(), settings.ratePerSecond(), journal, timeline)) {
             load.start();
-            awaitAcknowledgements("load under way", allPartitions(), System.nanoTime());
+            awaitAcknowledgements("the load to start", allPartitions(), System.nanoTime());
             for (int trial = 1; trial <= settings.trials(); trial++) {
                 results.add(trial(trial, replicas));
             }
@@ -122,8 +122,8 @@ public final class Drill {
                 .map(Map.Entry::getKey)
                 .toList();
         ProcessHandle process = target.process(victim)
-                .orElseThrow(() -> new DrillFailure("node " + victim + ", leader of " + settings.topic() + "-" + wanted
-                        + ": its process is not known (expected: one that this machine runs)"));
+                .orElseThrow(() -> new DrillFailure("cannot find the process of node " + victim + ", the leader of "
+                        + settings.topic() + "-" + wanted + "; the brokers must run on this machine"));
         long firstValue = journal.next();
         long beginNs = System.nanoTime();
         settings.fault().begin(process);
@@ -133,7 +133,7 @@ public final class Drill {
             target.startBrokers(); // nobody else can lead
         }
         long endNs = System.nanoTime();
-        awaitAcknowledgements("partitions " + led + " led again", led, endNs);
+        awaitAcknowledgements("new leaders of partitions " + led, led, endNs);
         long backNs = System.nanoTime();
         Map<Integer, Long> gaps = new TreeMap<>();
         long lastNs = beginNs;
@@ -152,7 +152,7 @@ public final class Drill {
         awaitHealthy();
         progress.println("trial " + trial + ": cluster healthy again after "
                 + TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - beginNs) + " s");
-        awaitAcknowledgements("load under way again", allPartitions(), System.nanoTime());
+        awaitAcknowledgements("the load to resume", allPartitions(), System.nanoTime());
         return new TrialResult(
                 trial, victim, gaps, TimeUnit.NANOSECONDS.toMillis(lastNs - beginNs), firstValue, journal.next());
     }
@@ -170,7 +170,7 @@ public final class Drill {
     private void settle() throws DrillFailure {
         long endNs = System.nanoTime() + settings.settle().toNanos();
         await(
-                "load under way for " + settings.settle(),
+                "the load to run for " + settings.settle(),
                 settings.settle().plus(HEALTHY_TIMEOUT),
                 () -> System.nanoTime() - endNs >= 0);
     }
@@ -188,7 +188,7 @@ public final class Drill {
     }
 
     private void awaitHealthy() throws DrillFailure {
-        await("cluster healthy", HEALTHY_TIMEOUT, HEALTH_POLL_NS, target::healthy);
+        await("the cluster to become healthy", HEALTHY_TIMEOUT, HEALTH_POLL_NS, target::healthy);
     }
 
     private static void await(String what, Duration timeout, BooleanSupplier condition) throws DrillFailure {
@@ -200,7 +200,7 @@ public final class Drill {
         long deadline = System.nanoTime() + timeout.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - deadline > 0) {
-                throw new DrillFailure(what + ": not within " + timeout);
+                throw new DrillFailure("timed out after " + timeout + " waiting for " + what);
             }
             LockSupport.parkNanos(pollNs);
         }

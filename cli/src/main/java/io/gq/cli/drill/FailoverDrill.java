@@ -1,5 +1,7 @@
 package io.gq.cli.drill;
 
+import io.gq.cli.support.CommandHelp;
+import io.gq.cli.support.HelpLayout;
 import io.gq.cli.support.TlsOptions;
 import io.gq.client.GqClient;
 import io.gq.client.GqException;
@@ -19,15 +21,18 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "failover-drill",
         mixinStandardHelpOptions = true,
-        sortOptions = false,
-        description =
-                "Kills, stops or pauses the broker that leads a partition, under load, again and again, and judges by a full read: "
-                        + "how long no record was acknowledged, and whether an acknowledged record was lost, duplicated or "
-                        + "reordered.",
+        customSynopsis = "failover-drill --dir=DIR [OPTIONS] -- COMMAND...",
+        description = {
+            "Measure failover by disrupting leaders under load.",
+            "Each trial kills, stops or pauses the broker that leads a partition and"
+                    + " measures the gap in acknowledgements. The drill then reads the whole topic to"
+                    + " check that no acknowledged record was lost, duplicated or reordered."
+        },
         footer = {
-            "",
-            "Exit code: 0 nothing lost, duplicated or reordered; 1 something was, or the drill failed; 2 usage."
+            "Exit codes: 0 passed; 1 records were lost, duplicated or"
+                    + " reordered, or the drill could not finish; 2 usage."
         })
+@CommandHelp(examples = "failover-drill --dir data --mode pause -- scripts/start-cluster.sh")
 public final class FailoverDrill implements Callable<Integer> {
 
     private static final List<String> MODES =
@@ -37,14 +42,15 @@ public final class FailoverDrill implements Callable<Integer> {
             names = "--mode",
             paramLabel = "kill|stop|pause",
             defaultValue = "kill",
-            description = "kill: SIGKILL; stop: SIGTERM; pause: SIGSTOP, and SIGCONT later. Default: ${DEFAULT-VALUE}.")
+            description = "Fault to inject: kill (SIGKILL), stop (SIGTERM) or pause"
+                    + " (SIGSTOP, then SIGCONT). Default: ${DEFAULT-VALUE}.")
     String mode = "kill";
 
     @Option(
             names = "--pause-seconds",
             paramLabel = "S",
             defaultValue = "10",
-            description = "How long a paused broker stands still. Default: ${DEFAULT-VALUE}.")
+            description = "How long a broker stays paused. Default: ${DEFAULT-VALUE}.")
     int pauseSeconds;
 
     @Option(
@@ -58,41 +64,42 @@ public final class FailoverDrill implements Callable<Integer> {
             names = "--trials",
             paramLabel = "N",
             defaultValue = "3",
-            description = "Trials. Default: ${DEFAULT-VALUE}.")
+            description = "Number of trials. Default: ${DEFAULT-VALUE}.")
     int trials;
 
     @Option(
             names = "--dir",
             paramLabel = "DIR",
             required = true,
-            description = "Directory of the cluster, with run/brokerN.pid of each broker.")
+            description = "Cluster directory, which contains run/brokerN.pid for each broker.")
     Path dir;
 
     @Option(
             names = "--partitions",
             paramLabel = "P",
             defaultValue = "3",
-            description = "Partitions of the drill's topic. Default: ${DEFAULT-VALUE}.")
+            description = "Number of partitions of the drill's topic. Default: ${DEFAULT-VALUE}.")
     int partitions;
 
     @Option(
             names = "--replicas",
             paramLabel = "N",
-            description = "Replicas of each. Default: 3, or one a broker where there are fewer.")
+            description = "Replication factor. Default: 3, or the number of brokers if that is lower.")
     int replicas;
 
     @Option(
             names = "--rate",
             paramLabel = "R",
             defaultValue = "1000",
-            description = "Records a second, over all partitions. Default: ${DEFAULT-VALUE}.")
+            description = "Records per second across all partitions. Default: ${DEFAULT-VALUE}.")
     int rate;
 
     @Option(
             names = "--bootstrap",
             paramLabel = "HOST:PORT,...",
             defaultValue = "${env:GQ_BOOTSTRAP:-127.0.0.1:9092,127.0.0.1:9093,127.0.0.1:9094}",
-            description = "Brokers to ask first (environment: GQ_BOOTSTRAP). Default: the three local ones.")
+            description = "Brokers for the initial connection (environment:"
+                    + " GQ_BOOTSTRAP). Default: ports 9092 to 9094 on 127.0.0.1.")
     String bootstrap;
 
     @Mixin
@@ -102,8 +109,8 @@ public final class FailoverDrill implements Callable<Integer> {
             names = {"-o", "--output"},
             paramLabel = "table|json",
             defaultValue = "table",
-            description =
-                    "json: a last line {mode, trials, gap_ms_p50, gap_ms_max, acked, lost, duplicated, reordered}.")
+            description = "Output format. json prints one object with mode, trials,"
+                    + " gap_ms_p50, gap_ms_max, acked, lost, duplicated and reordered.")
     String output;
 
     @Option(names = "--keep", description = "Keep the drill's topic.")
@@ -113,11 +120,17 @@ public final class FailoverDrill implements Callable<Integer> {
             paramLabel = "COMMAND",
             arity = "1..*",
             description =
-                    "After --: the command that starts the brokers that do not run and returns when all are healthy.")
+                    "Command, given after --, that restarts the stopped brokers and returns when all are healthy.")
     List<String> start;
 
     public static void main(String[] args) {
-        System.exit(new CommandLine(new FailoverDrill()).execute(args));
+        System.exit(commandLine().execute(args));
+    }
+
+    public static CommandLine commandLine() {
+        CommandLine command = new CommandLine(new FailoverDrill());
+        HelpLayout.install(command);
+        return command;
     }
 
     private GqClient connect() {

@@ -80,8 +80,8 @@ public enum Fault {
         long deadline = System.nanoTime() + EXIT_TIMEOUT.toNanos();
         while (broker.isAlive()) {
             if (System.nanoTime() - deadline > 0) {
-                throw new DrillFailure("broker " + broker.pid() + ": runs " + EXIT_TIMEOUT + " after it was " + done
-                        + " (expected: ended)");
+                throw new DrillFailure("broker process " + broker.pid() + " is still running " + EXIT_TIMEOUT
+                        + " after it was " + done);
             }
             LockSupport.parkNanos(EXIT_POLL_NS);
         }
@@ -96,7 +96,7 @@ public enum Fault {
                     .start()
                     .waitFor();
             if (status != 0) {
-                throw new DrillFailure(command + ": exit code " + status + " (expected: 0)");
+                throw new DrillFailure(command + " failed with exit code " + status);
             }
         } catch (IOException e) {
             throw new DrillFailure(command + ": " + e.getMessage());

@@ -29,8 +29,8 @@ final class FullRead {
             long deadline = System.nanoTime() + TIMEOUT.toNanos();
             while (!left.isEmpty()) {
                 if (System.nanoTime() - deadline > 0) {
-                    throw new DrillFailure("full read of " + topic + ": not at the end after " + TIMEOUT
-                            + " (expected: up to " + left + ")");
+                    throw new DrillFailure("reading " + topic + " did not finish within " + TIMEOUT
+                            + "; end offsets not reached: " + left);
                 }
                 for (ConsumedRecord record : consumer.poll(Duration.ofSeconds(1))) {
                     sink.record(record.partition(), record.offset(), record.valueText());

@@ -88,7 +88,7 @@ public final class GqTarget implements DrillTarget {
                     .start();
             if (!start.waitFor(START_TIMEOUT.toSeconds(), TimeUnit.SECONDS) || start.exitValue() != 0) {
                 start.destroyForcibly();
-                throw new DrillFailure(startCommand + ": failed (expected: all brokers healthy)");
+                throw new DrillFailure(startCommand + " failed to start all brokers");
             }
         } catch (IOException e) {
             throw new DrillFailure(startCommand + ": " + e.getMessage());

@@ -1,7 +1,9 @@
 package io.gq.cli.group;
 
 import io.gq.cli.support.ClientCommand;
+import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.Subject;
 import io.gq.cli.support.Terminal;
 import io.gq.client.GqClient;
 import java.time.Duration;
@@ -14,10 +16,11 @@ import picocli.CommandLine.Parameters;
         name = "delete-group",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        description = "Deletes a consumer group without members, and where it had got to.")
+        description = {"Delete a consumer group and its committed offsets.", "The group must have no members."})
+@CommandHelp(subject = Subject.GROUPS, examples = "gq-admin delete-group indexer")
 public final class DeleteGroupCommand extends ClientCommand {
 
-    @Parameters(paramLabel = "GROUP", description = "The group.")
+    @Parameters(paramLabel = "GROUP", description = "Consumer group name.")
     String group = "";
 
     public DeleteGroupCommand(Terminal terminal) {

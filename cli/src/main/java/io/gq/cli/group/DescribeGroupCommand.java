@@ -1,7 +1,9 @@
 package io.gq.cli.group;
 
 import io.gq.cli.support.ClientCommand;
+import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.Subject;
 import io.gq.cli.support.Table;
 import io.gq.cli.support.Terminal;
 import io.gq.client.GqClient;
@@ -24,15 +26,17 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Who reads which partition, since when and why, and how far behind: in records, and in time since the first one that was",
-            "not read yet was written."
+            "Show a consumer group's assignments, offsets and lag.",
+            "For each partition, shows its consumer and when and why it was assigned."
+                    + " Lag is given in records and as the age of the oldest unread record."
         })
+@CommandHelp(subject = Subject.GROUPS, examples = "gq-admin describe-group indexer")
 public final class DescribeGroupCommand extends ClientCommand {
 
     private static final Comparator<TopicPartition> ORDER =
             Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition);
 
-    @Parameters(paramLabel = "GROUP", description = "The group.")
+    @Parameters(paramLabel = "GROUP", description = "Consumer group name.")
     String name = "";
 
     public DescribeGroupCommand(Terminal terminal) {
@@ -84,7 +88,7 @@ public final class DescribeGroupCommand extends ClientCommand {
         reply(
                 json,
                 "group " + group.group() + ": " + group.members().size() + " members, epoch " + group.epoch()
-                        + (group.rebalancing() == 0 ? "" : ", " + group.rebalancing() + " partitions change hands")
+                        + (group.rebalancing() == 0 ? "" : ", " + group.rebalancing() + " partitions rebalancing")
                         + "\n"
                         + table.text());
         return ExitCodes.OK;

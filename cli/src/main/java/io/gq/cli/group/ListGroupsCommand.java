@@ -1,7 +1,9 @@
 package io.gq.cli.group;
 
 import io.gq.cli.support.ClientCommand;
+import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.Subject;
 import io.gq.cli.support.Table;
 import io.gq.cli.support.Terminal;
 import io.gq.client.GqClient;
@@ -17,7 +19,8 @@ import picocli.CommandLine.Command;
         name = "list-groups",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        description = "Every consumer group with its members and topics.")
+        description = "List consumer groups with their members and topics.")
+@CommandHelp(subject = Subject.GROUPS, examples = "gq-admin list-groups")
 public final class ListGroupsCommand extends ClientCommand {
 
     public ListGroupsCommand(Terminal terminal) {

@@ -3,9 +3,11 @@ package io.gq.cli.group;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.gq.cli.support.ClientCommand;
+import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
 import io.gq.cli.support.InputText;
 import io.gq.cli.support.JsonText;
+import io.gq.cli.support.Subject;
 import io.gq.cli.support.Table;
 import io.gq.cli.support.Terminal;
 import io.gq.cli.support.UsageException;
@@ -44,8 +46,15 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Sets where a consumer group without members goes on.",
-            "What was committed before is kept in a file, which --to-file takes back."
+            "Reset a consumer group's committed offsets.",
+            "The group must have no members. The previous offsets are"
+                    + " saved to a file; pass it to --to-file to undo the reset."
+        })
+@CommandHelp(
+        subject = Subject.GROUPS,
+        examples = {
+            "gq-admin reset-offsets indexer --to-earliest --dry-run",
+            "gq-admin reset-offsets indexer --topic logs --by-duration 2h"
         })
 public final class ResetOffsetsCommand extends ClientCommand {
 
@@ -55,54 +64,57 @@ public final class ResetOffsetsCommand extends ClientCommand {
     /** Nothing was committed, or shall be forgotten. */
     private static final long NONE = -1;
 
-    @Parameters(paramLabel = "GROUP", description = "The group.")
+    @Parameters(paramLabel = "GROUP", description = "Consumer group name.")
     String group = "";
 
     @Option(
             names = "--topic",
             paramLabel = "TOPIC",
-            description = "Only this topic; may be repeated. Default: those it has read.")
+            description = "Reset only this topic. May be repeated. Default: all topics the group has consumed.")
     List<String> topics = new ArrayList<>();
 
-    @Option(names = "--to-earliest", description = "To the first record that is kept.")
+    @Option(names = "--to-earliest", description = "Reset to the oldest retained record.")
     boolean toEarliest;
 
-    @Option(names = "--to-latest", description = "To the end: only what is new.")
+    @Option(names = "--to-latest", description = "Reset to the end, skipping all existing records.")
     boolean toLatest;
 
     @Option(
             names = "--to-offset",
             paramLabel = "N",
-            description = "To this offset in each partition, or its end if it is shorter.")
+            description = "Reset each partition to this offset, or to its end if it is shorter.")
     @Nullable
     Long toOffset;
 
     @Option(
             names = "--to-time",
             paramLabel = "TIME",
-            description =
-                    "To the first record of this time or later: 2026-01-31T12:00, seconds or milliseconds since 1970, or -10m.")
+            description = "Reset to the first record at or after this time:"
+                    + " 2026-01-31T12:00, Unix time in seconds or milliseconds, or -10m.")
     @Nullable
     String toTime;
 
     @Option(
             names = "--by-duration",
             paramLabel = "TIME",
-            description = "To the first record of the last TIME: 10m, 2h, 7d.")
+            description = "Reset to the first record that is at most this old, such as 10m, 2h or 7d.")
     @Nullable
     Duration byDuration;
 
-    @Option(names = "--to-file", paramLabel = "FILE", description = "To what such a command kept.")
+    @Option(
+            names = "--to-file",
+            paramLabel = "FILE",
+            description = "Restore the offsets that an earlier reset saved to this file.")
     @Nullable
     Path toFile;
 
-    @Option(names = "--dry-run", description = "Only show what would change.")
+    @Option(names = "--dry-run", description = "Show the new offsets without changing anything.")
     boolean dryRun;
 
     @Option(
             names = "--undo-file",
             paramLabel = "FILE",
-            description = "Where to keep what was. Default: offsets-GROUP-TIME.json.")
+            description = "Save the previous offsets to this file. Default: offsets-GROUP-TIME.json.")
     @Nullable
     Path undoFile;
 
@@ -119,14 +131,14 @@ public final class ResetOffsetsCommand extends ClientCommand {
                 + (byDuration == null ? 0 : 1)
                 + (toFile == null ? 0 : 1);
         if (ways != 1) {
-            throw new UsageException("--to-earliest, --to-latest, --to-offset, --to-time, --by-duration, --to-file: "
-                    + ways + " given (expected: one)");
+            throw new UsageException("specify exactly one of --to-earliest, --to-latest,"
+                    + " --to-offset, --to-time, --by-duration and --to-file (" + ways + " given)");
         }
         Groups groups = client.groups().within(limit);
         Map<TopicPartition, Long> before = committed(groups);
         Map<TopicPartition, Long> after = toFile == null ? wanted(client, limit, before) : read(toFile);
         if (after.isEmpty()) {
-            throw new UsageException("group " + group + ": has read no topic (expected: --topic)");
+            throw new UsageException("group " + group + " has not consumed any topic; specify one with --topic");
         }
         Map<TopicPartition, Long> kept = new HashMap<>();
         after.keySet().forEach(tp -> kept.put(tp, before.getOrDefault(tp, NONE)));
@@ -145,7 +157,7 @@ public final class ResetOffsetsCommand extends ClientCommand {
             if (!found.members().isEmpty()) {
                 throw new GqException(
                         ErrorCode.GROUP_NOT_EMPTY,
-                        "group " + group + ": " + found.members().size() + " members (expected: none)");
+                        "group " + group + " still has " + found.members().size() + " member(s)");
             }
             return found.offsets();
         } catch (GqException e) {
@@ -209,10 +221,9 @@ public final class ResetOffsetsCommand extends ClientCommand {
         try {
             Files.writeString(file, JsonText.of(rows(offsets)) + "\n", StandardOpenOption.CREATE_NEW);
         } catch (FileAlreadyExistsException e) {
-            throw new UsageException("--undo-file: " + file + " exists (expected: a new file)");
+            throw new UsageException("--undo-file " + file + " already exists; choose another name");
         } catch (IOException e) {
-            throw new UsageException(
-                    "--undo-file: " + e + " (expected: a file that can be written; nothing was changed)");
+            throw new UsageException("cannot write --undo-file: " + e + "; nothing was changed");
         }
         return file;
     }
@@ -230,8 +241,8 @@ public final class ResetOffsetsCommand extends ClientCommand {
             }
             return offsets;
         } catch (IOException | RuntimeException e) {
-            throw new UsageException("--to-file: " + file + " cannot be read: " + e.getMessage()
-                    + " (expected: a file that gq-admin reset-offsets wrote)");
+            throw new UsageException("cannot read --to-file " + file + ": " + e.getMessage()
+                    + "; use a file saved by gq-admin reset-offsets");
         }
     }
 

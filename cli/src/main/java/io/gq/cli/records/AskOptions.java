@@ -16,30 +16,29 @@ final class AskOptions {
     @Option(
             names = "--delay",
             paramLabel = "TIME",
-            description = "Readers get the records so long after the broker has them, a year at most.")
+            description = "Deliver the records this long after the broker receives them. At most one year.")
     @Nullable
     Duration delay;
 
     @Option(
             names = "--deliver-at",
             paramLabel = "TIME",
-            description =
-                    "Readers get the records then: 2026-01-31T12:00 (local, or with a zone), or milliseconds since 1970. At once if "
-                            + "that has passed.")
+            description = "Deliver the records at this time: 2026-01-31T12:00 (local time unless a zone is"
+                    + " given) or Unix time in milliseconds. A time in the past delivers immediately.")
     @Nullable
     String deliverAt;
 
     @Option(
             names = "--ttl",
             paramLabel = "TIME",
-            description = "Queues give the records to nobody later than that: they become dead letters.")
+            description = "Time to live. After it, queues dead-letter the records instead of delivering them.")
     @Nullable
     Duration timeToLive;
 
     @Option(
             names = "--priority",
             paramLabel = "0-9",
-            description = "Queues with priorities give out records of a higher one first. Default: 0.")
+            description = "Priority of the records. Priority queues deliver higher values first. Default: 0.")
     @Nullable
     Integer priority;
 
@@ -49,7 +48,7 @@ final class AskOptions {
 
     void check() {
         if (delay != null && deliverAt != null) {
-            throw new UsageException("--delay and --deliver-at: both given (expected: one of them)");
+            throw new UsageException("--delay and --deliver-at cannot be combined");
         }
         check("--delay", delay);
         check("--ttl", timeToLive);

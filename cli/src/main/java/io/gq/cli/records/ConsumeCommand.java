@@ -1,11 +1,13 @@
 package io.gq.cli.records;
 
 import io.gq.cli.support.ClusterCommand;
+import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.CommonOptions;
 import io.gq.cli.support.DataOutput;
 import io.gq.cli.support.ExitCodes;
 import io.gq.cli.support.Interrupts;
 import io.gq.cli.support.LateNotice;
+import io.gq.cli.support.Subject;
 import io.gq.cli.support.Terminal;
 import io.gq.cli.support.UsageException;
 import io.gq.cli.support.Values;
@@ -40,8 +42,17 @@ import picocli.CommandLine.TypeConversionException;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Writes the records of topics to stdout, each value followed by LF; from now on, unless told otherwise.",
-            "Ends with Ctrl-C, or where --exit-at-end or --max says so."
+            "Print records from topics or from a queue.",
+            "Writes each value to standard output, followed by a newline."
+                    + " By default, only new records of a topic are printed.",
+            "Runs until you press Ctrl-C, unless --exit-at-end or --max is given."
+        })
+@CommandHelp(
+        subject = Subject.RECORDS,
+        examples = {
+            "gq consume logs --from-beginning --exit-at-end",
+            "gq consume logs --group indexer",
+            "gq consume --queue emails --max 10"
         })
 public final class ConsumeCommand implements ClusterCommand, Callable<Integer> {
 
@@ -55,27 +66,25 @@ public final class ConsumeCommand implements ClusterCommand, Callable<Integer> {
     @Parameters(
             paramLabel = "TOPIC",
             arity = "0..*",
-            description = "What to read; at least one, unless there is a --queue.")
+            description = "Topics to consume. Required unless --queue is given.")
     List<String> topics = List.of();
 
-    @Option(names = "--from-beginning", description = "Same as --offset start.")
+    @Option(names = "--from-beginning", description = "Start at the oldest retained record. Same as --offset start.")
     boolean fromBeginning;
 
     @Option(
             names = "--offset",
             paramLabel = "N|-N|start|end",
-            description =
-                    "Where to begin, in each partition read: N at that offset (in one that is shorter at its end), -N with its last "
-                            + "N records. Default: end.")
+            description = "Start position in each partition. N starts at that offset, or at the end of a"
+                    + " shorter partition; -N starts with the last N records. Default: end.")
     @Nullable
     String offset;
 
     @Option(
             names = "--from-time",
             paramLabel = "TIME",
-            description =
-                    "In each partition begin with the first record of this time or later: 2026-01-31T12:00, seconds or "
-                            + "milliseconds since 1970, or -10m.")
+            description = "Start at the first record at or after this time:"
+                    + " 2026-01-31T12:00, Unix time in seconds or milliseconds, or -10m.")
     @Nullable
     String fromTime;
 
@@ -86,9 +95,9 @@ public final class ConsumeCommand implements ClusterCommand, Callable<Integer> {
     @Option(
             names = "--group",
             paramLabel = "GROUP",
-            description =
-                    "Read together with the other consumers of this group, each partition in one of them, from where the group "
-                            + "has got to; where it has read nothing yet, from --from-beginning or from now on.")
+            description = "Join this consumer group, share the partitions with its other"
+                    + " members and resume from its committed offsets. Partitions without"
+                    + " one start at the end, unless --from-beginning is given.")
     @Nullable
     String group;
 
@@ -96,28 +105,31 @@ public final class ConsumeCommand implements ClusterCommand, Callable<Integer> {
             names = "--queue",
             paramLabel = "QUEUE",
             description =
-                    "Take records from this queue instead: each that was written is done with, and no other worker gets it.")
+                    "Consume from this queue instead of a topic. Each record is acknowledged after it is printed.")
     @Nullable
     String queue;
 
-    @Option(names = "--max", paramLabel = "N", description = "End after so many records.")
+    @Option(names = "--max", paramLabel = "N", description = "Exit after this many records.")
     long max = Long.MAX_VALUE;
 
     @Option(
             names = "--exit-at-end",
-            description = "End when everything is written that was in the topic when the command started.")
+            description = "Exit after printing the records that existed when the command started.")
     boolean exitAtEnd;
 
-    @Option(names = "--read", paramLabel = "LEVEL", description = "committed (default), linearizable or leader.")
+    @Option(
+            names = "--read",
+            paramLabel = "LEVEL",
+            description = "Read consistency: committed (default), linearizable or leader.")
     @Nullable
     ReadLevel read;
 
     @Option(
             names = "--format",
             paramLabel = "FORMAT",
-            description =
-                    "%%p partition, %%o offset, %%k key, %%v value, %%t timestamp, %%h headers, %%{topic}, %%{header.NAME}; "
-                            + "\\n \\t \\r \\0 \\\\. Default: '%%v\\n'.")
+            description = "Output template. Fields: %%p partition, %%o offset, %%k key, %%v"
+                    + " value, %%t timestamp, %%h headers, %%{topic},"
+                    + " %%{header.NAME}. Escapes: \\n \\t \\r \\0 \\\\. Default: '%%v\\n'.")
     String format = RecordFormat.DEFAULT;
 
     public ConsumeCommand(Terminal terminal) {
@@ -144,9 +156,8 @@ public final class ConsumeCommand implements ClusterCommand, Callable<Integer> {
                         || exitAtEnd
                         || fromTime != null
                         || (offset != null && !offset.matches("start|end")))) {
-            throw new UsageException(
-                    "--group: with --partition, --exit-at-end, --from-time or --offset (expected: only --from-beginning "
-                            + "beside it; gq-admin reset-offsets sets where a group goes on)");
+            throw new UsageException("--group cannot be combined with --partition, --exit-at-end, --from-time or"
+                    + " --offset; use gq-admin reset-offsets to change a group's position");
         }
         checkSource();
         Start start = start();
@@ -179,7 +190,7 @@ public final class ConsumeCommand implements ClusterCommand, Callable<Integer> {
 
     private void checkSource() {
         if (queue == null && topics.isEmpty()) {
-            throw new UsageException("TOPIC: none (expected: at least one, or --queue)");
+            throw new UsageException("specify at least one topic, or --queue");
         }
         if (queue != null
                 && (!topics.isEmpty()
@@ -189,8 +200,7 @@ public final class ConsumeCommand implements ClusterCommand, Callable<Integer> {
                         || fromBeginning
                         || fromTime != null
                         || offset != null)) {
-            throw new UsageException(
-                    "--queue: with a topic, a group or a place to begin (expected: nothing of that, the queue knows them)");
+            throw new UsageException("--queue cannot be combined with a topic, a group or a start position");
         }
     }
 
@@ -262,7 +272,7 @@ public final class ConsumeCommand implements ClusterCommand, Callable<Integer> {
             }
             out.flush();
             if (records.isEmpty() && written == 0 && !idle && !exitAtEnd && terminal.interactive()) {
-                terminal.say("waiting for new records; --from-beginning shows those that are there");
+                terminal.say("waiting for new records; use --from-beginning to include existing ones");
                 idle = true;
             }
         }
@@ -288,7 +298,8 @@ public final class ConsumeCommand implements ClusterCommand, Callable<Integer> {
     private Start start() {
         int given = (fromBeginning ? 1 : 0) + (offset == null ? 0 : 1) + (fromTime == null ? 0 : 1);
         if (given > 1) {
-            throw new UsageException("--from-beginning, --offset, --from-time: " + given + " given (expected: one)");
+            throw new UsageException(
+                    "specify only one of --from-beginning, --offset and --from-time (" + given + " given)");
         }
         if (fromTime != null) {
             return Start.atTime(timeMs(fromTime));

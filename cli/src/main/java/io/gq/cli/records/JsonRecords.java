@@ -112,8 +112,8 @@ final class JsonRecords {
                 return null;
             }
             if (!json.isObject()) {
-                throw new UsageException(
-                        "not an object (expected: {\"key\":\"k\",\"value\":\"v\"}, as gq consume -o json writes it)");
+                throw new UsageException("not a JSON object; use the format of gq consume -o"
+                        + " json, such as {\"key\":\"k\",\"value\":\"v\"}");
             }
             check(json, OF_RECORD);
             List<RecordHeader> headers = new ArrayList<>();
@@ -143,9 +143,9 @@ final class JsonRecords {
         try {
             return READER.readTree(line.array(), line.arrayOffset(), line.remaining());
         } catch (JsonEOFException e) {
-            throw new UsageException("not JSON: ends too early (expected: a whole object on one line)");
+            throw new UsageException("not JSON: the line ends too early; each object must be on a single line");
         } catch (MismatchedInputException e) {
-            throw new UsageException("not JSON: more than one value (expected: one object a line)");
+            throw new UsageException("not JSON: more than one value; put each object on its own line");
         } catch (JsonProcessingException e) {
             throw new UsageException("not JSON: " + e.getOriginalMessage());
         } catch (IOException e) {
@@ -180,16 +180,16 @@ final class JsonRecords {
                 return null;
             }
             if (!text.isTextual()) {
-                throw unexpected(name, text, "text in quotes, or null");
+                throw unexpected(name, text, "a string or null");
             }
             try {
                 return StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(text.textValue()));
             } catch (CharacterCodingException e) {
-                throw unexpected(name, text, "whole characters; other bytes as " + name + BASE64);
+                throw unexpected(name, text, "valid Unicode; use " + name + BASE64 + " for binary data");
             }
         }
         if (!text.isMissingNode()) {
-            throw unexpected(name, text, "none beside " + name + BASE64);
+            throw unexpected(name, text, "no value when " + name + BASE64 + " is set");
         }
         try {
             return ByteBuffer.wrap(Base64.getDecoder().decode(packed.asText()));

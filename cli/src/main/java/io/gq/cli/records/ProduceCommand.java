@@ -1,6 +1,7 @@
 package io.gq.cli.records;
 
 import io.gq.cli.support.ClusterCommand;
+import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.CommonOptions;
 import io.gq.cli.support.Escapes;
 import io.gq.cli.support.ExitCodes;
@@ -10,6 +11,7 @@ import io.gq.cli.support.LateNotice;
 import io.gq.cli.support.Pace;
 import io.gq.cli.support.ProgressMeter;
 import io.gq.cli.support.Reply;
+import io.gq.cli.support.Subject;
 import io.gq.cli.support.Terminal;
 import io.gq.cli.support.UsageException;
 import io.gq.cli.support.Values;
@@ -45,9 +47,18 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Writes a record for each line of a file or of stdin: the bytes before LF, unchanged, a CR before it too. Text with a "
-                    + "byte-order mark is sent without it, and UTF-16 as UTF-8.",
-            "Waits for every acknowledgement; exits with an error if any record failed, and says which lines these were."
+            "Send each line of a file or standard input as a record.",
+            "Lines end at LF and are sent unchanged, including any CR before the LF."
+                    + " A byte-order mark is removed, and UTF-16 is converted to UTF-8.",
+            "Waits until every record is acknowledged. If any fail,"
+                    + " reports their line numbers and exits with an error."
+        })
+@CommandHelp(
+        subject = Subject.RECORDS,
+        examples = {
+            "echo hello | gq produce logs",
+            "gq produce logs --file app.log --compression zstd",
+            "echo 'user-7:signed in' | gq produce logs --key-separator :"
         })
 public final class ProduceCommand implements ClusterCommand, Callable<Integer> {
 
@@ -66,54 +77,58 @@ public final class ProduceCommand implements ClusterCommand, Callable<Integer> {
     private final List<String> notes = new ArrayList<>();
     private CommonOptions common = new CommonOptions();
 
-    @Parameters(paramLabel = "TOPIC", description = "Where to.")
+    @Parameters(paramLabel = "TOPIC", description = "Topic to produce to.")
     String topic = "";
 
     @Option(
             names = "--file",
             paramLabel = "FILE",
             defaultValue = STDIN,
-            description = "What to read; - is stdin (default).")
+            description = "Input file, or - for standard input (default).")
     String file = STDIN;
 
     @Option(
             names = "--input",
             paramLabel = "text|json",
             defaultValue = "text",
-            description =
-                    "json: each line is a record as gq consume -o json writes it, with key, value, headers and timestamp; where "
-                            + "it stood before does not matter. Default: ${DEFAULT-VALUE}.")
+            description = "Input format. With json, each line is a record as printed by gq consume"
+                    + " -o json: its key, value, headers and timestamp are kept, and its"
+                    + " topic, partition and offset are ignored. Default: ${DEFAULT-VALUE}.")
     Input input = Input.TEXT;
 
-    @Option(
-            names = "--raw",
-            description = "Send the bytes of the input as they are, also those of a byte-order mark and of UTF-16.")
+    @Option(names = "--raw", description = "Do not remove a byte-order mark or convert UTF-16.")
     boolean raw;
 
     @Option(
             names = "--key-separator",
             paramLabel = "TEXT",
-            description =
-                    "What stands before its first occurrence is the key. A line without it is an error. Knows \\t, as --format of "
-                            + "gq consume does.")
+            description = "Split each line into key and value at the first occurrence of this text. A"
+                    + " line without it is an error. Escapes such as \\t are supported.")
     @Nullable
     String keySeparator;
 
-    @Option(names = "--header", paramLabel = "NAME=VALUE", description = "A header of every record. May be repeated.")
+    @Option(
+            names = "--header",
+            paramLabel = "NAME=VALUE",
+            description = "Add this header to every record. May be repeated.")
     Map<String, String> headers = new LinkedHashMap<>();
 
     @Mixin
     AskOptions asked = new AskOptions();
 
-    @Option(names = "--partition", paramLabel = "N", description = "Default: by the key's hash, without a key spread.")
+    @Option(
+            names = "--partition",
+            paramLabel = "N",
+            description = "Send all records to this partition. Default: chosen by key"
+                    + " hash; records without a key are spread across partitions.")
     @Nullable
     Integer partition;
 
     @Option(
             names = "--compression",
             paramLabel = "CODEC",
-            description =
-                    "none, gzip, snappy, lz4 or zstd. Default: what the topic says (compression_type), else none.")
+            description = "Compression codec: none, gzip, snappy, lz4 or zstd."
+                    + " Default: the topic's compression_type, otherwise none.")
     @Nullable
     Compression compression;
 
@@ -121,38 +136,37 @@ public final class ProduceCommand implements ClusterCommand, Callable<Integer> {
             names = "--batch-bytes",
             paramLabel = "SIZE",
             defaultValue = "64KB",
-            description = "Size of a batch before compression. Default: ${DEFAULT-VALUE}.")
+            description = "Maximum batch size before compression. Default: ${DEFAULT-VALUE}.")
     ByteSize batchBytes = new ByteSize(64 << 10);
 
     @Option(
             names = "--linger",
             paramLabel = "TIME",
             defaultValue = "5ms",
-            description = "How long a batch that has room waits. Default: ${DEFAULT-VALUE}.")
+            description = "How long to wait for a batch to fill. Default: ${DEFAULT-VALUE}.")
     Duration linger = Duration.ofMillis(5);
 
-    @Option(names = "--rate", paramLabel = "N", description = "At most so many records a second. Default: no limit.")
+    @Option(names = "--rate", paramLabel = "N", description = "Maximum records per second. Default: no limit.")
     @Nullable
     Integer rate;
 
     @Option(
             names = "--failed-to",
             paramLabel = "FILE",
-            description =
-                    "Write the lines that failed to a new file, in their order, to be sent again; after a failure that ends the "
-                            + "command, the rest of the input too.")
+            description = "Save failed lines, in order, to this new file so that they can be"
+                    + " sent again. After a fatal error, the unsent input is saved too.")
     @Nullable
     Path failedTo;
 
     @Option(
             names = "--unknown-to",
             paramLabel = "FILE",
-            description =
-                    "Write the lines with an unknown outcome to a new file: sent again, they may be in the topic twice.")
+            description = "Save lines with an unknown outcome to this new file."
+                    + " Sending them again may create duplicates.")
     @Nullable
     Path unknownTo;
 
-    @Option(names = "--stop-on-error", description = "Read no further after the first failure.")
+    @Option(names = "--stop-on-error", description = "Stop reading input after the first failure.")
     boolean stopOnError;
 
     public ProduceCommand(Terminal terminal) {
@@ -260,7 +274,7 @@ public final class ProduceCommand implements ClusterCommand, Callable<Integer> {
     private ProgressMeter progress(long size) {
         boolean typed = size < 0 && terminal.answering();
         if (typed && terminal.interactive()) {
-            remark("one record a line; Ctrl-D ends");
+            remark("enter one record per line; press Ctrl-D to finish");
         }
         return typed ? ProgressMeter.none() : ProgressMeter.start(terminal, "produce " + topic, size);
     }
@@ -280,8 +294,8 @@ public final class ProduceCommand implements ClusterCommand, Callable<Integer> {
         tally.interrupt();
         try (LateNotice notice = LateNotice.after(
                 NOTICE_WAIT,
-                () -> Optional.of(tally.open() + " records are not answered yet; this takes " + Values.text(timeout)
-                        + " at most. Ctrl-C ends at once"),
+                () -> Optional.of("waiting up to " + Values.text(timeout) + " for " + tally.open()
+                        + " unacknowledged records; press Ctrl-C to exit now"),
                 this::remark)) {
             producer.flush();
         }

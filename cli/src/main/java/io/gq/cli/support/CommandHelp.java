@@ -12,7 +12,7 @@ import java.lang.annotation.Target;
  * the command list.
  */
 @Retention(RetentionPolicy.RUNTIME)
-@Target(ElementType.TYPE)
+@Target({ElementType.TYPE, ElementType.METHOD})
 public @interface CommandHelp {
 
     /** The heading under which {@code gq --help} or {@code gq-admin --help} lists it. Nested commands need none. */

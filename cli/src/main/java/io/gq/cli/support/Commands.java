@@ -38,12 +38,17 @@ public final class Commands {
         root.addMixin("common", common);
         root.addSubcommand(new HelpCommand());
         root.getCommandSpec().usageMessage().footer(ExitCodes.HELP);
-        explainTimeout(root, "the command's own");
+        explainTimeout(root, "depends on the command");
         prepare(root, common);
         Values.register(root);
         root.setOut(new PrintWriter(terminal.out(), true, StandardCharsets.UTF_8));
         root.setErr(new PrintWriter(terminal.err(), true, StandardCharsets.UTF_8));
         root.setUsageHelpAutoWidth(true);
+        HelpLayout.install(root);
+    }
+
+    public CommandLine commandLine() {
+        return root;
     }
 
     private void prepare(CommandLine parent, CommonOptions common) {
@@ -122,17 +127,17 @@ public final class Commands {
                         ErrorCode.INTERNAL.name(),
                         ErrorCode.INTERNAL.label(),
                         failure.toString(),
-                        "this is a fault of " + root.getCommandName() + "; GQ_JAVA_OPTS=-Dgq.log=debug shows where"));
+                        "this is a bug in " + root.getCommandName()
+                                + "; set GQ_JAVA_OPTS=-Dgq.log=debug for a stack trace"));
         return ExitCodes.ERROR;
     }
 
     private static String describe(IOException e) {
         if (e instanceof FileSystemException file && file.getFile() != null) {
-            String expected = e instanceof NoSuchFileException
-                    ? "one that exists"
-                    : e instanceof AccessDeniedException ? "one that may be used" : "";
-            return "file: " + file.getFile()
-                    + (expected.isEmpty() ? ": " + file.getReason() : " (expected: " + expected + ")");
+            String reason = e instanceof NoSuchFileException
+                    ? "no such file or directory"
+                    : e instanceof AccessDeniedException ? "permission denied" : file.getReason();
+            return file.getFile() + ": " + reason;
         }
         return e.getClass() == IOException.class
                 ? String.valueOf(e.getMessage())

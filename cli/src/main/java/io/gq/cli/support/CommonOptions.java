@@ -28,7 +28,8 @@ public final class CommonOptions {
             scope = ScopeType.INHERIT,
             paramLabel = "HOST:PORT,...",
             defaultValue = "${env:GQ_BOOTSTRAP:-127.0.0.1:9092,127.0.0.1:9093,127.0.0.1:9094}",
-            description = "Brokers to ask first (environment: GQ_BOOTSTRAP). Default: the three local ones.")
+            description = "Brokers for the initial connection (environment:"
+                    + " GQ_BOOTSTRAP). Default: ports 9092 to 9094 on 127.0.0.1.")
     String bootstrap = "";
 
     @Mixin
@@ -39,14 +40,15 @@ public final class CommonOptions {
             scope = ScopeType.INHERIT,
             paramLabel = "table|json",
             defaultValue = "table",
-            description = "How results and errors are written. Default: ${DEFAULT-VALUE}.")
+            description = "Output format for results and errors. Default: ${DEFAULT-VALUE}.")
     Output output = Output.TABLE;
 
     @Option(
             names = "--timeout",
             scope = ScopeType.INHERIT,
             paramLabel = "TIME",
-            description = "Longest wait for the cluster: 500ms, 10s, 2m. Default: ${bundle:" + TIMEOUT_KEY + "}.")
+            description = "Maximum time to wait for the cluster, such as 500ms, 10s or 2m. Default: ${bundle:"
+                    + TIMEOUT_KEY + "}.")
     Duration timeout = Duration.ZERO;
 
     public boolean json() {
@@ -82,7 +84,7 @@ public final class CommonOptions {
                 SILENCE,
                 () -> unreachable
                         .get()
-                        .map(reason -> reason.getMessage() + "; trying again for up to " + Values.text(limit)),
+                        .map(reason -> reason.getMessage() + "; retrying for up to " + Values.text(limit)),
                 message -> remark(terminal, message));
     }
 }

@@ -15,8 +15,7 @@ public final class ExitCodes {
     public static final int UNHEALTHY = 10;
 
     /** For the foot of each help text. */
-    public static final String HELP =
-            "Exit codes: 0 ok, 1 error, 2 usage, 3 not found, 5 timeout, 10 unhealthy (describe-cluster).";
+    public static final String HELP = "Exit codes: 0 ok, 1 error, 2 usage, 3 not found, 5 timeout, 10 unhealthy.";
 
     private ExitCodes() {}
 

@@ -35,8 +35,8 @@ public final class InputText {
             Optional<Charset> charset = markedBy(start);
             if (charset.isPresent()) {
                 boolean recode = !charset.get().equals(StandardCharsets.UTF_8);
-                say.accept("input: " + charset.get() + " with a byte-order mark; sent " + (recode ? "as UTF-8 " : "")
-                        + "without it (--raw: the bytes as they are)");
+                say.accept("the input is " + charset.get() + " with a byte-order mark; sending it "
+                        + (recode ? "as UTF-8 " : "") + "without the mark (--raw sends the bytes unchanged)");
                 return recode ? new Recoded(in, charset.get()) : in;
             }
             if (start.length == MARK_BYTES_MAX || (next != 0xef && next != 0xbb && next != 0xfe && next != 0xff)) {
@@ -81,7 +81,9 @@ public final class InputText {
                     read = text.read(chars, 0, chars.length);
                 } catch (CharacterCodingException e) {
                     throw new IOException(
-                            "input: begins like " + charset + " and is not (--raw: the bytes as they are)", e);
+                            "the input has a " + charset
+                                    + " byte-order mark but is not valid in that encoding (--raw sends the bytes unchanged)",
+                            e);
                 }
                 if (read < 0) {
                     return false;

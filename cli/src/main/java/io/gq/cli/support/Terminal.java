@@ -39,7 +39,7 @@ public record Terminal(InputStream in, OutputStream out, PrintStream err, boolea
 
     /** Asks on {@code err}; true where the answer is yes, in full. */
     public boolean confirms(String question) throws IOException {
-        err.print(Escapes.shown(question) + " Type yes to go on: ");
+        err.print(Escapes.shown(question) + " Type yes to continue: ");
         err.flush();
         StringBuilder answer = new StringBuilder();
         for (int c = in.read(); c >= 0 && c != '\n'; c = in.read()) {

@@ -20,9 +20,8 @@ public final class TlsOptions {
             scope = ScopeType.INHERIT,
             paramLabel = "FILE|system",
             defaultValue = "${env:GQ_TLS_CA:-}",
-            description =
-                    "Talk TLS; FILE (PEM) holds who signs the brokers' certificates, system: the machine's trust store "
-                            + "(environment: GQ_TLS_CA).")
+            description = "Connect with TLS and verify brokers against this CA file (PEM), or"
+                    + " against the system trust store (environment: GQ_TLS_CA).")
     String ca = "";
 
     @Option(
@@ -30,7 +29,7 @@ public final class TlsOptions {
             scope = ScopeType.INHERIT,
             paramLabel = "FILE",
             defaultValue = "${env:GQ_TLS_CERT:-}",
-            description = "Certificate to show to brokers, PEM (environment: GQ_TLS_CERT).")
+            description = "Client certificate for mutual TLS, in PEM format (environment: GQ_TLS_CERT).")
     String cert = "";
 
     @Option(
@@ -38,7 +37,7 @@ public final class TlsOptions {
             scope = ScopeType.INHERIT,
             paramLabel = "FILE",
             defaultValue = "${env:GQ_TLS_KEY:-}",
-            description = "Its private key, PEM, PKCS#8 (environment: GQ_TLS_KEY).")
+            description = "Private key of the client certificate, in PKCS#8 PEM format (environment: GQ_TLS_KEY).")
     String key = "";
 
     /** The builder, set up as asked for. */
@@ -59,8 +58,7 @@ public final class TlsOptions {
 
     private static void check(String option, Path file) {
         if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
-            throw new GqException(
-                    ErrorCode.INVALID_CONFIG, option + ": " + file + " (expected: a file that can be read)");
+            throw new GqException(ErrorCode.INVALID_CONFIG, option + ": " + file + " (expected: a readable file)");
         }
     }
 }

@@ -1,8 +1,10 @@
 package io.gq.cli.topic;
 
 import io.gq.cli.support.AdminCommand;
+import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
 import io.gq.cli.support.Shown;
+import io.gq.cli.support.Subject;
 import io.gq.cli.support.Terminal;
 import io.gq.client.admin.Admin;
 import io.gq.client.admin.TopicDescription;
@@ -16,15 +18,17 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Gives a topic more partitions and waits until they take writes.",
-            "Keys may go to other partitions from then on."
+            "Increase a topic's number of partitions.",
+            "Waits until the new partitions accept writes. Existing"
+                    + " keys may map to different partitions afterwards."
         })
+@CommandHelp(subject = Subject.TOPICS, examples = "gq-admin add-partitions logs --partitions 6")
 public final class AddPartitionsCommand extends AdminCommand {
 
-    @Parameters(paramLabel = "NAME", description = "The topic.")
+    @Parameters(paramLabel = "NAME", description = "Topic name.")
     String name = "";
 
-    @Option(names = "--partitions", paramLabel = "P", required = true, description = "The new total.")
+    @Option(names = "--partitions", paramLabel = "P", required = true, description = "New total number of partitions.")
     int partitions;
 
     public AddPartitionsCommand(Terminal terminal) {

@@ -1,8 +1,10 @@
 package io.gq.cli.topic;
 
 import io.gq.cli.support.AdminCommand;
+import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
 import io.gq.cli.support.Shown;
+import io.gq.cli.support.Subject;
 import io.gq.cli.support.Terminal;
 import io.gq.cli.support.UsageException;
 import io.gq.client.admin.Admin;
@@ -18,10 +20,13 @@ import picocli.CommandLine.Parameters;
         name = "alter-topic",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        description = "Changes settings of a topic.")
+        description = "Change a topic's settings.")
+@CommandHelp(
+        subject = Subject.TOPICS,
+        examples = "gq-admin alter-topic logs --config retention_bytes=10GB --unset retention_ms")
 public final class AlterTopicCommand extends AdminCommand {
 
-    @Parameters(paramLabel = "NAME", description = "The topic.")
+    @Parameters(paramLabel = "NAME", description = "Topic name.")
     String name = "";
 
     @Option(
@@ -30,7 +35,7 @@ public final class AlterTopicCommand extends AdminCommand {
             description = TopicSettings.HELP)
     Map<String, String> set = Map.of();
 
-    @Option(names = "--unset", paramLabel = "KEY", description = "Back to the default. May be repeated.")
+    @Option(names = "--unset", paramLabel = "KEY", description = "Restore this setting's default. May be repeated.")
     List<String> unset = List.of();
 
     public AlterTopicCommand(Terminal terminal) {
@@ -40,7 +45,7 @@ public final class AlterTopicCommand extends AdminCommand {
     @Override
     protected int run(Admin admin) {
         if (set.isEmpty() && unset.isEmpty()) {
-            throw new UsageException("--config, --unset: none given (expected: at least one)");
+            throw new UsageException("specify at least one --config or --unset");
         }
         TopicDescription now = admin.alterTopic(name, set, unset);
         reply(Shown.json(now), Shown.text(now));

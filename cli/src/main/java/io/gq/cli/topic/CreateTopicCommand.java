@@ -1,8 +1,10 @@
 package io.gq.cli.topic;
 
 import io.gq.cli.support.AdminCommand;
+import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
 import io.gq.cli.support.Shown;
+import io.gq.cli.support.Subject;
 import io.gq.cli.support.Terminal;
 import io.gq.cli.support.UsageException;
 import io.gq.client.GqException;
@@ -22,28 +24,39 @@ import picocli.CommandLine.Parameters;
         name = "create-topic",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        description = "Makes a topic and waits until all its partitions take writes.")
+        description = {"Create a topic.", "Waits until all of its partitions accept writes."})
+@CommandHelp(subject = Subject.TOPICS, examples = "gq-admin create-topic logs --partitions 3 --config retention_ms=12h")
 public final class CreateTopicCommand extends AdminCommand {
 
     /** For the leaders of hundreds of partitions. */
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    @Parameters(paramLabel = "NAME", description = "1 to 249 letters, digits, dots, underscores and dashes.")
+    @Parameters(
+            paramLabel = "NAME",
+            description = "Topic name: 1 to 249 letters, digits, dots, underscores and dashes.")
     String name = "";
 
-    @Option(names = "--partitions", paramLabel = "P", description = "Default: the cluster's.")
+    @Option(
+            names = "--partitions",
+            paramLabel = "P",
+            description = "Number of partitions. Default: the broker setting topics.partitions.")
     int partitions;
 
-    @Option(names = "--replicas", paramLabel = "R", description = "Of each partition. Default: the cluster's.")
+    @Option(
+            names = "--replicas",
+            paramLabel = "R",
+            description = "Replication factor. Default: the broker setting topics.replicas.")
     int replicas;
 
     @Option(names = "--config", paramLabel = "KEY=VALUE", description = TopicSettings.HELP)
     Map<String, String> config = Map.of();
 
-    @Option(names = "--validate-only", description = "Say whether it could be made, and how placed; make nothing.")
+    @Option(
+            names = "--validate-only",
+            description = "Validate the request and show the replica placement without creating the topic.")
     boolean validateOnly;
 
-    @Option(names = "--if-not-exists", description = "Leave a topic of this name as it is; that is no error.")
+    @Option(names = "--if-not-exists", description = "Succeed without changes if the topic already exists.")
     boolean ifNotExists;
 
     public CreateTopicCommand(Terminal terminal) {
@@ -54,10 +67,10 @@ public final class CreateTopicCommand extends AdminCommand {
     protected int run(Admin admin) {
         if (partitions < 0 || replicas < 0) {
             throw new UsageException("--partitions: " + partitions + ", --replicas: " + replicas
-                    + " (expected: >= 1 each; 0: the cluster's)");
+                    + " (expected: >= 1 each, or 0 for the cluster's default)");
         }
         NewTopic topic = new NewTopic(name, partitions, replicas, config);
-        String note = validateOnly ? "valid, not made: " : "";
+        String note = validateOnly ? "valid, not created: " : "";
         TopicDescription made;
         try {
             made = validateOnly ? admin.validateTopic(topic) : admin.createTopic(topic);
@@ -66,7 +79,7 @@ public final class CreateTopicCommand extends AdminCommand {
                 throw e;
             }
             made = admin.describeTopic(name, List.of(0)).topic();
-            note = "exists already, left as it is: ";
+            note = "already exists, unchanged: ";
         }
         reply(Shown.json(made), note + Shown.text(made));
         return ExitCodes.OK;

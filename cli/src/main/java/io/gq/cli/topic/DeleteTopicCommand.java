@@ -1,7 +1,9 @@
 package io.gq.cli.topic;
 
 import io.gq.cli.support.AdminCommand;
+import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.Subject;
 import io.gq.cli.support.Terminal;
 import io.gq.client.GqException;
 import io.gq.client.admin.Admin;
@@ -17,13 +19,14 @@ import picocli.CommandLine.Parameters;
         name = "delete-topic",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        description = "Deletes a topic, its records and its files on every broker.")
+        description = "Delete a topic and all of its records.")
+@CommandHelp(subject = Subject.TOPICS, examples = "gq-admin delete-topic logs --if-exists")
 public final class DeleteTopicCommand extends AdminCommand {
 
-    @Parameters(paramLabel = "NAME", description = "The topic.")
+    @Parameters(paramLabel = "NAME", description = "Topic name.")
     String name = "";
 
-    @Option(names = "--if-exists", description = "A topic that does not exist is no error.")
+    @Option(names = "--if-exists", description = "Succeed even if the topic does not exist.")
     boolean ifExists;
 
     public DeleteTopicCommand(Terminal terminal) {
@@ -38,7 +41,7 @@ public final class DeleteTopicCommand extends AdminCommand {
             if (!ifExists || e.code() != ErrorCode.UNKNOWN_TOPIC) {
                 throw e;
             }
-            done(Collections.singletonMap("deleted", null), "no topic " + name);
+            done(Collections.singletonMap("deleted", null), "topic " + name + " does not exist");
             return ExitCodes.OK;
         }
         done(Map.of("deleted", name), "deleted topic " + name);

@@ -1,8 +1,10 @@
 package io.gq.cli.topic;
 
 import io.gq.cli.support.AdminCommand;
+import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
 import io.gq.cli.support.Shown;
+import io.gq.cli.support.Subject;
 import io.gq.cli.support.Terminal;
 import io.gq.client.admin.Admin;
 import io.gq.client.admin.TopicDetails;
@@ -14,10 +16,11 @@ import picocli.CommandLine.Parameters;
         name = "describe-topic",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        description = "One topic: settings, leaders, and what each replica says of itself.")
+        description = "Show a topic's settings, leaders and replica status.")
+@CommandHelp(subject = Subject.TOPICS, examples = "gq-admin describe-topic logs")
 public final class DescribeTopicCommand extends AdminCommand {
 
-    @Parameters(paramLabel = "NAME", description = "The topic.")
+    @Parameters(paramLabel = "NAME", description = "Topic name.")
     String name = "";
 
     public DescribeTopicCommand(Terminal terminal) {

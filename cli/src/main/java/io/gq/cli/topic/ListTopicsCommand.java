@@ -1,8 +1,10 @@
 package io.gq.cli.topic;
 
 import io.gq.cli.support.AdminCommand;
+import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
 import io.gq.cli.support.Shown;
+import io.gq.cli.support.Subject;
 import io.gq.cli.support.Table;
 import io.gq.cli.support.Terminal;
 import io.gq.client.admin.Admin;
@@ -23,10 +25,13 @@ import picocli.CommandLine.Option;
         name = "list-topics",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        description = "Every topic with its partitions and replicas.")
+        description = "List topics with their partition and replica counts.")
+@CommandHelp(subject = Subject.TOPICS, examples = "gq-admin list-topics --size")
 public final class ListTopicsCommand extends AdminCommand {
 
-    @Option(names = "--size", description = "Add records and bytes, without copies. Asks the brokers about each topic.")
+    @Option(
+            names = "--size",
+            description = "Also show each topic's records and bytes, counting one replica. Sends a request per topic.")
     boolean size;
 
     public ListTopicsCommand(Terminal terminal) {

@@ -3,20 +3,22 @@ package io.gq.cli.topic;
 /** What {@code --config} of topic commands takes, for their help. */
 final class TopicSettings {
 
-    static final String HELP =
-            "A setting of the topic, as retention_ms=12h. May be repeated. Defaults are those of brokers whose own "
-                    + "settings (topics in broker.yaml) do not say otherwise.%n"
-                    + "retention_ms: records older than this are removed, a segment at a time; -1: never. Default: 604800000 (7d)%n"
-                    + "retention_bytes: a partition that holds more loses its oldest segments; -1: no limit. Default: -1%n"
-                    + "segment_bytes: a segment is closed before it grows beyond this. Default: 268435456 (256MB)%n"
-                    + "segment_ms: a segment is closed when its first record is older than this. Default: 604800000 (7d)%n"
-                    + "max_message_size: the largest batch taken, in bytes as it is sent. Default: 1048576 (1MB)%n"
-                    + "timestamp_type: whose time records carry, create (their producer's) or append. Default: create%n"
-                    + "compression_type: what producers pack with, none, gzip, snappy, lz4, zstd or producer (their choice). Default: producer%n"
-                    + "deduplication_enabled: true leaves out records that repeat others, a batch at a time. Default: false%n"
-                    + "deduplication_window_ms: how long others count for that. Default: 600000 (10m)%n"
-                    + "durability: what acknowledged means, fsync (on the disks of a majority) or replicated (in its page caches); fixed when "
-                    + "the topic is made. Default: fsync";
+    static final String HELP = "A topic setting, such as retention_ms=12h. May be repeated. The"
+            + " brokers' configuration can override the defaults below.%n"
+            + "retention_ms: delete records older than this, one segment at a"
+            + " time; -1 keeps them forever. Default: 604800000 (7d)%n"
+            + "retention_bytes: delete a partition's oldest segments"
+            + " above this size; -1 is unlimited. Default: -1%n"
+            + "segment_bytes: maximum segment size. Default: 268435456 (256MB)%n"
+            + "segment_ms: close a segment when its first record is this old. Default: 604800000 (7d)%n"
+            + "max_message_size: maximum batch size after compression. Default: 1048576 (1MB)%n"
+            + "timestamp_type: create (producer time) or append (broker time). Default: create%n"
+            + "compression_type: the producers' default codec, one of none, gzip,"
+            + " snappy, lz4, zstd or producer (no preference). Default: producer%n"
+            + "deduplication_enabled: discard duplicates of recently appended records. Default: false%n"
+            + "deduplication_window_ms: how long duplicates are detected. Default: 600000 (10m)%n"
+            + "durability: acknowledge a write once a majority has it on disk (fsync) or in"
+            + " the page cache (replicated); cannot be changed later. Default: fsync";
 
     private TopicSettings() {}
 }

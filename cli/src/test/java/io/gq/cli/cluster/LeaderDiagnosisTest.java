@@ -14,7 +14,7 @@ class LeaderDiagnosisTest {
         LeaderDiagnosis diagnosis = diagnose(1, leader(1), follower(2, 1), unreachable(3));
 
         assertThat(diagnosis.healthy()).isTrue();
-        assertThat(diagnosis.sentence()).isEqualTo("node 1 leads in term 7: nothing is missing");
+        assertThat(diagnosis.sentence()).isEqualTo("node 1 leads in term 7: no problem found");
     }
 
     @Test
@@ -23,7 +23,7 @@ class LeaderDiagnosisTest {
 
         assertThat(diagnosis.healthy()).isFalse();
         assertThat(diagnosis.sentence())
-                .startsWith("nodes [2, 3] do not answer and 1 replica more of 3 must be up")
+                .startsWith("nodes [2, 3] are unreachable and 1 replica more of 3 must be up")
                 .contains("start those brokers");
     }
 
@@ -31,7 +31,7 @@ class LeaderDiagnosisTest {
     void shouldNameTheReplicasThatDoNotServeWhenTheirBrokersAnswer() {
         LeaderDiagnosis diagnosis = diagnose(0, follower(1, 0), replica(2, "REBUILDING", 0), closed(3));
 
-        assertThat(diagnosis.sentence()).startsWith("nodes [2, 3] are up, but their replicas do not serve");
+        assertThat(diagnosis.sentence()).startsWith("nodes [2, 3] are up, but their replicas are not serving");
     }
 
     @Test
@@ -39,8 +39,9 @@ class LeaderDiagnosisTest {
         LeaderDiagnosis diagnosis = diagnose(0, replica(1, "REBUILDING", 0), unreachable(2), follower(3, 0));
 
         assertThat(diagnosis.sentence())
-                .startsWith("nodes [1] are up, but their replicas do not serve (see ERROR), nodes [2] do not answer")
-                .contains("start the brokers that do not answer");
+                .startsWith(
+                        "nodes [1] are up, but their replicas are not serving (see ERROR), and nodes [2] are unreachable")
+                .contains("start the unreachable brokers");
     }
 
     @Test
@@ -49,8 +50,8 @@ class LeaderDiagnosisTest {
 
         assertThat(diagnosis.healthy()).isFalse();
         assertThat(diagnosis.sentence())
-                .startsWith("the replicas of nodes [1, 2] are damaged or may have forgotten records")
-                .contains("1 replica more of the others must")
+                .startsWith("the replicas on nodes [1, 2] are damaged or may have lost records")
+                .contains("A majority needs 1 replica more")
                 .contains("gq-admin recover-partitions logs 0 ");
     }
 
@@ -61,7 +62,7 @@ class LeaderDiagnosisTest {
         assertThat(diagnosis.sentence())
                 .startsWith("a majority is up (nodes [1, 2], term 7)")
                 .contains("node 2 has the longest log, to index 102")
-                .contains("wait an election timeout");
+                .contains("wait one election timeout");
     }
 
     @Test

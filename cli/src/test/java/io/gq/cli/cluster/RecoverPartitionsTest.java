@@ -39,7 +39,7 @@ class RecoverPartitionsTest {
                 .contains("Records below offset 53 are kept. Records from offset 53 on")
                 .contains("partition synced-0")
                 .doesNotContain("logs-0");
-        assertThat(cli.errText()).contains("Type yes to go on: ").contains("nothing was changed");
+        assertThat(cli.errText()).contains("Type yes to continue: ").contains("nothing was changed");
         assertThat(cluster.leader(new TopicPartition("logs", 1))).isZero();
 
         assertThat(cli.adminAnswering("yes\n", "recover-partitions", "logs")).isEqualTo(ExitCodes.OK);
@@ -50,7 +50,7 @@ class RecoverPartitionsTest {
     @Test
     void shouldRefuseWithoutTerminalUnlessToldYes() {
         assertThat(cli.admin("recover-partitions", "logs", "1")).isEqualTo(ExitCodes.USAGE);
-        assertThat(cli.errText()).contains("--yes: missing");
+        assertThat(cli.errText()).contains("--yes is required");
         assertThat(cli.admin("recover-partitions", "logs", "1", "--validate-only"))
                 .isEqualTo(ExitCodes.OK);
         assertThat(cluster.leader(new TopicPartition("logs", 1))).isZero();
@@ -88,6 +88,6 @@ class RecoverPartitionsTest {
                 .isEqualTo(ExitCodes.OK);
         assertThat(cli.outText())
                 .contains("partition @controller-0")
-                .contains("Node 3 holds the most complete copy of the cluster's metadata, of version 53.");
+                .contains("Node 3 holds the most complete copy of the cluster's metadata, at version 53.");
     }
 }

@@ -84,7 +84,7 @@ class DrillTest {
 
         assertThatThrownBy(() -> drill(1).run())
                 .isInstanceOf(DrillFailure.class)
-                .hasMessageContaining("node 1, leader of t-0");
+                .hasMessageContaining("node 1, the leader of t-0");
     }
 
     private Drill drill(int trials) {

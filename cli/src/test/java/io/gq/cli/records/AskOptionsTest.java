@@ -32,7 +32,7 @@ class AskOptionsTest {
         options.delay = Duration.ofDays(400);
         assertRefused("--delay: 400d (expected: 1ms to 366d)");
         options.deliverAt = "tomorrow";
-        assertRefused("--delay and --deliver-at: both given");
+        assertRefused("--delay and --deliver-at cannot be combined");
         options.delay = null;
         assertRefused("--deliver-at: 'tomorrow' (expected: 2026-01-31");
     }

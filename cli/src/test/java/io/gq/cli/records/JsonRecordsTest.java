@@ -15,14 +15,14 @@ class JsonRecordsTest {
             delimiter = '|',
             value = {
                 "{\"key\":\"k\",\"valu\":\"v\"}       | field 'valu'",
-                "{\"value\":{\"a\":1}}               | value: {\"a\":1} (expected: text in quotes",
+                "{\"value\":{\"a\":1}}               | value: {\"a\":1} (expected: a string or null",
                 "{\"value_base64\":\"%\"}            | value_base64: \"%\" (expected: base64)",
-                "{\"value\":\"a\",\"value_base64\":\"\"} | none beside value_base64",
+                "{\"value\":\"a\",\"value_base64\":\"\"} | no value when value_base64 is set",
                 "{\"value\":\"a\",\"value\":\"b\"}    | Duplicate field 'value'",
-                "{\"value\":\"\\ud800\"}             | whole characters",
+                "{\"value\":\"\\ud800\"}             | valid Unicode",
                 "{\"value\":\"a\",\"timestamp_ms\":\"now\"} | timestamp_ms: \"now\"",
                 "{\"value\":\"a\",\"headers\":{\"a\":\"b\"}} | headers: ",
-                "[1]                                  | not an object",
+                "[1]                                  | not a JSON object",
                 "plain text                           | not JSON",
                 "{\"value\":\"a\"} {}                | more than one value",
                 "{\"value\":                         | ends too early"

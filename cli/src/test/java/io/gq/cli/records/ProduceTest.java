@@ -62,7 +62,7 @@ class ProduceTest {
         cli.gq("a\n".getBytes(UTF_8), "produce", "logs", "--timeout", "2s");
 
         assertThat(cli.errText().lines().findFirst())
-                .contains("connect to " + cluster.bootstrap() + ": connection refused; trying again for up to 2s");
+                .contains("connect to " + cluster.bootstrap() + ": connection refused; retrying for up to 2s");
     }
 
     @Test
@@ -173,9 +173,9 @@ class ProduceTest {
         assertThat(cli.gq(in, "produce", "logs")).isZero();
 
         assertThat(values(LOGS_0)).containsExactly("id;näme\r", "7;\uD83D\uDE80\r");
-        assertThat(cli.errText()).contains("input: " + encoding, "byte-order mark");
+        assertThat(cli.errText()).contains("the input is " + encoding, "byte-order mark");
         cli.gq(in, "produce", "logs", "-o", "json");
-        assertThat(cli.outText()).contains("\"notes\":[\"input: " + encoding);
+        assertThat(cli.outText()).contains("\"notes\":[\"the input is " + encoding);
         assertThat(cli.errText()).isEmpty();
     }
 

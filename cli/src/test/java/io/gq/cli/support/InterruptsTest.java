@@ -48,7 +48,7 @@ class InterruptsTest {
             while (said.startsWith("connect to")) { // on a busy machine the broker was not reached at once
                 said = err.readLine();
             }
-            assertThat(said).isEqualTo("3 records are not answered yet; this takes 10m at most. Ctrl-C ends at once");
+            assertThat(said).isEqualTo("waiting up to 10m for 3 unacknowledged records; press Ctrl-C to exit now");
             interrupt(gq);
 
             assertThat(err.readLine()).startsWith("produced 0 records").endsWith("3 with an unknown outcome");

@@ -108,7 +108,7 @@ public final class Admin implements AutoCloseable {
                 .filter(t -> t.name().equals(name))
                 .findFirst()
                 .orElseThrow(() -> new GqException(
-                        ErrorCode.UNKNOWN_TOPIC, "topic: '" + name + "' was deleted (expected: created by this call)"));
+                        ErrorCode.UNKNOWN_TOPIC, "topic '" + name + "' was deleted while it was being created"));
         List<Integer> leaderless = topic.partitions().stream()
                 .filter(p -> p.leader() == 0)
                 .map(PartitionDescription::partition)
@@ -118,9 +118,9 @@ public final class Admin implements AutoCloseable {
         }
         throw new GqException(
                 ErrorCode.TIMEOUT,
-                "topic '" + name + "' is created; " + leaderless.size() + " of "
-                        + topic.partitions().size() + " partitions have no leader yet, the first of them "
-                        + leaderless.get(0) + " (expected: all led within " + timeout.toMillis() + " ms)");
+                "topic '" + name + "' was created, but " + leaderless.size() + " of "
+                        + topic.partitions().size() + " partitions have no leader after "
+                        + timeout.toMillis() + " ms, starting with partition " + leaderless.get(0));
     }
 
     /** Deletes a topic and its records, and waits until all live replicas have deleted their files. */

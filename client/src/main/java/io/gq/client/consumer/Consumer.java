@@ -86,7 +86,7 @@ public final class Consumer implements AutoCloseable {
 
     private void subscribe(String groupName, GroupSubscription subscription, RebalanceListener listener) {
         if (group != null) {
-            throw new IllegalStateException("consumer: in a group already (expected: one for each consumer)");
+            throw new IllegalStateException("the consumer is already in a group");
         }
         GroupMembership membership =
                 new GroupMembership(runtime, groupName, newMemberId(), subscription, groupConfig, fetcher::interrupt);
@@ -116,10 +116,11 @@ public final class Consumer implements AutoCloseable {
      */
     public void run(RecordHandler handler) {
         if (groupConfig.commitInterval().isZero()) {
-            throw new IllegalStateException("commit interval: 0 (expected: > 0, handlers say what to commit)");
+            throw new IllegalStateException(
+                    "commit interval: 0 (expected: > 0, because handlers rely on automatic commits)");
         }
         if (handlers != null) {
-            throw new IllegalStateException("consumer: has a handler already (expected: one)");
+            throw new IllegalStateException("the consumer already has a handler");
         }
         inGroup().handledBy(finished -> {
             HandlerRun begun =
@@ -217,7 +218,7 @@ public final class Consumer implements AutoCloseable {
     private GroupReading inGroup() {
         GroupReading joined = group;
         if (joined == null) {
-            throw new IllegalStateException("consumer: in no group (expected: subscribe before commit)");
+            throw new IllegalStateException("the consumer is not in a group; subscribe before committing");
         }
         return joined;
     }
@@ -385,7 +386,8 @@ public final class Consumer implements AutoCloseable {
         }
         if (known < 0) {
             throw new GqException(
-                    ErrorCode.TIMEOUT, "position of " + partition + ": not found within " + config.blockMax());
+                    ErrorCode.TIMEOUT,
+                    "could not determine the position of " + partition + " within " + config.blockMax());
         }
         return known;
     }

@@ -33,7 +33,7 @@ final class ConsumerPublisher implements Flow.Publisher<ConsumedRecord> {
                 @Override
                 public void cancel() {}
             });
-            subscriber.onError(new IllegalStateException("subscribers: 2 (expected: one a consumer)"));
+            subscriber.onError(new IllegalStateException("a consumer supports only one subscriber"));
             return;
         }
         Delivery delivery = new Delivery(subscriber);

@@ -73,7 +73,7 @@ final class FetchFailures {
             fail(partition, reason);
         } else {
             LOG.warn(
-                    "offset out of range partition={} offset={} goOnAt={}",
+                    "offset out of range partition={} offset={} resetTo={}",
                     partition.topicPartition,
                     partition.fetchOffset,
                     config.reset());

@@ -336,7 +336,7 @@ final class Fetcher {
         Optional<BrokerAddress> address = runtime.metadata().view().address(node);
         if (address.isEmpty()) {
             GqException reason =
-                    new GqException(ErrorCode.BROKER_UNAVAILABLE, "broker " + node + ": address not known");
+                    new GqException(ErrorCode.BROKER_UNAVAILABLE, "the address of broker " + node + " is not known");
             wanted.forEach(partition -> failures.trouble(partition, reason));
             return;
         }
@@ -368,7 +368,8 @@ final class Fetcher {
                         partition,
                         failure == null
                                 ? new GqException(
-                                        ErrorCode.INTERNAL, "fetch: no answer for " + partition.topicPartition)
+                                        ErrorCode.INTERNAL,
+                                        "the fetch response does not include " + partition.topicPartition)
                                 : failure);
             } else if (answer.getPartitions(i).hasError()) {
                 failures.refused(partition, call.node, answer.getPartitions(i));
@@ -387,7 +388,7 @@ final class Fetcher {
     private PartitionFetch assigned(TopicPartition tp) {
         PartitionFetch partition = partitions.get(tp);
         if (partition == null) {
-            throw new IllegalArgumentException("partition: " + tp + " (expected: one of those assigned)");
+            throw new IllegalArgumentException("partition " + tp + " is not assigned to this consumer");
         }
         return partition;
     }

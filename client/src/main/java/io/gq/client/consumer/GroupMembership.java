@@ -147,7 +147,7 @@ final class GroupMembership implements OffsetCommits.Member {
             if (resting || limit == null || now() - polledNanos < limit.toNanos()) {
                 return resting;
             }
-            LOG.warn("no poll for too long, partitions given up group={} member={} limit={}", group, memberId, limit);
+            LOG.warn("poll interval exceeded, partitions revoked group={} member={} limit={}", group, memberId, limit);
             resting = true;
             begin();
         }
@@ -280,7 +280,7 @@ final class GroupMembership implements OffsetCommits.Member {
     @GuardedBy("this")
     private boolean refused(GqException reason) {
         if (reason.code() == ErrorCode.UNKNOWN_MEMBER) {
-            LOG.warn("out of the group, joining anew group={} member={}", group, memberId);
+            LOG.warn("removed from the group, rejoining group={} member={}", group, memberId);
             begin();
         } else {
             failure = reason;

@@ -126,7 +126,7 @@ final class GroupReading {
             Futures.whenDone(last, (done, failure) -> {
                 if (failure != null) {
                     LOG.warn(
-                            "last offsets not committed, their records come again partitions={} cause={}",
+                            "final offset commit failed, records will be redelivered partitions={} cause={}",
                             stopped,
                             failure.toString());
                 }
@@ -195,7 +195,7 @@ final class GroupReading {
                         tp,
                         new GqException(
                                 ErrorCode.OFFSET_OUT_OF_RANGE,
-                                "start of " + tp + ": the group has committed none (expected: one, as start is FAIL)"));
+                                "the group has no committed offset for " + tp + ", and the start policy is FAIL"));
             }
         });
         if (!added.isEmpty()) {
@@ -245,7 +245,7 @@ final class GroupReading {
         Futures.whenDone(next, (done, failure) -> {
             if (failure != null) {
                 LOG.warn(
-                        "offsets not committed, the next commit has them too group={} cause={}",
+                        "offset commit failed, retrying with the next commit group={} cause={}",
                         membership,
                         failure.toString());
             }
@@ -299,7 +299,8 @@ final class GroupReading {
         try {
             CompletableFuture<?> gone = send(last, LAST_COMMIT)
                     .exceptionally(failure -> {
-                        LOG.warn("last offsets not committed, their records come again cause={}", failure.toString());
+                        LOG.warn(
+                                "final offset commit failed, records will be redelivered cause={}", failure.toString());
                         return null;
                     })
                     .thenCompose(done -> membership.leave(LAST_COMMIT));
@@ -310,7 +311,7 @@ final class GroupReading {
             GqException reason = Errors.fromCall("leave", e);
             if (reason.code() != ErrorCode.UNKNOWN_MEMBER) { // it was out before
                 LOG.warn(
-                        "group not left, the coordinator will notice group={} cause={}",
+                        "could not leave the group, the session will expire instead group={} cause={}",
                         membership,
                         reason.getMessage());
             }

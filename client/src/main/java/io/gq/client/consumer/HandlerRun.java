@@ -174,7 +174,7 @@ final class HandlerRun implements Progress {
             done = true;
         } catch (Exception e) {
             LOG.warn(
-                    "handler failed, the record comes again partition={} offset={} tries={}",
+                    "handler failed, the record will be retried partition={} offset={} tries={}",
                     item.record.topicPartition(),
                     item.record.offset(),
                     lane.backoff.failures() + 1,

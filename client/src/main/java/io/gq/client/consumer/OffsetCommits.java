@@ -129,7 +129,7 @@ final class OffsetCommits {
         if (member.joins() != batch.joined) {
             batch.failed(new GqException(
                     ErrorCode.UNKNOWN_MEMBER,
-                    "commit: " + member + " was out of its group since (expected: a member without a break)"));
+                    "cannot commit: " + member + " lost its group membership after reading these records"));
             sent();
             return;
         }
@@ -142,8 +142,7 @@ final class OffsetCommits {
                 refused.put(
                         tp,
                         new GqException(
-                                ErrorCode.MEMBER_FENCED,
-                                "commit: " + tp + " is not read by " + member + " (expected: one of its partitions)"));
+                                ErrorCode.MEMBER_FENCED, "cannot commit: " + tp + " is not assigned to " + member));
             } else {
                 asked.add(tp);
                 request.addOffsets(named.setOffset(offset.offset()).setMetadata(offset.metadata()));

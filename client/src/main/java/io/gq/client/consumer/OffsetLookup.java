@@ -41,7 +41,7 @@ final class OffsetLookup {
     private final Backoff backoff;
     private final Map<TopicPartition, At> open = new LinkedHashMap<>();
     private final Map<TopicPartition, CompletableFuture<FoundOffset>> results = new HashMap<>();
-    private GqException lastTrouble = new GqException(ErrorCode.BROKER_UNAVAILABLE, "brokers: none answered");
+    private GqException lastTrouble = new GqException(ErrorCode.BROKER_UNAVAILABLE, "no broker responded");
     private int underWay;
 
     private OffsetLookup(ClientRuntime runtime, Map<TopicPartition, At> wanted, ReadLevel level, Duration timeout) {
@@ -91,13 +91,10 @@ final class OffsetLookup {
                                 "partition of " + tp.topic() + ": " + tp.partition() + " (expected: 0 to "
                                         + (topic.partitions().size() - 1) + ")"));
             } else if (topic == null && runtime.metadata().view().missing().contains(tp.topic()) && certain) {
-                fail(
-                        tp,
-                        new GqException(
-                                ErrorCode.UNKNOWN_TOPIC, "topic: " + tp.topic() + " (expected: one that exists)"));
+                fail(tp, new GqException(ErrorCode.UNKNOWN_TOPIC, "topic '" + tp.topic() + "' does not exist"));
             } else if (view == null || node(view) == 0) {
                 runtime.metadata().track(tp.topic());
-                lastTrouble = new GqException(ErrorCode.LEADER_NOT_AVAILABLE, "leader of " + tp + ": none known");
+                lastTrouble = new GqException(ErrorCode.LEADER_NOT_AVAILABLE, tp + " has no known leader");
             } else {
                 byNode.computeIfAbsent(node(view), n -> new ArrayList<>()).add(tp);
             }
@@ -126,7 +123,7 @@ final class OffsetLookup {
             answered(
                     partitions,
                     null,
-                    new GqException(ErrorCode.BROKER_UNAVAILABLE, "broker " + node + ": address not known"));
+                    new GqException(ErrorCode.BROKER_UNAVAILABLE, "the address of broker " + node + " is not known"));
             return;
         }
         ListOffsetsRequest.Builder request = ListOffsetsRequest.newBuilder().setReadLevel(ReadLevels.toWire(level));
@@ -171,7 +168,7 @@ final class OffsetLookup {
             TopicPartition tp = partitions.get(i);
             if (answer == null || i >= answer.getPartitionsCount()) {
                 lastTrouble = failure == null
-                        ? new GqException(ErrorCode.INTERNAL, "list offsets: no answer for " + tp)
+                        ? new GqException(ErrorCode.INTERNAL, "the list offsets response does not include " + tp)
                         : failure;
                 continue;
             }
@@ -205,7 +202,8 @@ final class OffsetLookup {
         if (now() + wait - deadlineNanos >= 0) {
             GqException late = new GqException(
                             lastTrouble.code(),
-                            "offsets: not found within " + timeout.toMillis() + " ms; " + lastTrouble.getMessage(),
+                            "the offset lookup timed out after " + timeout.toMillis() + " ms; "
+                                    + lastTrouble.getMessage(),
                             lastTrouble)
                     .atDeadline();
             List.copyOf(open.keySet()).forEach(tp -> fail(tp, late));

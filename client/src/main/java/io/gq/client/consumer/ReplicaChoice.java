@@ -39,17 +39,17 @@ final class ReplicaChoice {
         if (topic == null
                 && view.missing().contains(tp.topic())
                 && runtime.metadata().askedAfter(partition.soughtNanos)) {
-            throw new GqException(ErrorCode.UNKNOWN_TOPIC, "topic: " + tp.topic() + " (expected: one that exists)");
+            throw new GqException(ErrorCode.UNKNOWN_TOPIC, "topic '" + tp.topic() + "' does not exist");
         }
         if (topic != null && !partition.isOf(topic.id())) {
             throw new GqException(
                     ErrorCode.UNKNOWN_TOPIC_ID,
-                    "topic: " + tp.topic() + " was deleted and made again (expected: a seek, to read the new one)");
+                    "topic '" + tp.topic() + "' was deleted and recreated; seek to read the new topic");
         }
         PartitionView known = view.partition(tp).orElse(null);
         int node = known == null ? 0 : partition.node(known, view.alive(), view.inRack(rack), choice, now());
         if (node == 0) {
-            throw new GqException(ErrorCode.LEADER_NOT_AVAILABLE, "replica of " + tp + ": none to read from");
+            throw new GqException(ErrorCode.LEADER_NOT_AVAILABLE, "no replica of " + tp + " is available for reading");
         }
         return node;
     }

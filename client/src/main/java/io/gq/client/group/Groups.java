@@ -229,7 +229,7 @@ public final class Groups {
 
     private void requireAny(String group) {
         if (!exists()) {
-            throw new GqException(ErrorCode.UNKNOWN_GROUP, "group: " + group + " (expected: one that exists)");
+            throw new GqException(ErrorCode.UNKNOWN_GROUP, "group '" + group + "' does not exist");
         }
     }
 }

@@ -54,7 +54,7 @@ public final class Calls {
         ClientCall<Q, R> call = channel.newCall(method, options);
         Futures.whenDone(answer, (value, failure) -> {
             if (answer.isCancelled()) {
-                call.cancel("not wanted any more", null);
+                call.cancel("cancelled by the client", null);
             }
         });
         ClientCalls.asyncUnaryCall(call, request, new StreamObserver<R>() {
@@ -74,7 +74,7 @@ public final class Calls {
             public void onCompleted() {
                 R received = value;
                 if (received == null) {
-                    onError(Status.INTERNAL.withDescription("no answer").asRuntimeException());
+                    onError(Status.INTERNAL.withDescription("no response").asRuntimeException());
                 } else {
                     answer.complete(received);
                 }
@@ -99,7 +99,7 @@ public final class Calls {
                 return FetchResponse.parseFrom(in);
             } catch (IOException e) {
                 throw Status.INTERNAL
-                        .withDescription("unreadable fetch answer")
+                        .withDescription("cannot parse the fetch response")
                         .withCause(e)
                         .asRuntimeException();
             }
@@ -112,7 +112,7 @@ public final class Calls {
             }
             byte[] bytes = new byte[stream.available()];
             if (stream.readNBytes(bytes, 0, bytes.length) != bytes.length) {
-                throw new EOFException("message cut short");
+                throw new EOFException("truncated message");
             }
             return bytes;
         }

@@ -74,8 +74,7 @@ public final class Connections implements AutoCloseable {
         CompletableFuture<List<InetAddress>> addresses;
         synchronized (this) {
             if (closed) {
-                return CompletableFuture.failedFuture(
-                        new GqException(ErrorCode.SHUTTING_DOWN, "client: closed (expected: open)"));
+                return CompletableFuture.failedFuture(new GqException(ErrorCode.SHUTTING_DOWN, "the client is closed"));
             }
             Slot slot = slots.computeIfAbsent(address, a -> new Slot());
             BrokerConnection present = slot.connection;
@@ -91,7 +90,7 @@ public final class Connections implements AutoCloseable {
                 connection = new BrokerConnection(address, channel(address, addresses));
             } catch (RuntimeException e) {
                 return CompletableFuture.failedFuture(new GqException(
-                        ErrorCode.INVALID_REQUEST, "broker address: " + address + " cannot be connected to: " + e, e));
+                        ErrorCode.INVALID_REQUEST, "cannot connect to broker address " + address + ": " + e, e));
             }
             slot.connection = connection;
         }
@@ -177,8 +176,8 @@ public final class Connections implements AutoCloseable {
         if (answer.getApiVersionMin() > API_VERSION || answer.getApiVersionMax() < API_VERSION) {
             return new GqException(
                     ErrorCode.UNSUPPORTED_VERSION,
-                    "api version of " + address + ": " + answer.getApiVersionMin() + " to " + answer.getApiVersionMax()
-                            + " (expected: a range with " + API_VERSION + ")");
+                    "the broker at " + address + " supports API versions " + answer.getApiVersionMin() + " to "
+                            + answer.getApiVersionMax() + ", but this client needs version " + API_VERSION);
         }
         synchronized (this) {
             if (clusterId.isEmpty()) {
@@ -189,7 +188,8 @@ public final class Connections implements AutoCloseable {
                     ? null
                     : new GqException(
                             ErrorCode.CLUSTER_MISMATCH,
-                            "cluster of " + address + ": " + answer.getClusterId() + " (expected: " + expected + ")");
+                            "the broker at " + address + " belongs to cluster " + answer.getClusterId()
+                                    + ", not to cluster " + expected);
         }
     }
 
@@ -210,7 +210,8 @@ public final class Connections implements AutoCloseable {
         if (connection.greeted().isDone()) {
             failed(
                     connection,
-                    new GqException(ErrorCode.BROKER_UNAVAILABLE, "connection to " + connection.address() + ": lost"),
+                    new GqException(
+                            ErrorCode.BROKER_UNAVAILABLE, "the connection to " + connection.address() + " was lost"),
                     false);
         } // else the greeting fails and says why
     }
@@ -244,7 +245,7 @@ public final class Connections implements AutoCloseable {
             }
             slots.clear();
         }
-        GqException reason = new GqException(ErrorCode.SHUTTING_DOWN, "client: closed (expected: open)");
+        GqException reason = new GqException(ErrorCode.SHUTTING_DOWN, "the client is closed");
         open.forEach(connection -> connection.close(true, reason));
     }
 

@@ -165,9 +165,7 @@ public final class GroupCalls {
             tried = shard();
             BrokerAddress address = coordinator().orElse(null);
             if (address == null) {
-                failed(new GqException(
-                        ErrorCode.LEADER_NOT_AVAILABLE,
-                        "coordinator of group " + group + ": none known (expected: a leader)"));
+                failed(new GqException(ErrorCode.LEADER_NOT_AVAILABLE, "group " + group + " has no known coordinator"));
                 return;
             }
             Futures.whenDone(

@@ -29,7 +29,7 @@ interface HostNames {
             Scheduler.Cancellable timer = scheduler.after(
                     timeout,
                     () -> found.completeExceptionally(new UnknownHostException(
-                            "the name " + host + " was not found within " + timeout.toMillis() + " ms")));
+                            "could not resolve " + host + " within " + timeout.toMillis() + " ms")));
             threads.newThread(() -> {
                         ask(host, found);
                         timer.cancel();

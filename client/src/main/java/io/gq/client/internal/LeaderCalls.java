@@ -76,7 +76,7 @@ public final class LeaderCalls {
                     .partition(new TopicPartition(topic, partition))
                     .flatMap(known -> runtime.metadata().view().address(known.leader()))
                     .orElseThrow(() -> new GqException(
-                            ErrorCode.LEADER_NOT_AVAILABLE, topic + "-" + partition + ": no leader is known"));
+                            ErrorCode.LEADER_NOT_AVAILABLE, topic + "-" + partition + " has no known leader"));
             return Futures.join(
                     at(runtime, leader, method, request, runtime.config().requestTimeout()),
                     String.valueOf(method.getBareMethodName()));

@@ -129,7 +129,7 @@ final class LeaderWatch {
         void check() {
             long now = nanoTime.getAsLong();
             if (address != null && now - heardNanos > SILENCE_MAX.toNanos()) {
-                failed(new GqException(ErrorCode.TIMEOUT, "silent for " + SILENCE_MAX.toMillis() + " ms"));
+                failed(new GqException(ErrorCode.TIMEOUT, "no response for " + SILENCE_MAX.toMillis() + " ms"));
             } else if (address == null && now - notBeforeNanos >= 0) {
                 open();
             }
@@ -231,7 +231,7 @@ final class LeaderWatch {
 
         @Override
         public void onClose(Status status, @Nullable Metadata trailers) {
-            Status shown = status.isOk() ? Status.UNAVAILABLE.withDescription("ended by the broker") : status;
+            Status shown = status.isOk() ? Status.UNAVAILABLE.withDescription("closed by the broker") : status;
             GqException reason = Errors.fromCall(
                     "leader watch", shown.asRuntimeException(Objects.requireNonNullElseGet(trailers, Metadata::new)));
             loop.execute(() -> stream.closed(number, reason));

@@ -280,7 +280,7 @@ public final class MetadataCache {
                 MetadataRequest.newBuilder().addAllTopics(tracked).build();
         private int pending;
         private boolean done;
-        private GqException last = new GqException(ErrorCode.BROKER_UNAVAILABLE, "brokers: none answered");
+        private GqException last = new GqException(ErrorCode.BROKER_UNAVAILABLE, "no broker responded");
 
         void askNext() {
             if (done || !candidates.hasNext()) {
@@ -332,7 +332,7 @@ public final class MetadataCache {
 
         private final CompletableFuture<TopicView> topic = new CompletableFuture<>();
         private int denials;
-        private GqException last = new GqException(ErrorCode.BROKER_UNAVAILABLE, "brokers: none answered");
+        private GqException last = new GqException(ErrorCode.BROKER_UNAVAILABLE, "no broker responded");
 
         Waiter(String name, long since, Duration timeout, boolean now) {
             this.name = name;

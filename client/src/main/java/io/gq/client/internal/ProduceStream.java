@@ -84,7 +84,7 @@ public final class ProduceStream {
 
         @Override
         public void onClose(Status status, @Nullable Metadata trailers) {
-            Status shown = status.isOk() ? Status.UNAVAILABLE.withDescription("ended by the broker") : status;
+            Status shown = status.isOk() ? Status.UNAVAILABLE.withDescription("closed by the broker") : status;
             listener.closed(Errors.fromCall(where, shown.asRuntimeException(trailers)));
         }
     }

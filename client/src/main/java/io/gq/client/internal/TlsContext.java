@@ -24,7 +24,10 @@ final class TlsContext {
             return builder.build();
         } catch (SSLException | IllegalArgumentException e) {
             throw new GqException(
-                    ErrorCode.INVALID_CONFIG, "tls: " + e.getMessage() + " (expected: PEM files that fit together)", e);
+                    ErrorCode.INVALID_CONFIG,
+                    "cannot load the TLS files: " + e.getMessage()
+                            + "; check that they are PEM files and that the key matches the certificate",
+                    e);
         }
     }
 }

@@ -40,18 +40,18 @@ final class Unreachable {
                 return Optional.of(where + "no route to the host");
             } else if (cause instanceof ConnectException) {
                 boolean refused = String.valueOf(cause.getMessage()).contains("refused");
-                return Optional.of(where + (refused ? "connection refused" : "no answer"));
+                return Optional.of(where + (refused ? "connection refused" : "no response"));
             } else if (cause instanceof NotSslRecordException) {
-                return Optional.of(where + "the broker speaks plaintext there (expected: TLS)");
+                return Optional.of(where + "the client uses TLS, but the listener is plaintext");
             }
             refusedTls |= cause instanceof SSLException;
         }
         Status.Code code = Status.fromThrowable(failure).getCode();
         if (code == Status.Code.DEADLINE_EXCEEDED) {
-            return Optional.of(where + "no answer in time");
+            return Optional.of(where + "timed out");
         }
         return tls || refusedTls || code != Status.Code.UNAVAILABLE
                 ? Optional.empty()
-                : Optional.of(where + "closed by the other side; does the broker speak TLS there?");
+                : Optional.of(where + "the broker closed the connection; check whether the listener requires TLS");
     }
 }

@@ -84,7 +84,7 @@ final class BrokerLink {
             return false;
         }
         open.cancel("silent");
-        closed(streams, new GqException(ErrorCode.TIMEOUT, "broker " + node + ": no answer in time"));
+        closed(streams, new GqException(ErrorCode.TIMEOUT, "broker " + node + " did not respond in time"));
         return true;
     }
 
@@ -100,7 +100,7 @@ final class BrokerLink {
     private void open() {
         Optional<BrokerAddress> address = runtime.metadata().view().address(node);
         if (address.isEmpty()) {
-            failed(new GqException(ErrorCode.BROKER_UNAVAILABLE, "broker " + node + ": address not known"));
+            failed(new GqException(ErrorCode.BROKER_UNAVAILABLE, "the address of broker " + node + " is not known"));
             return;
         }
         opening = true;
@@ -120,7 +120,8 @@ final class BrokerLink {
         if (connection.nodeId() != 0 && connection.nodeId() != node) {
             failed(new GqException(
                     ErrorCode.BROKER_UNAVAILABLE,
-                    "broker at " + connection.address() + ": " + connection.nodeId() + " (expected: " + node + ")"));
+                    "the broker at " + connection.address() + " is node " + connection.nodeId() + ", not node "
+                            + node));
             return;
         }
         int number = ++streams;

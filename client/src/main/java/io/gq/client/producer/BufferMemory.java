@@ -32,9 +32,9 @@ final class BufferMemory {
                 if (left <= 0) {
                     throw new GqException(
                                     ErrorCode.THROTTLED,
-                                    "buffer: " + used + " of " + capacity + " bytes unacknowledged for "
-                                            + TimeUnit.NANOSECONDS.toMillis(maxNanos) + " ms (expected: room for "
-                                            + bytes + ")")
+                                    "the producer buffer has no space for " + bytes + " bytes after "
+                                            + TimeUnit.NANOSECONDS.toMillis(maxNanos) + " ms: " + used + " of "
+                                            + capacity + " bytes are unacknowledged")
                             .atDeadline();
                 }
                 left = freed.awaitNanos(left);
@@ -42,7 +42,7 @@ final class BufferMemory {
             used += bytes;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new GqException(ErrorCode.THROTTLED, "buffer: interrupted while waiting for room", e);
+            throw new GqException(ErrorCode.THROTTLED, "interrupted while waiting for space in the producer buffer", e);
         } finally {
             lock.unlock();
         }

@@ -54,7 +54,7 @@ final class FailureLog {
             reasons.put(new Reason(topic, why.code()), fresh);
         }
         LOG.warn(
-                "records failed topic={} records={} earlierOnes={} code={} reason={}",
+                "records failed topic={} records={} suppressed={} code={} reason={}",
                 topic,
                 records,
                 more,

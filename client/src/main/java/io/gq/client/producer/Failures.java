@@ -26,7 +26,7 @@ final class Failures {
     GqException late(ProducerBatch batch) {
         GqException known = known();
         ErrorCode code = known.retriable() ? known.code() : ErrorCode.BROKER_UNAVAILABLE;
-        return new GqException(code, lateText(batch) + "; certainly not appended", known).atDeadline();
+        return new GqException(code, lateText(batch) + "; the record was not appended", known).atDeadline();
     }
 
     /** Its time is over, and a send of it may have been appended. */
@@ -37,7 +37,8 @@ final class Failures {
     GqException unknown(ProducerBatch batch, @Nullable String why) {
         return new GqException(
                 ErrorCode.OUTCOME_UNKNOWN,
-                "batch of " + batch.recordsCount() + " for " + tp + ": sent and not answered, may be appended; " + why);
+                "a batch of " + batch.recordsCount() + " record(s) for " + tp
+                        + " was sent but not acknowledged, and may have been appended; " + why);
     }
 
     /** What the metadata say is wrong with the partition tells more than how the last try to reach its last leader ended. */
@@ -49,7 +50,7 @@ final class Failures {
     }
 
     private String lateText(ProducerBatch batch) {
-        return "record for " + tp + ": not acknowledged within " + batch.timeoutNanos / 1_000_000 + " ms; last: "
-                + known().code() + ": " + known().getMessage();
+        return "a record for " + tp + " was not acknowledged within " + batch.timeoutNanos / 1_000_000
+                + " ms; last error: " + known().code() + ": " + known().getMessage();
     }
 }

@@ -147,7 +147,7 @@ public final class Producer implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        GqException reason = new GqException(ErrorCode.SHUTTING_DOWN, "producer: closed (expected: open)");
+        GqException reason = new GqException(ErrorCode.SHUTTING_DOWN, "the producer is closed");
         end(reason);
         sender.abort(reason);
         sender.close();
@@ -322,7 +322,7 @@ public final class Producer implements AutoCloseable {
             throw reason;
         }
         if (closing) {
-            throw new GqException(ErrorCode.SHUTTING_DOWN, "producer: closed (expected: open)");
+            throw new GqException(ErrorCode.SHUTTING_DOWN, "the producer is closed");
         }
     }
 

@@ -117,8 +117,8 @@ final class SendTarget {
         if (leader == null || leader.leader() == 0) {
             trouble(new GqException(
                     leader == null ? ErrorCode.UNKNOWN_PARTITION : ErrorCode.LEADER_NOT_AVAILABLE,
-                    "leader of " + tp + ": none known (expected: one of nodes "
-                            + (leader == null ? List.of() : leader.replicas()) + ")"));
+                    tp + " has no known leader; its replicas are on nodes "
+                            + (leader == null ? List.of() : leader.replicas())));
             return false;
         }
         if (leader.leader() != node) {

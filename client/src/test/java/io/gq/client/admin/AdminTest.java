@@ -81,7 +81,7 @@ class AdminTest {
         GqException late = refusal(() -> admin.within(Duration.ofSeconds(1)).createTopic(NewTopic.of("t", 3, 3)));
 
         assertThat(late.code()).isEqualTo(ErrorCode.TIMEOUT);
-        assertThat(late).hasMessageContaining("'t' is created; 3 of 3 partitions have no leader yet");
+        assertThat(late).hasMessageContaining("'t' was created, but 3 of 3 partitions have no leader");
     }
 
     @Test

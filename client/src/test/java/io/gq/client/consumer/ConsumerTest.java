@@ -338,7 +338,7 @@ class ConsumerTest {
             });
 
             await().untilAsserted(() -> assertThat(catchThrowableOfType(GqException.class, () -> read(consumer, 1)))
-                    .hasMessageContaining("deleted and made again"));
+                    .hasMessageContaining("deleted and recreated"));
             consumer.seekToStart(List.of(T0));
             assertThat(read(consumer, 2)).isEqualTo(values(7, 9));
         }

@@ -177,7 +177,7 @@ final class FakeAdminService extends AdminGrpc.AdminImplBase {
                     answer.setError(Error.newBuilder()
                             .setName("UPGRADE_UNFINISHED")
                             .setNumber(1210)
-                            .setMessage("broker " + broker.node() + " is not heard from"));
+                            .setMessage("broker " + broker.node() + " is unreachable"));
                 }
             }
             if (!q.getValidateOnly()) {

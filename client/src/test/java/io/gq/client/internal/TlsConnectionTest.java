@@ -85,7 +85,7 @@ class TlsConnectionTest {
                 .allSatisfy(tls -> assertThat(connect(tls))
                         .isInstanceOfSatisfying(
                                 GqException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.BROKER_UNAVAILABLE)));
-        assertThat(connect(refused.get(0))).hasMessageContaining("does the broker speak TLS there?");
+        assertThat(connect(refused.get(0))).hasMessageContaining("whether the listener requires TLS");
         assertThat(connect(refused.get(2))).hasMessageContaining("certification path");
     }
 
@@ -93,7 +93,7 @@ class TlsConnectionTest {
     void shouldSayThatTheBrokerSpeaksPlaintext() {
         try (FakeCluster plaintext = FakeCluster.start(1)) {
             assertThat(connect(plaintext.broker(1).port(), Optional.of(ClientTls.trusting(ours.caFile()))))
-                    .hasMessageEndingWith("the broker speaks plaintext there (expected: TLS)");
+                    .hasMessageEndingWith("the client uses TLS, but the listener is plaintext");
         }
     }
 

@@ -48,7 +48,7 @@ class FailureLogTest {
         failures.failed("t", 2, new GqException(ErrorCode.UNKNOWN_TOPIC, "topic: t"));
 
         assertThat(written.list).hasSize(3);
-        assertThat(written.list.get(2).getFormattedMessage()).contains("records=2", "earlierOnes=1998");
+        assertThat(written.list.get(2).getFormattedMessage()).contains("records=2", "suppressed=1998");
     }
 
     @Test

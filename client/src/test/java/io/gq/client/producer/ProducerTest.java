@@ -422,7 +422,7 @@ class ProducerTest {
             assertThat(refused.code()).as(refused.toString()).isEqualTo(ErrorCode.NO_QUORUM);
             assertThat(refused)
                     .hasMessageContaining("missing nodes [2, 3]")
-                    .hasMessageContaining("certainly not appended");
+                    .hasMessageContaining("the record was not appended");
         }
     }
 

@@ -49,7 +49,7 @@ public final class ClusterImageCodec {
         try {
             return fromRecord(ClusterImageRecord.parseFrom(bytes.duplicate()));
         } catch (InvalidProtocolBufferException e) {
-            throw new IllegalArgumentException("cluster image: not a message of this kind: " + e.getMessage(), e);
+            throw new IllegalArgumentException("cannot parse the cluster image: " + e.getMessage(), e);
         }
     }
 

@@ -72,7 +72,7 @@ public final class Wire {
     public static PartitionImage partition(PartitionAssignment assignment) {
         if (assignment.getReplicasCount() != assignment.getIncarnationsCount()) {
             throw new IllegalArgumentException("incarnations: " + assignment.getIncarnationsCount() + " (expected: "
-                    + assignment.getReplicasCount() + ", one a replica)");
+                    + assignment.getReplicasCount() + ", one per replica)");
         }
         List<PeerId> founders = new ArrayList<>(assignment.getReplicasCount());
         for (int i = 0; i < assignment.getReplicasCount(); i++) {

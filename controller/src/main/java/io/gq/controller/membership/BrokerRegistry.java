@@ -50,8 +50,9 @@ public final class BrokerRegistry {
             return Decision.refused(
                     image,
                     ErrorCode.INVALID_REQUEST,
-                    "register broker " + broker.node() + ": process epoch: " + broker.processEpoch() + " (expected: >= "
-                            + known.get().processEpoch() + ", the newest run known)");
+                    "cannot register broker " + broker.node() + " with process epoch " + broker.processEpoch()
+                            + ": a newer process has registered with epoch "
+                            + known.get().processEpoch());
         }
         if (known.isPresent() && known.get().equals(broker)) {
             return Decision.accepted(image);

@@ -35,8 +35,9 @@ public final class FeatureLevels {
             return Decision.refused(
                     image,
                     ErrorCode.UPGRADE_UNFINISHED,
-                    "runs of brokers that know feature level " + command.getFeatureLevel() + ": " + said
-                            + " (expected: " + registered + ", all that are registered; one has started meanwhile)");
+                    "a broker started while feature level " + command.getFeatureLevel()
+                            + " was being finalized (checked: " + said + ", now registered: " + registered
+                            + "); try again");
         }
         return Decision.accepted(image.change(timestampMs)
                 .featureLevel(command.getFeatureLevel())
@@ -52,8 +53,8 @@ public final class FeatureLevels {
         int known = Math.max(Feature.LEVEL_FIRST, levelKnown);
         return known >= clusterLevel
                 ? Optional.empty()
-                : Optional.of("broker " + node + ": its gq knows feature levels up to " + known + " (expected: >= "
-                        + clusterLevel + ", to which the cluster's upgrade was finalized; there is no way back:"
-                        + " start a newer gq on this node)");
+                : Optional.of("broker " + node + " supports feature levels up to " + known
+                        + ", but the cluster was finalized at level " + clusterLevel
+                        + " and cannot be downgraded; start a newer gq on this node");
     }
 }

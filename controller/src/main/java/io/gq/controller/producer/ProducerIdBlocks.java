@@ -29,7 +29,7 @@ public final class ProducerIdBlocks {
         }
         long start = image.nextProducerId();
         if (start > Long.MAX_VALUE - count) {
-            return Decision.refused(image, ErrorCode.INVALID_REQUEST, "producer ids: none left");
+            return Decision.refused(image, ErrorCode.INVALID_REQUEST, "all producer ids are used up");
         }
         ClusterImage next =
                 image.change(timestampMs).nextProducerId(start + count).build();

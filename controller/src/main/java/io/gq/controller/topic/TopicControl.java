@@ -63,13 +63,12 @@ public final class TopicControl {
             return Decision.refused(image, ErrorCode.INVALID_REQUEST, "create topic: " + e.getMessage());
         }
         if (image.topic(topic.name()).isPresent()) {
-            return Decision.refused(
-                    image, ErrorCode.TOPIC_EXISTS, "topic: '" + topic.name() + "' exists (expected: a new name)");
+            return Decision.refused(image, ErrorCode.TOPIC_EXISTS, "topic '" + topic.name() + "' already exists");
         }
         if (image.topic(topic.id()).isPresent()
                 || image.deletedTopic(topic.id()).isPresent()) {
             return Decision.refused(
-                    image, ErrorCode.INVALID_REQUEST, "topic id: " + topic.id() + " (expected: one never used)");
+                    image, ErrorCode.INVALID_REQUEST, "topic id " + topic.id() + " has already been used");
         }
         Refusal refusal = checkConfig(topic.config());
         if (refusal == null) {
@@ -98,8 +97,7 @@ public final class TopicControl {
         SortedMap<String, String> config = new TreeMap<>(topic.config());
         for (String key : command.getUnsetList()) {
             if (command.containsSet(key)) {
-                return Decision.refused(
-                        image, ErrorCode.INVALID_CONFIG, key + ": both set and unset (expected: one of them)");
+                return Decision.refused(image, ErrorCode.INVALID_CONFIG, key + " cannot be both set and unset");
             }
             config.remove(key);
         }
@@ -126,10 +124,9 @@ public final class TopicControl {
                 return Decision.refused(
                         image,
                         ErrorCode.INVALID_PARTITIONS,
-                        "partitions of topic '" + topic.name() + "': " + command.getPartitionsCount()
-                                + " more (expected: none while queue '" + queue.name()
-                                + "' " + queue.policy().keepsPartitions()
-                                + ": keys would change their partitions)");
+                        "cannot add " + command.getPartitionsCount() + " partition(s) to topic '" + topic.name()
+                                + "': keys would move to other partitions, and queue '" + queue.name() + "' "
+                                + queue.policy().keepsPartitions());
             }
         }
         List<PartitionImage> added;
@@ -169,15 +166,14 @@ public final class TopicControl {
     private static Found find(ClusterImage image, String name, ByteString idBytes) {
         TopicImage topic = image.topic(name).orElse(null);
         if (topic == null) {
-            return Found.not(ErrorCode.UNKNOWN_TOPIC, "topic: '" + name + "' (expected: an existing topic)");
+            return Found.not(ErrorCode.UNKNOWN_TOPIC, "topic '" + name + "' does not exist");
         }
         if (!idBytes.isEmpty()) {
             try {
                 TopicId id = Wire.topicId(idBytes);
                 if (!id.equals(topic.id())) {
                     return Found.not(
-                            ErrorCode.UNKNOWN_TOPIC_ID,
-                            "topic '" + name + "': id " + id + " (expected: " + topic.id() + ")");
+                            ErrorCode.UNKNOWN_TOPIC_ID, "topic '" + name + "' has id " + topic.id() + ", not " + id);
                 }
             } catch (IllegalArgumentException e) {
                 return Found.not(ErrorCode.INVALID_REQUEST, e.getMessage());
@@ -212,7 +208,7 @@ public final class TopicControl {
         for (PartitionImage partition : partitions) {
             if (image.knowsGroup(partition.group()) || !groups.add(partition.group())) {
                 return new Refusal(
-                        ErrorCode.INVALID_REQUEST, "group id: " + partition.group() + " (expected: one never used)");
+                        ErrorCode.INVALID_REQUEST, "group id " + partition.group() + " has already been used");
             }
             for (PeerId founder : partition.founders()) {
                 Optional<BrokerImage> broker = image.broker(founder.node());
@@ -224,8 +220,8 @@ public final class TopicControl {
                 if (!broker.get().peer().equals(founder)) {
                     return new Refusal(
                             ErrorCode.NOT_READY,
-                            "replica: " + founder + " (expected: "
-                                    + broker.get().peer() + ", which has registered since)");
+                            "replica " + founder + " is out of date: the broker has since registered as "
+                                    + broker.get().peer());
                 }
             }
         }

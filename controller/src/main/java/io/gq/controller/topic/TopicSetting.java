@@ -13,37 +13,41 @@ public enum TopicSetting {
             "retention_ms",
             "604800000",
             new SettingValues.Millis(1, Long.MAX_VALUE, true),
-            "records appended longer ago than this are removed, whatever time they carry; -1: never"),
+            "Delete records that were appended longer ago than this,"
+                    + " regardless of their timestamps. -1 keeps them forever."),
     RETENTION_BYTES(
             "retention_bytes",
             "-1",
             new SettingValues.Bytes(1, Long.MAX_VALUE, true),
-            "a partition that holds more loses its oldest segments; -1: no limit"),
+            "Delete a partition's oldest segments when it exceeds this size. -1 is unlimited."),
     SEGMENT_BYTES(
             "segment_bytes",
             "268435456",
             new SettingValues.Bytes(TopicConfig.SEGMENT_BYTES_MIN, TopicConfig.SEGMENT_BYTES_MAX, false),
-            "a segment is closed before it grows beyond this, or an eighth of retention_bytes (1 MB at least)"),
+            "Maximum segment size. Segments are also limited to an"
+                    + " eighth of retention_bytes, or 1 MB if that is more."),
     SEGMENT_MS(
             "segment_ms",
             "604800000",
             new SettingValues.Millis(1, Long.MAX_VALUE, false),
-            "a segment is closed when its first record is older than this"),
+            "Close a segment when its first record is older than this."),
     MAX_MESSAGE_SIZE(
             "max_message_size",
             "1048576",
             new SettingValues.Bytes(1024, TopicConfig.MESSAGE_BYTES_MAX, false),
-            "the largest record batch, compressed as it is sent, that a producer may append"),
+            "Maximum size of a record batch after compression."),
     TIMESTAMP_TYPE(
             "timestamp_type",
             "create",
             new SettingValues.OneOf(List.of("create", "append")),
-            "whether records carry their producer's time or the time they were appended"),
+            "Whether records carry the producer's timestamp (create)"
+                    + " or the time the broker appended them (append)."),
     COMPRESSION_TYPE(
             "compression_type",
             "producer",
             new SettingValues.OneOf(List.of("producer", "none", "gzip", "snappy", "lz4", "zstd")),
-            "the compression producers are asked to use; the broker itself never recompresses. producer: their own choice"),
+            "Codec used by producers that do not choose one; producer"
+                    + " means no preference. The broker never recompresses."),
     DEDUPLICATION_ENABLED(
             "deduplication_enabled",
             "false",
@@ -58,8 +62,9 @@ public enum TopicSetting {
             "durability",
             "fsync",
             new SettingValues.OneOf(List.of("fsync", "replicated")),
-            "what acknowledged means. fsync: on the disks of a majority. replicated: in the page cache of a majority, written to disk soon"
-                    + " after. Fixed when the topic is created");
+            "When a write is acknowledged: once a majority of replicas has it on"
+                    + " disk (fsync), or in the page cache, to be flushed soon after"
+                    + " (replicated). Cannot be changed after the topic is created.");
 
     private final String key;
     private final String defaultValue;
@@ -129,11 +134,10 @@ public enum TopicSetting {
         }
         throw new BrokerException(
                 ErrorCode.INVALID_CONFIG,
-                "topic setting: '" + key + "' is unknown (expected: "
+                "unknown topic setting '" + key + "'; "
                         + NearestName.of(key, known)
-                                .map(nearest -> "perhaps " + nearest + "; ")
-                                .orElse("")
-                        + "one of " + String.join(", ", known) + ")");
+                                .map(nearest -> "the closest is " + nearest + "; ")
+                                .orElse("") + "valid settings are " + String.join(", ", known));
     }
 
     /** All of them, in the order they are documented. */

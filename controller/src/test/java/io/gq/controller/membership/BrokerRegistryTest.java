@@ -68,7 +68,7 @@ class BrokerRegistryTest {
         refused(
                 BrokerRegistry.register(image, register(1, 6).build(), NOW),
                 ErrorCode.INVALID_REQUEST,
-                "process epoch: 6 (expected: >= 7");
+                "process epoch 6: a newer process has registered with epoch 7");
         ClusterImage wiped = accepted(BrokerRegistry.register(
                 image, register(1, 1).setIncarnation("ffffffffffffffff").build(), NOW));
         assertThat(wiped.broker(ONE).orElseThrow().processEpoch()).isEqualTo(1);

@@ -42,7 +42,7 @@ class FeatureLevelsTest {
         Decision decision = cluster.decide(raise);
 
         assertThat(decision.error()).isEqualTo(ErrorCode.UPGRADE_UNFINISHED);
-        assertThat(decision.message()).contains("{1=1, 2=1} (expected: {1=1, 2=7}");
+        assertThat(decision.message()).contains("{1=1, 2=1}, now registered: {1=1, 2=7}");
         assertThat(cluster.image.featureLevel()).isEqualTo(1);
     }
 
@@ -69,7 +69,8 @@ class FeatureLevelsTest {
         Decision refused = BrokerRegistry.register(cluster.image, older, 1);
 
         assertThat(refused.error()).isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
-        assertThat(refused.message()).contains("broker 2", "up to 1 (expected: >= 2", "start a newer gq");
+        assertThat(refused.message())
+                .contains("broker 2", "up to 1, but the cluster was finalized at level 2", "start a newer gq");
         assertThat(BrokerRegistry.register(
                                 cluster.image,
                                 older.toBuilder().setFeatureLevel(2).build(),

@@ -41,7 +41,7 @@ class ProducerIdBlocksTest {
     void shouldRefuseWhenNoneAreLeft() {
         ClusterImage last = image.change(0).nextProducerId(Long.MAX_VALUE - 1).build();
 
-        assertThat(allocate(last, 1, 2).message()).isEqualTo("producer ids: none left");
+        assertThat(allocate(last, 1, 2).message()).isEqualTo("all producer ids are used up");
         assertThat(allocate(last, 1, 1).isAccepted()).isTrue();
     }
 

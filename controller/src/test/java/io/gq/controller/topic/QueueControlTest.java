@@ -90,7 +90,7 @@ class QueueControlTest {
         refused(
                 () -> proposals.addPartitions(ordered, Map.of(), TopicSpec.named("orders"), 3),
                 ErrorCode.INVALID_PARTITIONS,
-                "1 more (expected: none while queue 'a' keeps the order of keys");
+                "keys would move to other partitions, and queue 'a' keeps the order of keys");
         QueueLimits limits = new QueueLimits(7, Rate.of("5/s"), 2, Rate.of("30/m"));
         ClusterImage limited = proposals
                 .createQueue(
@@ -105,7 +105,7 @@ class QueueControlTest {
         refused(
                 () -> proposals.addPartitions(limited, Map.of(), TopicSpec.named("orders"), 3),
                 ErrorCode.INVALID_PARTITIONS,
-                "while queue 'b' knows its jobs by their ids");
+                "queue 'b' knows its jobs by their ids");
         ClusterImage free = proposals.deleteQueue(ordered, "a").preview();
         assertThat(proposals
                         .addPartitions(free, Map.of(), TopicSpec.named("orders"), 3)

@@ -113,7 +113,7 @@ class TopicConfigTest {
     void shouldNameTheNearestSettingWhenOneIsUnknown() {
         assertInvalid(
                 () -> TopicConfig.of(Map.of("retention.ms", "1")),
-                "topic setting: 'retention.ms' is unknown (expected: perhaps retention_ms; one of retention_ms, ");
+                "unknown topic setting 'retention.ms'; the closest is retention_ms; valid settings are retention_ms, ");
     }
 
     @Test

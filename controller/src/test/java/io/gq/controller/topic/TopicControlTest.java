@@ -53,7 +53,7 @@ class TopicControlTest {
         refused(
                 TopicControl.create(withTopic, create("orders", 1).build(), NOW),
                 ErrorCode.TOPIC_EXISTS,
-                "'orders' exists");
+                "'orders' already exists");
     }
 
     @Test
@@ -61,24 +61,27 @@ class TopicControlTest {
         refused(
                 TopicControl.create(withTopic, create("other", 1).build(), NOW),
                 ErrorCode.INVALID_REQUEST,
-                "topic id: " + ID + " (expected: one never used)");
+                "topic id " + ID + " has already been used");
         ByteString fresh = Wire.topicId(new TopicId(new UUID(7, 7)));
         refused(
                 TopicControl.create(
                         withTopic, create("other", 1).setTopicId(fresh).build(), NOW),
                 ErrorCode.INVALID_REQUEST,
-                "group id: " + group(0) + " (expected: one never used)");
+                "group id " + group(0) + " has already been used");
         ClusterImage deleted = TopicControl.delete(
                         withTopic,
                         DeleteTopicCommand.newBuilder().setName("orders").build(),
                         NOW)
                 .image();
-        refused(TopicControl.create(deleted, create("other", 1).build(), NOW), ErrorCode.INVALID_REQUEST, "never used");
+        refused(
+                TopicControl.create(deleted, create("other", 1).build(), NOW),
+                ErrorCode.INVALID_REQUEST,
+                "already been used");
         refused(
                 TopicControl.create(
                         deleted, create("other", 1).setTopicId(fresh).build(), NOW),
                 ErrorCode.INVALID_REQUEST,
-                "never used");
+                "already been used");
         CreateTopicCommand twice = create("other", 1)
                 .addPartitions(assignment(1, 0, 1))
                 .setTopicId(fresh)
@@ -125,7 +128,8 @@ class TopicControlTest {
                         .setIncarnations(0, "ffffffffffffffff")
                         .build(),
                 ErrorCode.NOT_READY,
-                "replica: 1-ffffffffffffffff (expected: 1-" + TestCluster.incarnation(1));
+                "replica 1-ffffffffffffffff is out of date: the broker has since registered as 1-"
+                        + TestCluster.incarnation(1));
     }
 
     @Test
@@ -180,7 +184,7 @@ class TopicControlTest {
                                 .build(),
                         NOW),
                 ErrorCode.INVALID_CONFIG,
-                "k: both set and unset");
+                "k cannot be both set and unset");
         refused(
                 TopicControl.alter(
                         withTopic,
@@ -202,7 +206,7 @@ class TopicControlTest {
                         DeleteTopicCommand.newBuilder().setName("none").build(),
                         NOW),
                 ErrorCode.UNKNOWN_TOPIC,
-                "topic: 'none'");
+                "topic 'none'");
         refused(
                 TopicControl.delete(
                         withTopic,
@@ -212,7 +216,7 @@ class TopicControlTest {
                                 .build(),
                         NOW),
                 ErrorCode.UNKNOWN_TOPIC_ID,
-                "(expected: " + ID + ")");
+                "has id " + ID);
         refused(
                 TopicControl.alter(
                         withTopic,
@@ -226,11 +230,11 @@ class TopicControlTest {
         refused(
                 TopicControl.alter(withTopic, AlterTopicCommand.getDefaultInstance(), NOW),
                 ErrorCode.UNKNOWN_TOPIC,
-                "topic: ''");
+                "topic ''");
         refused(
                 TopicControl.addPartitions(withTopic, AddPartitionsCommand.getDefaultInstance(), NOW),
                 ErrorCode.UNKNOWN_TOPIC,
-                "topic: ''");
+                "topic ''");
     }
 
     @Test

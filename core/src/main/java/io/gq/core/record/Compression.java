@@ -147,7 +147,7 @@ public enum Compression {
 
     static CorruptBatchException tooLarge(int bytesMax) {
         return new CorruptBatchException(
-                ErrorCode.MESSAGE_TOO_LARGE, "decompressedBytes: more than fit (expected: <= " + bytesMax + ")");
+                ErrorCode.MESSAGE_TOO_LARGE, "the batch decompresses to more than the limit of " + bytesMax + " bytes");
     }
 
     private OutputStream output(BytesOutput to) throws IOException {

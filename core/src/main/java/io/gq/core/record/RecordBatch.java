@@ -274,7 +274,8 @@ public final class RecordBatch {
     }
 
     private CorruptBatchException cutShort() {
-        return new CorruptBatchException("batch: cut short after " + Math.max(0, buffer.limit() - start) + " bytes");
+        return new CorruptBatchException(
+                "the batch is truncated after " + Math.max(0, buffer.limit() - start) + " bytes");
     }
 
     private void checkFields() {

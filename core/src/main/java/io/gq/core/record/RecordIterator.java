@@ -63,7 +63,7 @@ final class RecordIterator implements Iterator<Record> {
 
     private Record read() {
         if (!in.hasRemaining()) {
-            throw corrupt("record: cut short");
+            throw corrupt("truncated data");
         }
         in.get(); // attributes: none is defined
         long timestampDelta = varlong(Varint.BYTES_MAX_64);
@@ -120,7 +120,7 @@ final class RecordIterator implements Iterator<Record> {
         long zigzag = 0;
         for (int i = 0; i < bytesMax; i++) {
             if (!in.hasRemaining()) {
-                throw corrupt("record: cut short");
+                throw corrupt("truncated data");
             }
             byte b = in.get();
             zigzag |= (long) (b & 0x7f) << (7 * i);

@@ -61,7 +61,7 @@ final class SnappyInput extends InputStream {
                 return false;
             }
             if (in.remaining() < Integer.BYTES) {
-                throw new IOException("snappy block length cut short");
+                throw new IOException("truncated snappy block length");
             }
             if (in.getInt(in.position()) == MAGIC_HEAD) {
                 header();
@@ -75,7 +75,7 @@ final class SnappyInput extends InputStream {
 
     private void header() throws IOException {
         if (in.remaining() < HEADER_BYTES || in.getLong() != MAGIC) {
-            throw new IOException("snappy header cut short");
+            throw new IOException("truncated snappy header");
         }
         int version = in.getInt();
         in.getInt();
@@ -100,7 +100,7 @@ final class SnappyInput extends InputStream {
         byte[] raw = new byte[claimed];
         int got = Snappy.uncompress(packed, 0, packedBytes, raw, 0);
         if (got != claimed) {
-            throw new IOException("snappy block: " + got + " bytes came out (expected: " + claimed + ")");
+            throw new IOException("snappy block: " + got + " bytes after decompression (expected: " + claimed + ")");
         }
         return raw;
     }

@@ -188,7 +188,7 @@ public final class ClockAgreement {
         for (NodeId node : asked) {
             Reading theirs = readings.apply(node).orElse(null);
             if (theirs == null) {
-                dissent.put(node, "not told");
+                dissent.put(node, "unknown");
             } else if (Math.abs(now.aheadOfMs(theirs)) > toleranceMs) {
                 dissent.put(node, String.valueOf(now.aheadOfMs(theirs)));
             }
@@ -202,15 +202,15 @@ public final class ClockAgreement {
         }
         state = next;
         switch (next) {
-            case AGREED -> LOG.info("wall clock agreed: what goes by age goes on");
+            case AGREED -> LOG.info("wall clock agrees with a majority of brokers: time-based retention is active");
             case SETTLING ->
                 LOG.info(
-                        "wall clock not believed yet: nothing is deleted for its age before it has run evenly for {} s",
+                        "wall clock not trusted yet: time-based retention is paused until it has been stable for {} s",
                         settlingNanos / 1_000_000_000);
             case DISAGREES ->
                 LOG.warn(
-                        "wall clock disagrees with a majority of brokers: nothing is deleted for its age meanwhile; set the clocks right."
-                                + " aheadOfMs={}",
+                        "wall clock disagrees with a majority of brokers: time-based"
+                                + " retention is paused until the clocks are synchronized. aheadOfMs={}",
                         dissent);
         }
     }

@@ -269,7 +269,7 @@ class HostileBatchTest {
     void shouldRefuseRecordsThatLie() {
         assertRecordRefused("record length: -1", 0x01);
         assertRecordRefused("record length: 50", 0x64, 0, 0, 0, 1, 1, 0);
-        assertRecordRefused("cut short", 0x00, 0, 0, 0, 0, 0, 0);
+        assertRecordRefused("truncated", 0x00, 0, 0, 0, 0, 0, 0);
         assertRecordRefused("offsetDelta: -1", 0x0c, 0, 0, 1, 1, 1, 0);
         assertRecordRefused("offsetDelta: 1", 0x0c, 0, 0, 2, 1, 1, 0);
         assertRecordRefused("key length: -2", 0x0c, 0, 0, 0, 3, 1, 0);

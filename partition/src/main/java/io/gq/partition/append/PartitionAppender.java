@@ -193,7 +193,8 @@ public final class PartitionAppender implements AutoCloseable {
         if (s.bytes() > 0 && s.bytes() + bytes > config.waitingBytesMax()) {
             throw new BrokerException(
                     ErrorCode.THROTTLED,
-                    "waitingBytes: " + (s.bytes() + bytes) + " (expected: <= " + config.waitingBytesMax() + ")");
+                    "the partition's append queue is full: " + (s.bytes() + bytes) + " bytes would exceed the limit of "
+                            + config.waitingBytesMax());
         }
         WaitingBatch accepted = unrepeated(s, batch);
         CompletableFuture<Appended> future = accepted.await(false);
@@ -312,7 +313,7 @@ public final class PartitionAppender implements AutoCloseable {
             }
             session = s;
         }
-        giveUp(givenUp, ErrorCode.NOT_LEADER, "this replica leads no longer");
+        giveUp(givenUp, ErrorCode.NOT_LEADER, "this replica is no longer the leader");
     }
 
     private static void giveUp(List<WaitingBatch> batches, ErrorCode code, String message) {

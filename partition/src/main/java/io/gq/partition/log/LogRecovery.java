@@ -128,14 +128,14 @@ final class LogRecovery {
                         live.isEmpty()
                                 || live.get(live.size() - 1).endOffset()
                                         <= mark.name().baseOffset(),
-                        "segment " + mark.name() + " begins below the end of the one before");
+                        "segment " + mark.name() + " overlaps the previous segment");
                 live.add(segment);
             }
         }
         endOffset = checkpoint.highWatermark();
         check(
                 live.isEmpty() || live.get(live.size() - 1).endOffset() == endOffset,
-                "segments end at another offset than the checkpoint's high watermark " + endOffset);
+                "the segments do not end at the checkpoint's high watermark " + endOffset);
         check(!live.isEmpty() || checkpoint.startOffset() == endOffset, "no segment is left of " + checkpoint);
         return generation;
     }
@@ -167,7 +167,7 @@ final class LogRecovery {
             unused.remove(mark.name());
             return segment;
         }
-        check(dispensable, "segment " + mark.name() + " " + trouble + " (expected: " + mark + ")");
+        check(dispensable, "segment " + mark.name() + " " + trouble + "; the checkpoint records " + mark);
         return null;
     }
 
@@ -199,7 +199,7 @@ final class LogRecovery {
             before = row;
         }
         if (before == null || before.endPosition() != mark.bytes() || before.endOffset() != mark.endOffset()) {
-            return "ends elsewhere: " + before;
+            return "ends at the wrong position: " + before;
         }
         for (EntryRow row : rows) {
             segment.claim(row);

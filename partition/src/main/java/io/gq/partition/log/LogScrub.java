@@ -122,7 +122,7 @@ public final class LogScrub implements Closeable {
         try {
             row = open.row();
             if (row == null) {
-                String what = "row " + open.number() + " of the index: checksum or place is wrong";
+                String what = "row " + open.number() + " of the index: checksum or position is wrong";
                 return damaged(segmentEnd, EntryRow.BYTES, what);
             }
             if (row.endOffset() <= nextOffset) {

@@ -192,7 +192,7 @@ public final class SegmentedLog implements Closeable {
     void checkWritable() throws IOException {
         Exception cause = failure;
         if (cause != null) {
-            throw new IOException("log takes no more writes: " + cause.getMessage(), cause);
+            throw new IOException("the log no longer accepts writes: " + cause.getMessage(), cause);
         }
     }
 

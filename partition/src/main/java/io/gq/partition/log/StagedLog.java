@@ -85,7 +85,7 @@ public final class StagedLog {
 
     private void checkWritable() throws IOException {
         if (failed) {
-            throw new IOException("copy takes no more writes: an earlier one failed");
+            throw new IOException("the copy no longer accepts writes because an earlier write failed");
         }
     }
 

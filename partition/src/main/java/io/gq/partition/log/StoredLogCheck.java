@@ -44,7 +44,7 @@ public final class StoredLogCheck {
             while (segment.number() < mark.rows() && damage.size() < DAMAGE_MAX) {
                 row = segment.row();
                 if (row == null) {
-                    found(mark, "row " + segment.number() + " of the index: checksum or place is wrong");
+                    found(mark, "row " + segment.number() + " of the index: checksum or position is wrong");
                     return;
                 }
                 check(mark, segment, row);

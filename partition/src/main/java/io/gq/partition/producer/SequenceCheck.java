@@ -30,7 +30,7 @@ public final class SequenceCheck {
                     ? Verdict.NEXT
                     : Verdict.refused(
                             ErrorCode.UNKNOWN_PRODUCER_ID,
-                            "baseSequence: " + baseSequence + " of a producer not known here (expected: 0)");
+                            "baseSequence: " + baseSequence + " for an unknown producer (expected: 0)");
         }
         if (epoch < known.epoch()) {
             return Verdict.refused(

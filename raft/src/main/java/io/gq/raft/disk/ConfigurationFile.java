@@ -95,8 +95,7 @@ public final class ConfigurationFile {
     public void mend(LogTail tail, LogPosition checkpoint) throws IOException, DamagedReplicaException {
         boolean mayNeedOfSnapshot = tail.endIndex() <= checkpoint.index();
         if (Files.exists(ofSnapshot) && parseOfSnapshot().isEmpty() && mayNeedOfSnapshot) {
-            throw new DamagedReplicaException(
-                    "configuration of a snapshot: unreadable (expected: whole) in " + ofSnapshot);
+            throw new DamagedReplicaException("the snapshot's configuration in " + ofSnapshot + " is unreadable");
         }
         installed(checkpoint);
         Optional<LogEntryProto> written = parse(file);
@@ -116,10 +115,10 @@ public final class ConfigurationFile {
         boolean logHoldsAll = tail.startIndex() == 0 && tail.endIndex() > checkpoint.index();
         if (!kept && !logHoldsAll) {
             throw new DamagedReplicaException(
-                    "configuration: not whole (expected: whole, since the log goes from " + tail.startIndex() + " to "
-                            + tail.endIndex() + " and the checkpoint is " + checkpoint + ") in " + file);
+                    "the configuration in " + file + " is damaged and cannot be restored from the log (indexes "
+                            + tail.startIndex() + " to " + tail.endIndex() + ", checkpoint " + checkpoint + ")");
         }
-        LOG.warn("configuration is not whole file={} kept={}", file, kept);
+        LOG.warn("Raft configuration is damaged file={} kept={}", file, kept);
         if (kept) {
             link(whole, file);
         } else {

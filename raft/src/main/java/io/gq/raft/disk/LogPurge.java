@@ -54,7 +54,7 @@ public final class LogPurge {
             CompletableFuture<?> unused = purged.thenRunAsync(
                             () -> afterPurge(directory, log, checkpointIndex), background)
                     .exceptionally(e -> {
-                        LOG.warn("payload is kept directory={}", directory, e);
+                        LOG.warn("cannot reclaim payload of purged log entries directory={}", directory, e);
                         return null;
                     });
         }

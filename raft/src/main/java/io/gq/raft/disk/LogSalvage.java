@@ -156,9 +156,8 @@ public final class LogSalvage {
         Place end = placeOf(last.index());
         RaftConfigurationProto own = end == null ? null : end.configuration();
         if (own != null && !own.equals(committed.getConfigurationEntry())) {
-            throw new DamagedReplicaException("configuration of index " + committed.getIndex()
-                    + ": its entry is gone (expected: one that can take the place of the one of the last entry " + last
-                    + ")");
+            throw new DamagedReplicaException("cannot roll back the configuration of the last entry " + last
+                    + ": the committed configuration at index " + committed.getIndex() + " is no longer in the log");
         }
         return Optional.of(committed.toBuilder()
                 .setTerm(last.term())

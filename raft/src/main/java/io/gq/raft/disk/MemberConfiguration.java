@@ -74,7 +74,7 @@ public final class MemberConfiguration {
         try {
             file.restore();
         } catch (IOException e) {
-            LOG.warn("configuration could not be put back, the next start will group={}", group, e);
+            LOG.warn("cannot restore Raft configuration, retrying at the next start group={}", group, e);
         }
     }
 

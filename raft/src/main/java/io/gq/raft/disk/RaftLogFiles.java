@@ -162,7 +162,7 @@ public final class RaftLogFiles {
             throw damaged(file, "votedFor", votedFor, "a peer id or nothing");
         }
         if (!VoteFile.fitsChecksum(properties)) {
-            throw damaged(file, VoteFile.NAME, "changed", "term and vote that fit their checksum");
+            throw damaged(file, VoteFile.NAME, "changed", "term and vote that match their checksum");
         }
     }
 
@@ -177,7 +177,8 @@ public final class RaftLogFiles {
                     directory.resolve(ConfigurationFile.NAME), "configuration", "unreadable", "a configuration entry");
         }
         if (!configuration.exists() && startIndex > 0) {
-            throw damaged(directory, ConfigurationFile.NAME, "missing", "there, since the log begins at " + startIndex);
+            throw damaged(
+                    directory, ConfigurationFile.NAME, "missing", "present, since the log starts at " + startIndex);
         }
     }
 
@@ -292,7 +293,7 @@ public final class RaftLogFiles {
 
     /** Takes everything from the position on off the file, durably. */
     static void cut(Path file, int position) throws IOException {
-        LOG.warn("log cut off file={} position={}", file, position);
+        LOG.warn("Raft log truncated file={} position={}", file, position);
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             channel.truncate(position);
             channel.force(true);

@@ -65,7 +65,7 @@ public final class SnapshotConfiguration {
     public static LogEntryProto takeFrom(SnapshotReader snapshot) throws IOException {
         ByteBuffer frame = snapshot.next();
         if (frame == null) {
-            throw new IOException("snapshot: no frame (expected: the group's configuration)");
+            throw new IOException("the snapshot does not contain the group's configuration");
         }
         return decode(frame).toBuilder()
                 .setTerm(snapshot.position().term())
@@ -100,7 +100,7 @@ public final class SnapshotConfiguration {
             throw new IOException(
                     "configuration: " + entry.getLogEntryBodyCase() + " (expected: a configuration entry)");
         } catch (InvalidProtocolBufferException e) {
-            throw new IOException("configuration: unreadable (expected: an entry of the log)", e);
+            throw new IOException("the snapshot's configuration is unreadable", e);
         }
     }
 

@@ -67,7 +67,7 @@ public final class LogCacheEviction extends AwaitToRun {
             RatisInternals.set(log, "cacheEviction", ours);
             before.close(); // nobody holds the log's lock yet
         } catch (ReflectiveOperationException | RuntimeException e) {
-            LOG.warn("Ratis keeps its own eviction: a group that is closed may hang", e);
+            LOG.warn("cannot replace the log cache eviction of Ratis: closing a group may hang", e);
         }
     }
 
@@ -101,7 +101,7 @@ public final class LogCacheEviction extends AwaitToRun {
                 evict.run();
             }
         } catch (RuntimeException e) {
-            LOG.error("cache of the log could not be cut down log={}", this, e);
+            LOG.error("log cache eviction failed log={}", this, e);
         } finally {
             lock.unlock();
         }

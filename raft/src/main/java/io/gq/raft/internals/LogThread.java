@@ -27,11 +27,11 @@ public final class LogThread {
             thread.execute(
                     () -> { // its turn comes when the log's loop, which is the first task, has ended
                         if (runs(worker)) {
-                            ended.accept(new IOException("it ended (expected: it runs until the log is closed)"));
+                            ended.accept(new IOException("it exited before the log was closed"));
                         }
                     });
         } catch (ReflectiveOperationException | RuntimeException e) {
-            LOG.warn("the log's thread is not watched: where it ends, the group hangs", e);
+            LOG.warn("cannot monitor the Raft log thread: the group will hang if the thread exits", e);
         }
     }
 

@@ -41,7 +41,7 @@ public final class RatisInternals {
             notify.setAccessible(true);
             notify.invoke(server, entry);
         } catch (ReflectiveOperationException e) {
-            LOG.warn("server was not told of a truncated entry entry={}", entry, e);
+            LOG.warn("cannot notify the Raft server of a truncated entry entry={}", entry, e);
         }
     }
 

@@ -43,7 +43,7 @@ public final class VotePlace {
                 throw e;
             }
         } catch (ReflectiveOperationException | IOException | RuntimeException e) {
-            LOG.warn("Ratis writes term and vote itself: a full disk may cost a replica", e);
+            LOG.warn("cannot replace the term and vote storage of Ratis: a full disk may damage a replica", e);
         }
     }
 }

@@ -124,7 +124,7 @@ final class SnapshotRequest {
             }
             case SNAPSHOT_UNAVAILABLE -> follower.setAttemptedToInstallSnapshot();
             default -> {
-                LOG.warn("snapshot notice refused follower={} result={}", follower.getName(), reply.getResult());
+                LOG.warn("snapshot notice rejected follower={} result={}", follower.getName(), reply.getResult());
                 backOff.run();
             }
         }

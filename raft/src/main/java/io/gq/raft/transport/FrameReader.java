@@ -50,7 +50,7 @@ abstract class FrameReader extends ChannelInboundHandlerAdapter {
         filled = 0;
         if (target == hello) {
             if (!Frame.isHello(hello)) {
-                throw new IOException("the other side does not speak gq's Raft protocol, version 1");
+                throw new IOException("the peer does not use version 1 of gq's Raft protocol");
             }
             hello = new byte[0];
             target = header;

@@ -243,7 +243,7 @@ final class PeerConnection extends FrameReader {
                             ? Frame.failure(channel.alloc(), call, cause(failure))
                             : Frame.encode(channel.alloc(), Frame.ANSWER, call, message));
         } catch (RuntimeException | OutOfMemoryError e) { // who asked must not wait for ever
-            LOG.warn("raft answer cannot be sent remote={}", channel.remoteAddress(), e);
+            LOG.warn("cannot send Raft response remote={}", channel.remoteAddress(), e);
             channel.close();
             return;
         }
@@ -256,7 +256,7 @@ final class PeerConnection extends FrameReader {
         if (failure instanceof CompletionException && failure.getCause() != null) {
             return failure.getCause();
         }
-        return failure == null ? new IOException("no answer") : failure;
+        return failure == null ? new IOException("no response") : failure;
     }
 
     private void send() {

@@ -279,7 +279,7 @@ public final class PeerLink {
         }
         Optional<InetSocketAddress> to = address.get();
         if (to.isEmpty()) {
-            lost(new IOException("no address known of " + name));
+            lost(new IOException("the address of " + name + " is not known"));
             return;
         }
         state = State.CONNECTING;

@@ -299,7 +299,8 @@ public final class PeerTransport implements RaftServerRpc, RaftServerAsynchronou
             Throwable cause = e.getCause();
             throw cause instanceof IOException io
                     ? io
-                    : new IOException(cause instanceof TimeoutException ? "no answer in time" : "call failed", cause);
+                    : new IOException(
+                            cause instanceof TimeoutException ? "the request timed out" : "call failed", cause);
         }
     }
 

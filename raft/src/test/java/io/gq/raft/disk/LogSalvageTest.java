@@ -150,7 +150,7 @@ final class LogSalvageTest {
 
         assertThatThrownBy(() -> cut(new LogPosition(2, 1)))
                 .isInstanceOf(DamagedReplicaException.class)
-                .hasMessageContaining("configuration of index 7");
+                .hasMessageContaining("configuration at index 7");
         assertThat(content()).usingRecursiveComparison().isEqualTo(before);
     }
 

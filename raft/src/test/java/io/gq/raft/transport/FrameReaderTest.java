@@ -116,7 +116,7 @@ final class FrameReaderTest {
 
         assertThatThrownBy(() -> channel.writeInbound(stranger))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("does not speak");
+                .hasMessageContaining("does not use version 1");
         assertThat(stranger.refCnt()).isZero();
         channel.writeInbound(Frame.hello());
         assertThat(hellos).isZero();

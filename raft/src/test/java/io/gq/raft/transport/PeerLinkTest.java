@@ -149,7 +149,7 @@ final class PeerLinkTest {
         address.set(null);
         assertThat(call(link).failure())
                 .satisfiesAnyOf(
-                        why -> assertThat(why).contains("no address"),
+                        why -> assertThat(why).contains("is not known"),
                         why -> assertThat(why).contains("cannot be reached"));
         try (RawPeer peer = new RawPeer()) {
             address.set(peer.address());

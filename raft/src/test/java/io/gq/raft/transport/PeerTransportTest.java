@@ -183,7 +183,7 @@ final class PeerTransportTest {
         assertThatThrownBy(() -> first.requestVote(vote("3", 7)))
                 .as("nobody knows where 3 is")
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("no address");
+                .hasMessageContaining("is not known");
     }
 
     @Test

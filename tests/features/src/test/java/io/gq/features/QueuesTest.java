@@ -180,7 +180,7 @@ class QueuesTest {
                         .out())
                 .contains("in order of keys", "10ms, 20ms between them", "holds records for 7d");
         assertThat(tool.run("add-partitions", "accounts", "--partitions", "3").err())
-                .contains("expected: none while queue 'accounts' keeps the order of keys");
+                .contains("queue 'accounts' keeps the order of keys");
         Map<String, List<Integer>> handled = new ConcurrentHashMap<>();
         AtomicInteger failed = new AtomicInteger();
         try (GqClient client = GqClient.connect(cluster.bootstrap());

@@ -76,13 +76,13 @@ class RecoverPartitionsTest {
             startDistrusted(cluster.node(3), 2);
             Tool.Run why = admin.run("why-no-leader", SYNCED, "0");
             assertThat(why.out())
-                    .contains("the replicas of nodes [2, 3] are damaged")
+                    .contains("the replicas on nodes [2, 3] are damaged")
                     .contains("gq-admin recover-partitions synced 0");
             refused = admin.run("recover-partitions");
             assertThat(refused.exit()).as(refused.toString()).isEqualTo(2);
             assertThat(refused.out()).contains("partition replicated-0").contains("Records below offset 19 are kept");
             assertThat(refused.out()).contains("partition synced-0").contains("Records below offset 20 are kept");
-            assertThat(refused.err()).contains("--yes: missing");
+            assertThat(refused.err()).contains("--yes is required");
 
             Tool.Run done = admin.run("recover-partitions", "--yes", "-o", "json");
             assertThat(done.exit()).as(done.toString()).isZero();
@@ -130,7 +130,7 @@ class RecoverPartitionsTest {
 
         Tool.Run done = admin.run("recover-partitions", TOPIC, "0", "--allow-missing", "--yes");
         assertThat(done.exit()).as(done.toString()).isZero();
-        assertThat(done.out()).contains("NODES [3] ARE GIVEN UP");
+        assertThat(done.out()).contains("NODES [3] ARE ABANDONED");
         assertThat(topics.append(TOPIC, 0, bytes("without the third"))).isEqualTo(21);
 
         cluster.startAll();

@@ -39,7 +39,7 @@ class ReplicatedTopicTest {
                     assertThat(broker.dataDir().resolve("raft/groups/" + group)).doesNotExist();
                 }
                 assertThatThrownBy(() -> load.topics().alter("replicated", Map.of("durability", "fsync")))
-                        .hasMessageContaining("expected: replicated, as when it was created");
+                        .hasMessageContaining("cannot be changed from replicated");
 
                 // the end of processes, the same machine
                 BrokerProcess first = cluster.node(1);

@@ -21,7 +21,7 @@ final class BenchOptions {
     @Option(
             names = "--topic",
             paramLabel = "TOPIC",
-            description = "A topic that exists, and stays. Default: one of its own, deleted at the end.")
+            description = "Use this existing topic, and keep it. Default: a temporary topic.")
     @Nullable
     String topic;
 
@@ -29,33 +29,39 @@ final class BenchOptions {
             names = "--partitions",
             paramLabel = "P",
             defaultValue = "6",
-            description = "Of its own topic. Default: ${DEFAULT-VALUE}.")
+            description = "Number of partitions of the temporary topic. Default: ${DEFAULT-VALUE}.")
     int partitions = 6;
 
     @Option(
             names = "--replicas",
             paramLabel = "R",
             defaultValue = "0",
-            description = "Of each partition of its own topic. Default: the cluster's.")
+            description = "Replication factor of the temporary topic. Default: the cluster's default.")
     int replicas;
 
     /** Records have ids of their own; of the command, not of its user. */
     boolean jobs;
 
-    @Option(names = "--config", paramLabel = "KEY=VALUE", description = "A setting of its own topic. May be repeated.")
+    @Option(
+            names = "--config",
+            paramLabel = "KEY=VALUE",
+            description = "A setting of the temporary topic. May be repeated.")
     Map<String, String> config = Map.of();
 
-    @Option(names = "--keep", description = "Keep its own topic.")
+    @Option(names = "--keep", description = "Do not delete the temporary topic.")
     boolean keep;
 
     @Option(
             names = "--size",
             paramLabel = "SIZE",
             defaultValue = "1KB",
-            description = "Value of a record, made up. Default: ${DEFAULT-VALUE}.")
+            description = "Size of each generated record value. Default: ${DEFAULT-VALUE}.")
     ByteSize size = new ByteSize(1 << 10);
 
-    @Option(names = "--file", paramLabel = "FILE", description = "Send the lines of a file, over and over, instead.")
+    @Option(
+            names = "--file",
+            paramLabel = "FILE",
+            description = "Send the lines of this file in a loop instead of generated values.")
     @Nullable
     Path file;
 
@@ -63,36 +69,44 @@ final class BenchOptions {
             names = "--producers",
             paramLabel = "N",
             defaultValue = "1",
-            description = "Each with its own connections. Default: ${DEFAULT-VALUE}.")
+            description = "Number of producers, each with its own connections. Default: ${DEFAULT-VALUE}.")
     int producers = 1;
 
     @Option(
             names = "--in-flight",
             paramLabel = "N",
             defaultValue = "0",
-            description = "Records of one producer sent and not answered. Default: what its buffer holds.")
+            description =
+                    "Maximum unacknowledged records per producer. Default: limited only by the producer's buffer.")
     int inFlight;
 
     @Option(
             names = "--rate",
             paramLabel = "N",
-            description = "Records a second of all producers together, whatever the answers do; 0: as many as go. "
-                    + "Default: 0; for e2e 1000.")
+            description = "Records per second across all producers, regardless of response times;"
+                    + " 0 is unlimited. Default: 1000 for e2e and queue, otherwise 0.")
     @Nullable
     Double rate;
 
-    @Option(names = "--batch-bytes", paramLabel = "SIZE", description = "Default: the client's.")
+    @Option(
+            names = "--batch-bytes",
+            paramLabel = "SIZE",
+            description = "Maximum batch size before compression. Default: the SDK's default.")
     @Nullable
     ByteSize batchBytes;
 
     @Option(
             names = "--linger",
             paramLabel = "TIME",
-            description = "How long a batch that has room waits. Default: the client's; for e2e 0ms.")
+            description = "How long to wait for a batch to fill. Default: 0ms for"
+                    + " e2e and queue, otherwise the SDK's default.")
     @Nullable
     Duration linger;
 
-    @Option(names = "--delay", paramLabel = "TIME", description = "For produce: readers get the records so much later.")
+    @Option(
+            names = "--delay",
+            paramLabel = "TIME",
+            description = "Delay the delivery of each record by this long (produce only).")
     @Nullable
     Duration delay;
 
@@ -100,21 +114,22 @@ final class BenchOptions {
             names = "--fill",
             paramLabel = "SIZE",
             defaultValue = "256MB",
-            description = "For consume: what its own topic holds. Default: ${DEFAULT-VALUE}.")
+            description = "Amount of data to write to the temporary topic first"
+                    + " (consume only). Default: ${DEFAULT-VALUE}.")
     ByteSize fill = new ByteSize(256 << 20);
 
     @Option(
             names = "--warm-up",
             paramLabel = "TIME",
             defaultValue = "10s",
-            description = "Load before the measurement. Default: ${DEFAULT-VALUE}.")
+            description = "How long to run the load before measuring. Default: ${DEFAULT-VALUE}.")
     Duration warmUp = Duration.ofSeconds(10);
 
     @Option(
             names = "--time",
             paramLabel = "TIME",
             defaultValue = "30s",
-            description = "What is measured. Default: ${DEFAULT-VALUE}.")
+            description = "How long to measure. Default: ${DEFAULT-VALUE}.")
     Duration time = Duration.ofSeconds(30);
 
     /** @param rateDefault where none is given */

@@ -121,7 +121,7 @@ final class BenchRun implements LoadWatcher, AutoCloseable {
             try (driver;
                     LateNotice notice = LateNotice.after(
                             NOTICE_WAIT,
-                            () -> Optional.of("deleting topic " + topic + "; Ctrl-C leaves it"),
+                            () -> Optional.of("deleting topic " + topic + "; press Ctrl-C to keep it"),
                             this::remark)) {
                 if (options.topic == null && !options.keep) {
                     driver.deleteTopic(topic);

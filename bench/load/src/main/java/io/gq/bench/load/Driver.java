@@ -36,12 +36,12 @@ public interface Driver extends AutoCloseable {
      * @param jobs its records are jobs
      */
     default RecordReceiver workers(String topic, int count, boolean jobs) {
-        throw new UnsupportedOperationException("queues: not driven here");
+        throw new UnsupportedOperationException("this driver does not support queues");
     }
 
     /** A consumer of the topic that joins a group. Some share connections. */
     default GroupConsumer member(String group, String topic) {
-        throw new UnsupportedOperationException("consumer groups: not driven here");
+        throw new UnsupportedOperationException("this driver does not support consumer groups");
     }
 
     /** For use by one thread. */

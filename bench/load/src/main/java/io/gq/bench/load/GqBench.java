@@ -1,6 +1,7 @@
 package io.gq.bench.load;
 
 import io.gq.cli.support.ClusterCommand;
+import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.Commands;
 import io.gq.cli.support.CommonOptions;
 import io.gq.cli.support.LateNotice;
@@ -22,11 +23,12 @@ import picocli.CommandLine.Option;
         name = "gq bench",
         mixinStandardHelpOptions = true,
         version = "gq " + Version.NUMBER,
-        synopsisSubcommandLabel = "produce|consume|e2e|idle|groups|queue",
         description = {
-            "Puts load on a cluster and measures: records/s, MB/s and latency.",
-            "Latency counts from the time a record was meant to be sent, so that a stall is seen by every record it holds up."
+            "Measure a cluster's throughput and latency.",
+            "Latency is measured from each record's scheduled send time,"
+                    + " so a stall counts against every record it delays."
         })
+@CommandHelp(examples = "gq bench produce --time 30s")
 public final class GqBench implements ClusterCommand {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -44,6 +46,11 @@ public final class GqBench implements ClusterCommand {
 
     public static void main(String[] args) {
         System.exit(new GqBench(Terminal.ofProcess(), GqBench::driver).run(args));
+    }
+
+    /** The complete command tree, for tools that inspect it. */
+    public static CommandLine commandLine(Terminal terminal) {
+        return new Commands(new CommandLine(new GqBench(terminal, GqBench::driver)), terminal).commandLine();
     }
 
     private static Driver driver(CommonOptions common) {
@@ -64,7 +71,8 @@ public final class GqBench implements ClusterCommand {
             name = "produce",
             mixinStandardHelpOptions = true,
             sortOptions = false,
-            description = "Writes, at full speed or at a fixed rate.")
+            description = "Measure producing at full speed or at a fixed rate.")
+    @CommandHelp(examples = "gq bench produce --size 1KB --producers 4")
     int produce(@Mixin BenchOptions options) throws IOException {
         try (BenchRun run = open("produce", options)) {
             LoadSpec spec = options.spec(run.topic(), 0, Optional.empty());
@@ -76,8 +84,11 @@ public final class GqBench implements ClusterCommand {
             name = "consume",
             mixinStandardHelpOptions = true,
             sortOptions = false,
-            description =
-                    "Fills a topic of its own, or takes one that is there, and reads it with one consumer, over and over.")
+            description = {
+                "Measure the throughput of one consumer.",
+                "Fills a temporary topic, or uses the one given with --topic, and reads it repeatedly."
+            })
+    @CommandHelp(examples = "gq bench consume --fill 256MB")
     int consume(@Mixin BenchOptions options) throws IOException {
         try (BenchRun run = open("consume", options)) {
             LoadSpec spec = options.spec(run.topic(), 0, Optional.empty());
@@ -92,7 +103,11 @@ public final class GqBench implements ClusterCommand {
             name = "e2e",
             mixinStandardHelpOptions = true,
             sortOptions = false,
-            description = "Writes and reads at the same time: latency to the acknowledgement and to the consumer.")
+            description = {
+                "Measure end-to-end latency from producer to consumer.",
+                "Also reports the latency of the producer's acknowledgements."
+            })
+    @CommandHelp(examples = "gq bench e2e --rate 5000")
     int endToEnd(@Mixin BenchOptions options) throws IOException {
         try (BenchRun run = open("e2e", options)) {
             LoadSpec spec = options.spec(run.topic(), E2E_RATE, Optional.of(Duration.ZERO));
@@ -104,14 +119,19 @@ public final class GqBench implements ClusterCommand {
             name = "idle",
             mixinStandardHelpOptions = true,
             sortOptions = false,
-            description = "Connects many clients that do nothing, holds them for --time, and asks each once more.")
+            description = {
+                "Measure the cost of many idle connections.",
+                "Connects the clients, leaves them idle for --time, then sends one request from each."
+            })
+    @CommandHelp(examples = "gq bench idle --clients 500")
     int idle(
             @Mixin BenchOptions options,
             @Option(
                             names = "--clients",
                             paramLabel = "N",
                             defaultValue = "1000",
-                            description = "Each with its own connections. Default: ${DEFAULT-VALUE}.")
+                            description =
+                                    "Number of clients, each with its own connections. Default: ${DEFAULT-VALUE}.")
                     int clients) {
         if (clients < 1) {
             throw new IllegalArgumentException("--clients: " + clients + " (expected: 1 or more)");
@@ -125,17 +145,20 @@ public final class GqBench implements ClusterCommand {
             name = "queue",
             mixinStandardHelpOptions = true,
             sortOptions = false,
-            description =
-                    "Writes, and lets workers of a queue take and acknowledge each record: latency to the acknowledgement and to a worker.")
+            description = {
+                "Measure a queue's throughput and delivery latency.",
+                "Produces records while workers receive and acknowledge them."
+            })
+    @CommandHelp(examples = "gq bench queue --workers 16")
     int queue(
             @Mixin BenchOptions options,
             @Option(
                             names = "--workers",
                             paramLabel = "N",
                             defaultValue = "8",
-                            description = "Default: ${DEFAULT-VALUE}.")
+                            description = "Number of workers. Default: ${DEFAULT-VALUE}.")
                     int workers,
-            @Option(names = "--jobs", description = "Each record is a job, with an id of its own.") boolean jobs)
+            @Option(names = "--jobs", description = "Send each record as a job with a unique ID.") boolean jobs)
             throws IOException {
         if (workers < 1) {
             throw new IllegalArgumentException("--workers: " + workers + " (expected: 1 or more)");
@@ -156,21 +179,25 @@ public final class GqBench implements ClusterCommand {
             name = "groups",
             mixinStandardHelpOptions = true,
             sortOptions = false,
-            description =
-                    "Lets many consumer groups share a topic without records, holds them for --time, and lets each consumer commit.")
+            description = {
+                "Measure join and commit times of many consumer groups.",
+                "The groups subscribe to an empty topic and stay for"
+                        + " --time. Each consumer then commits its offsets."
+            })
+    @CommandHelp(examples = "gq bench groups --groups 100 --members 2")
     int groups(
             @Mixin BenchOptions options,
             @Option(
                             names = "--groups",
                             paramLabel = "N",
                             defaultValue = "1000",
-                            description = "Default: ${DEFAULT-VALUE}.")
+                            description = "Number of consumer groups. Default: ${DEFAULT-VALUE}.")
                     int groups,
             @Option(
                             names = "--members",
                             paramLabel = "N",
                             defaultValue = "2",
-                            description = "Consumers of a group, at most --partitions. Default: ${DEFAULT-VALUE}.")
+                            description = "Consumers per group, at most --partitions. Default: ${DEFAULT-VALUE}.")
                     int members) {
         if (groups < 1) {
             throw new IllegalArgumentException("--groups: " + groups + " (expected: 1 or more)");

@@ -89,7 +89,8 @@ final class GroupMembers {
             if (System.nanoTime() - begin > JOIN_MAX.toNanos()) {
                 throw new LoadFailure(
                         "consumers without a partition: " + without + " of " + consumers.size(),
-                        new BrokerException(ErrorCode.TIMEOUT, "not all joined within " + JOIN_MAX.toSeconds() + " s"));
+                        new BrokerException(
+                                ErrorCode.TIMEOUT, "not all consumers joined within " + JOIN_MAX.toSeconds() + " s"));
             }
             LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
         }

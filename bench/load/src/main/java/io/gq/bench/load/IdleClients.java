@@ -93,7 +93,7 @@ final class IdleClients {
             try {
                 var unused = clients.get(client - 1).available();
             } catch (RuntimeException e) {
-                throw new LoadFailure("client " + client + " of " + clients.size() + ": not answered", e);
+                throw new LoadFailure("client " + client + " of " + clients.size() + " received no response", e);
             }
             answers.record(System.nanoTime() - begin);
         }

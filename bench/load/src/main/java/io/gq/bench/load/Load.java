@@ -95,7 +95,7 @@ public final class Load {
         try (RecordReceiver receiver = driver.receiver(spec.topic())) {
             long available = receiver.available();
             if (available == 0) {
-                throw new IllegalArgumentException("topic: " + spec.topic() + " is empty (expected: records to read)");
+                throw new IllegalArgumentException("topic " + spec.topic() + " is empty; there are no records to read");
             }
             LoadSession session = new LoadSession(NANO_TIME, spec.warmUp(), spec.time(), watcher);
             Counted counted = session.run(List.of(() -> readOver(receiver, available, session)));

@@ -63,7 +63,7 @@ public final class Payloads {
             }
         }
         if (lines.isEmpty()) {
-            throw new IllegalArgumentException("file: " + file + " has no line (expected: at least one)");
+            throw new IllegalArgumentException("file " + file + " contains no lines");
         }
         return new Payloads(lines);
     }

@@ -72,7 +72,7 @@ final class QueueWorkers implements RecordReceiver {
 
     @Override
     public void seekToStart() {
-        throw new UnsupportedOperationException("a queue has no place to go to");
+        throw new UnsupportedOperationException("a queue does not support seeking");
     }
 
     @Override

@@ -107,8 +107,7 @@ class GqBenchTest {
         assertThat(run("produce", "--size", "0")).isEqualTo(2);
         assertThat(run("consume", "--topic", "empty")).isEqualTo(2);
 
-        assertThat(err.toString(UTF_8))
-                .contains("expected: a number with a unit", "--size: 0", "topic: empty is empty");
+        assertThat(err.toString(UTF_8)).contains("expected: a number with a unit", "--size: 0", "topic empty is empty");
     }
 
     @Test

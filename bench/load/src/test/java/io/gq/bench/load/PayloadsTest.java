@@ -31,7 +31,7 @@ class PayloadsTest {
     void shouldRefuseAFileWithoutALine() {
         assertThatThrownBy(() -> lines("\n\n"))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("has no line");
+                .hasMessageContaining("contains no lines");
     }
 
     @Test

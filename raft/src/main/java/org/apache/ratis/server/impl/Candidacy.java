@@ -33,7 +33,7 @@ public final class Candidacy {
                 server.changeToCandidate(true);
                 return true;
             } catch (RuntimeException | Error e) { // an Error of Ratis would end the thread of elections
-                LOG.warn("could not be made a candidate group={}", server.getMemberId(), e);
+                LOG.warn("cannot become a candidate group={}", server.getMemberId(), e);
                 return false;
             }
         }

@@ -120,7 +120,7 @@ final class ElectionTimer extends FollowerState {
                 }
             }
         } catch (RuntimeException e) {
-            LOG.warn("could not stand for election group={}", server.getMemberId(), e);
+            LOG.warn("cannot start election group={}", server.getMemberId(), e);
         }
         if (follows()) {
             arm();

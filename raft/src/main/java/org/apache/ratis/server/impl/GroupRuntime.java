@@ -31,7 +31,7 @@ final class GroupRuntime implements Executor {
         try {
             pool.execute(() -> Turn.runWithFollowing(step));
         } catch (OutOfMemoryError e) {
-            LOG.warn("no thread for a group's step, trying again in {} ms", RETRY.toMillis(), e);
+            LOG.warn("no thread available for a Raft task, retrying in {} ms", RETRY.toMillis(), e);
             scheduler.after(RETRY, () -> execute(step));
         }
     }

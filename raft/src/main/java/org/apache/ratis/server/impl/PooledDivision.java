@@ -34,7 +34,7 @@ public final class PooledDivision {
             RatisInternals.set(server, "role", new PooledRole(server.getId(), runtime));
             RatisInternals.set(server.getState(), "stateMachineUpdater", updater);
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("Ratis: not 3.3.0 (expected: the version this was written for)", e);
+            throw new IllegalStateException("unsupported Ratis version; gq requires 3.3.0", e);
         }
     }
 

@@ -160,7 +160,7 @@ final class PooledLeader extends LeaderStateImpl {
                 checkMembers();
             }
         } catch (Throwable e) { // of a method handle
-            LOG.warn("leader's step failed group={}", server.getMemberId(), e);
+            LOG.warn("leader task failed group={}", server.getMemberId(), e);
         }
         if (!events.isEmpty()) {
             turn.wake();

@@ -44,7 +44,7 @@ final class PooledRole extends RoleInfo {
         }
         return allowNull
                 ? CompletableFuture.completedFuture(null)
-                : CompletableFuture.failedFuture(new IllegalStateException("it does not lead"));
+                : CompletableFuture.failedFuture(new IllegalStateException("this replica is not the leader"));
     }
 
     @Override

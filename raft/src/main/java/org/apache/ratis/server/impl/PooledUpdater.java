@@ -104,7 +104,7 @@ final class PooledUpdater extends StateMachineUpdater {
         try {
             machine.close();
         } catch (IOException | RuntimeException e) {
-            LOG.warn("machine did not close group={}", server.getMemberId(), e);
+            LOG.warn("cannot close state machine group={}", server.getMemberId(), e);
         } finally {
             stopped.countDown();
         }
@@ -179,7 +179,7 @@ final class PooledUpdater extends StateMachineUpdater {
         try {
             index = machine.takeSnapshot();
         } catch (IOException e) {
-            LOG.error("no checkpoint group={}", server.getMemberId(), e);
+            LOG.error("checkpoint failed group={}", server.getMemberId(), e);
             return;
         }
         server.getSnapshotRequestHandler().completeTakingSnapshot(index);
