@@ -37,7 +37,7 @@ final class Checks {
 
     private static void subscription(GroupService.Subscription subscription) {
         if (subscription.topics().isEmpty() && subscription.pattern().isEmpty()) {
-            throw invalid("subscription", "nothing", "topics or a pattern");
+            throw invalid("subscription", "empty", "topics or a pattern");
         }
         Assignor unused = Assignor.named(subscription.assignor());
         TargetPlanner.checkPattern(subscription.pattern());
@@ -53,14 +53,14 @@ final class Checks {
         }
         name("protocol_type", join.type(), 1);
         if (join.protocols().isEmpty()) {
-            throw invalid("protocols", "none", "those that the member can assign by");
+            throw invalid("protocols", "none", "at least one assignment protocol");
         }
         join.protocols().forEach(protocol -> name("protocol", protocol.name(), 1));
     }
 
     static void offset(GroupService.Offset offset) {
         if (offset.offset() < -1) {
-            throw invalid("offset", Long.toString(offset.offset()), ">= 0, or -1 to forget it");
+            throw invalid("offset", Long.toString(offset.offset()), ">= 0, or -1 to delete the committed offset");
         }
         if (offset.partition() < 0) {
             throw invalid("partition", Integer.toString(offset.partition()), ">= 0");

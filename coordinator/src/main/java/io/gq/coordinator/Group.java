@@ -6,6 +6,7 @@ import io.gq.proto.v1.ClaimedTopic;
 import io.gq.proto.v1.ClassicGeneration;
 import io.gq.proto.v1.GroupMember;
 import io.gq.proto.v1.GroupRecord;
+import io.gq.proto.v1.SubscribedTopics;
 import io.gq.proto.v1.TopicOffsets;
 import java.util.Collections;
 import java.util.Map;
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param topics by topic id; one that nobody subscribes to any more stays, for the number of partitions it had at first
  * @param offsets committed, by topic id
  * @param generation of a classic group, else empty
+ * @param subscribed the subscriptions that the targets were computed for; empty below feature level 3
  */
 public record Group(
         String name,
@@ -42,7 +44,8 @@ public record Group(
         SortedMap<String, GroupMember> members,
         Map<ByteString, ClaimedTopic> topics,
         Map<ByteString, TopicOffsets> offsets,
-        ClassicGeneration generation) {
+        ClassicGeneration generation,
+        SubscribedTopics subscribed) {
 
     static final String NOBODY = "";
 
@@ -54,7 +57,17 @@ public record Group(
 
     static Group named(String name, long timeMs) {
         return new Group(
-                name, 0, 0, 0, timeMs, 0, new TreeMap<>(), Map.of(), Map.of(), ClassicGeneration.getDefaultInstance());
+                name,
+                0,
+                0,
+                0,
+                timeMs,
+                0,
+                new TreeMap<>(),
+                Map.of(),
+                Map.of(),
+                ClassicGeneration.getDefaultInstance(),
+                SubscribedTopics.getDefaultInstance());
     }
 
     /** Its members assign. A group without members is of neither kind. */
@@ -65,6 +78,10 @@ public record Group(
     /** What was assigned, or is about to be, does not fit the members. */
     boolean stale() {
         return !members.isEmpty() && assignedEpoch != membersEpoch;
+    }
+
+    boolean subscriptionsRecorded() {
+        return !subscribed.equals(SubscribedTopics.getDefaultInstance());
     }
 
     /** Without members and commits since that log time. */
@@ -97,7 +114,7 @@ public record Group(
     }
 
     GroupRecord toRecord() {
-        return GroupRecord.newBuilder()
+        GroupRecord.Builder record = GroupRecord.newBuilder()
                 .setName(name)
                 .setEpoch(epoch)
                 .setMembersEpoch(membersEpoch)
@@ -106,8 +123,11 @@ public record Group(
                 .setImageVersion(imageVersion)
                 .addAllMembers(members.values())
                 .addAllTopics(topics.values())
-                .setGeneration(generation)
-                .build();
+                .setGeneration(generation);
+        if (subscriptionsRecorded()) {
+            record.setSubscribed(subscribed);
+        }
+        return record.build();
     }
 
     static Group of(GroupRecord record) {
@@ -125,7 +145,8 @@ public record Group(
                 members,
                 topics,
                 Map.of(),
-                record.getGeneration());
+                record.getGeneration(),
+                record.getSubscribed());
     }
 
     Group withOffsets(Map<ByteString, TopicOffsets> changed) {
@@ -139,6 +160,7 @@ public record Group(
                 members,
                 topics,
                 changed,
-                generation);
+                generation,
+                subscribed);
     }
 }

@@ -170,7 +170,7 @@ public final class GroupCoordinator {
                                     key.member(),
                                     silent.lost()
                                             ? "lost its connection"
-                                            : "was silent for " + member.getSessionTimeoutMs() + " ms")),
+                                            : "sent no heartbeat for " + member.getSessionTimeoutMs() + " ms")),
                             () -> sessions.forget(key.group(), key.member()));
         }
     }
@@ -285,8 +285,7 @@ public final class GroupCoordinator {
         requireLeading();
         return log.barrier()
                 .thenApply(done -> machine.group(name)
-                        .orElseThrow(() -> new BrokerException(
-                                ErrorCode.UNKNOWN_GROUP, "group: " + name + " (expected: one that exists)")));
+                        .orElseThrow(() -> Refusals.unknownGroup(name).asException()));
     }
 
     public List<GroupService.Listed> list() {
@@ -319,6 +318,6 @@ public final class GroupCoordinator {
     }
 
     private static BrokerException notLeading() {
-        return new BrokerException(ErrorCode.NOT_LEADER, "coordinator: not here (expected: the leader of its shard)");
+        return new BrokerException(ErrorCode.NOT_LEADER, "This broker is not the group's coordinator.");
     }
 }

@@ -10,6 +10,7 @@ import io.gq.proto.v1.ClassicGeneration;
 import io.gq.proto.v1.ClassicMember;
 import io.gq.proto.v1.GroupMember;
 import io.gq.proto.v1.PartitionList;
+import io.gq.proto.v1.SubscribedTopics;
 import io.gq.proto.v1.TopicOffsets;
 import io.gq.proto.v1.TopicTargets;
 import java.util.HashMap;
@@ -34,6 +35,7 @@ final class GroupEditor {
     private int assignedEpoch;
     private long imageVersion;
     private ClassicGeneration generation;
+    private SubscribedTopics subscribed;
 
     GroupEditor(Group before, long timeMs) {
         this.before = before;
@@ -46,6 +48,7 @@ final class GroupEditor {
         this.assignedEpoch = before.assignedEpoch();
         this.imageVersion = before.imageVersion();
         this.generation = before.generation();
+        this.subscribed = before.subscribed();
     }
 
     /** A new member, or another subscription of one. */
@@ -117,6 +120,7 @@ final class GroupEditor {
     void assign(AssignPartitions command) {
         assignedEpoch = membersEpoch;
         imageVersion = command.getImageVersion();
+        subscribed = command.getSubscribed();
         Map<ByteString, TopicTargets> wanted = new TreeMap<>(ByteString.unsignedLexicographicalComparator());
         command.getTopicsList().forEach(topic -> wanted.put(topic.getTopicId(), topic));
         forget(command.getDeletedTopicsList());
@@ -127,8 +131,9 @@ final class GroupEditor {
         }
         wanted.forEach((id, targets) -> {
             ClaimedTopic known = topics.get(id);
+            int firstPartitions = targets.getCreatedAfterSubscription() ? 0 : targets.getMembersCount();
             ClaimedTopic.Builder topic = known == null
-                    ? ClaimedTopic.newBuilder().setTopicId(id).setFirstPartitions(targets.getMembersCount())
+                    ? ClaimedTopic.newBuilder().setTopicId(id).setFirstPartitions(firstPartitions)
                     : known.toBuilder();
             topic.setName(targets.getName());
             for (int partition = 0; partition < targets.getMembersCount(); partition++) {
@@ -233,7 +238,8 @@ final class GroupEditor {
                 members,
                 topics,
                 offsets,
-                members.isEmpty() ? ClassicGeneration.getDefaultInstance() : generation);
+                members.isEmpty() ? ClassicGeneration.getDefaultInstance() : generation,
+                subscribed);
     }
 
     private void eachClaim(BiFunction<ByteString, Claim, Claim> change) {

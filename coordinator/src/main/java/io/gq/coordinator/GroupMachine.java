@@ -41,7 +41,8 @@ public final class GroupMachine {
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupMachine.class);
 
-    private static final Applied SNAPSHOT_BROKEN = Applied.refused(ErrorCode.INVALID_REQUEST, "snapshot: broken off");
+    private static final Applied SNAPSHOT_BROKEN =
+            Applied.refused(ErrorCode.INVALID_REQUEST, "The snapshot is incomplete.");
 
     private volatile Map<String, Group> groups = new ConcurrentHashMap<>();
     private volatile long timeMs;
@@ -94,7 +95,8 @@ public final class GroupMachine {
             command = CoordinatorCommand.parseFrom(value.duplicate());
         } catch (InvalidProtocolBufferException e) {
             LOG.warn("coordinator record refused reason=malformed");
-            return new Step(0, Optional.empty(), "", Applied.refused(ErrorCode.INVALID_REQUEST, "malformed"));
+            return new Step(
+                    0, Optional.empty(), "", Applied.refused(ErrorCode.INVALID_REQUEST, "The record is malformed."));
         }
         if (command.getNeedsFeatureLevel() > Feature.LEVEL_KNOWN) {
             throw unknown(command);
@@ -208,7 +210,9 @@ public final class GroupMachine {
                 || before.classic()
                 || before.membersEpoch() != command.getMembersEpoch()
                 || before.imageVersion() > command.getImageVersion()) {
-            return Applied.refused(ErrorCode.INVALID_REQUEST, "group " + command.getGroup() + ": changed meanwhile");
+            return Applied.refused(
+                    ErrorCode.INVALID_REQUEST,
+                    "Group '" + command.getGroup() + "' changed after the assignment was computed.");
         }
         GroupEditor editor = new GroupEditor(before, timeMs);
         editor.assign(command);
@@ -258,10 +262,7 @@ public final class GroupMachine {
         Group before = groups.get(command.getGroup());
         if (command.getMemberId().isEmpty()) {
             if (before != null && !before.members().isEmpty()) {
-                return Applied.refused(
-                        ErrorCode.GROUP_NOT_EMPTY,
-                        "group " + command.getGroup() + ": " + before.members().size()
-                                + " members (expected: none, as long as offsets are set from outside)");
+                return Refusals.notEmpty(before, "resetting its offsets");
             }
             before = before == null ? Group.named(command.getGroup(), timeMs) : before;
         } else if (before == null || !before.members().containsKey(command.getMemberId())) {
@@ -279,16 +280,13 @@ public final class GroupMachine {
     private Applied delete(DeleteGroup command) {
         Group before = groups.get(command.getGroup());
         if (before == null) {
-            return Applied.refused(
-                    ErrorCode.UNKNOWN_GROUP, "group: " + command.getGroup() + " (expected: one that exists)");
+            return Refusals.unknownGroup(command.getGroup());
         }
         if (!before.members().isEmpty()) {
-            return Applied.refused(
-                    ErrorCode.GROUP_NOT_EMPTY,
-                    "group " + command.getGroup() + ": " + before.members().size() + " members (expected: none)");
+            return Refusals.notEmpty(before, "deleting it");
         }
         if (command.getIdleSinceMs() != 0 && !before.idleSince(command.getIdleSinceMs())) {
-            return Applied.refused(ErrorCode.INVALID_REQUEST, "group " + command.getGroup() + ": used meanwhile");
+            return Applied.refused(ErrorCode.INVALID_REQUEST, "Group '" + command.getGroup() + "' is no longer idle.");
         }
         groups.remove(command.getGroup());
         return Applied.DONE;

@@ -94,8 +94,7 @@ final class Heartbeats {
         if (heartbeat.subscription().isEmpty()) {
             if (known == null) {
                 throw new BrokerException(
-                        ErrorCode.INVALID_REQUEST,
-                        "subscription: none (expected: topics or a pattern, to join a group)");
+                        ErrorCode.INVALID_REQUEST, "To join a group, subscribe to topics or to a pattern.");
             }
             return known;
         }

@@ -59,14 +59,16 @@ final class OffsetCommit {
         if (claim != null && claim.getOwner().equals(command.getMemberId()) && claim.getSince() <= command.getEpoch()) {
             return null;
         }
-        String owner = claim == null || claim.getOwner().isEmpty() ? "nobody" : "member " + claim.getOwner();
+        String owner = claim == null || claim.getOwner().isEmpty()
+                ? "unassigned"
+                : "assigned to member " + claim.getOwner() + " as of epoch " + claim.getSince();
         return new Applied.Refused(
                 topic,
                 offset.getPartition(),
                 ErrorCode.MEMBER_FENCED,
-                "group " + group.name() + ": partition " + offset.getPartition() + " belongs to " + owner
-                        + (claim == null ? "" : " since epoch " + claim.getSince()) + " (expected: member "
-                        + command.getMemberId() + " at epoch " + command.getEpoch() + ")");
+                "Member " + command.getMemberId() + " (epoch " + command.getEpoch() + ") of group '" + group.name()
+                        + "' cannot commit an offset for partition " + offset.getPartition() + ", which is " + owner
+                        + ".");
     }
 
     private static void put(TopicOffsets.Builder offsets, PartitionOffset offset, long timeMs) {

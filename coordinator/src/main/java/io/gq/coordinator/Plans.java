@@ -1,5 +1,6 @@
 package io.gq.coordinator;
 
+import io.gq.core.Feature;
 import io.gq.core.time.Scheduler;
 import io.gq.proto.v1.AssignPartitions;
 import io.gq.proto.v1.CoordinatorCommand;
@@ -84,11 +85,13 @@ final class Plans {
                 name,
                 group.members().size(),
                 why);
-        CompletableFuture<?> unused = writer.write(
-                        CoordinatorCommand.newBuilder().setAssignPartitions(plan))
-                .exceptionally(failure -> {
-                    scheduler.after(RETRY, () -> planSoon(name, why));
-                    return Applied.DONE;
-                });
+        CoordinatorCommand.Builder command = CoordinatorCommand.newBuilder().setAssignPartitions(plan);
+        if (plan.hasSubscribed()) {
+            command.setNeedsFeatureLevel(Feature.GROUP_SUBSCRIPTIONS.level());
+        }
+        CompletableFuture<?> unused = writer.write(command).exceptionally(failure -> {
+            scheduler.after(RETRY, () -> planSoon(name, why));
+            return Applied.DONE;
+        });
     }
 }

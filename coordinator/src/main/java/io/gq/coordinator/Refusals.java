@@ -8,10 +8,27 @@ final class Refusals {
 
     private Refusals() {}
 
+    static Applied unknownGroup(String group) {
+        return Applied.refused(ErrorCode.UNKNOWN_GROUP, "Consumer group '" + group + "' does not exist.");
+    }
+
+    /** @param action what requires an empty group, such as "deleting it" */
+    static Applied notEmpty(Group group, String action) {
+        int members = group.members().size();
+        boolean anyStatic = group.members().values().stream()
+                .anyMatch(member -> !member.getInstanceId().isEmpty());
+        return Applied.refused(
+                ErrorCode.GROUP_NOT_EMPTY,
+                "Group '" + group.name() + "' has " + members + (members == 1 ? " member" : " members")
+                        + ". Stop its consumers before " + action + "."
+                        + (anyStatic ? " A stopped static member remains until its session expires." : ""));
+    }
+
     static Applied unknownMember(String group, String member) {
         return Applied.refused(
                 ErrorCode.UNKNOWN_MEMBER,
-                "group " + group + ": member " + member + " (expected: one that is in the group)");
+                "Member " + member + " is not in group '" + group
+                        + "'. It left or its session expired; rejoin the group.");
     }
 
     /**
@@ -28,28 +45,25 @@ final class Refusals {
     static Applied fenced(String group, String instance) {
         return Applied.refused(
                 ErrorCode.MEMBER_FENCED,
-                "instance_id: " + instance + ", taken over by another consumer of group " + group
-                        + " (expected: a different one for each consumer)");
+                "Another consumer joined group '" + group + "' with instance id '" + instance
+                        + "'. Give each consumer its own instance id.");
     }
 
     static Applied otherKind(Group group) {
         return Applied.refused(
                 ErrorCode.PROTOCOL_MISMATCH,
-                "group " + group.name() + ": its " + group.members().size() + " members "
-                        + (group.classic()
-                                ? "assign partitions themselves, as Kafka's classic protocol has it"
-                                : "are assigned partitions by the coordinator")
-                        + " (expected: all of one kind)");
+                "Group '" + group.name() + "' uses "
+                        + (group.classic() ? "client-side assignment (the classic protocol)" : "server-side assignment")
+                        + ". All members of a group must use the same protocol.");
     }
 
     static Applied staleGeneration(String group, int generation) {
         return Applied.refused(
                 ErrorCode.STALE_GENERATION,
-                "group " + group + ": generation " + generation + " (expected: the present one)");
+                "Generation " + generation + " of group '" + group + "' is out of date; rejoin the group.");
     }
 
     static Applied rebalancing(String group) {
-        return Applied.refused(
-                ErrorCode.REBALANCE_IN_PROGRESS, "group " + group + ": its members join anew (expected: this one too)");
+        return Applied.refused(ErrorCode.REBALANCE_IN_PROGRESS, "Group '" + group + "' is rebalancing; rejoin it.");
     }
 }

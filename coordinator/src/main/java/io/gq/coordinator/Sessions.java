@@ -59,7 +59,9 @@ final class Sessions {
         CompletableFuture<?> unused = answer.whenComplete((result, failure) -> {
             synchronized (this) {
                 heard(group, member, -1);
-                if (failure instanceof CancellationException) {
+                // a static member disconnects whenever it restarts, and has its whole session to return
+                if (failure instanceof CancellationException
+                        && member.getInstanceId().isEmpty()) {
                     lost(group, member);
                 }
             }

@@ -220,7 +220,13 @@ final class ShardWriter {
             waiting.clear();
             unknown = List.copyOf(underWay.values());
         }
-        fail(notWritten, new BrokerException(ErrorCode.NOT_LEADER, "coordinator: replaced (expected: the leader)"));
-        fail(unknown, new BrokerException(ErrorCode.OUTCOME_UNKNOWN, "coordinator: replaced while it wrote"));
+        fail(
+                notWritten,
+                new BrokerException(ErrorCode.NOT_LEADER, "The group coordinator changed; retry the request."));
+        fail(
+                unknown,
+                new BrokerException(
+                        ErrorCode.OUTCOME_UNKNOWN,
+                        "The group coordinator changed during the request, which may or may not have taken effect."));
     }
 }

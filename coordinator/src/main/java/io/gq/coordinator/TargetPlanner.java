@@ -7,16 +7,19 @@ import io.gq.coordinator.assign.Assignor;
 import io.gq.coordinator.assign.Situation;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.Feature;
 import io.gq.proto.v1.AssignPartitions;
 import io.gq.proto.v1.Claim;
 import io.gq.proto.v1.ClaimedTopic;
 import io.gq.proto.v1.GroupMember;
+import io.gq.proto.v1.SubscribedTopics;
 import io.gq.proto.v1.TopicTargets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 
 /** Says who shall have which partition, for the leader to write down. */
 final class TargetPlanner {
@@ -27,6 +30,9 @@ final class TargetPlanner {
     static boolean outgrown(Group group, TopicCatalog catalog) {
         if (catalog.version() <= group.imageVersion()) {
             return false;
+        }
+        if (catalog.features().has(Feature.GROUP_SUBSCRIPTIONS) && !group.classic() && !group.subscriptionsRecorded()) {
+            return true; // last assigned before the upgrade was finalized
         }
         Set<ByteString> wanted = new HashSet<>();
         group.members().values().forEach(member -> wanted.addAll(subscribed(member, catalog)));
@@ -74,16 +80,48 @@ final class TargetPlanner {
         Set<ByteString> present = new HashSet<>();
         catalog.topics().forEach(topic -> present.add(topic.id()));
         group.topics().keySet().stream().filter(id -> !present.contains(id)).forEach(command::addDeletedTopics);
+        Set<ByteString> createdLater = Set.of();
+        if (catalog.features().has(Feature.GROUP_SUBSCRIPTIONS)) {
+            command.setSubscribed(combined(members));
+            createdLater = createdSinceLastAssignment(group, catalog);
+        }
         for (int topic = 0; topic < topics.size(); topic++) {
             TopicTargets.Builder targets = TopicTargets.newBuilder()
                     .setTopicId(topics.get(topic).id())
-                    .setName(topics.get(topic).name());
+                    .setName(topics.get(topic).name())
+                    .setCreatedAfterSubscription(
+                            createdLater.contains(topics.get(topic).id()));
             for (int member : assigned.get(topic)) {
                 targets.addMembers(member + 1);
             }
             command.addTopics(targets);
         }
         return command.build();
+    }
+
+    /** The last assignment included every existing topic that its subscriptions matched, so any other match is newer. */
+    private static Set<ByteString> createdSinceLastAssignment(Group group, TopicCatalog catalog) {
+        SubscribedTopics subscribed = group.subscribed();
+        Set<ByteString> ids = matching(subscribed.getNamesList(), subscribed.getPatternsList(), catalog);
+        ids.removeAll(group.topics().keySet());
+        return ids;
+    }
+
+    private static SubscribedTopics combined(List<GroupMember> members) {
+        Set<String> names = new TreeSet<>();
+        Set<String> patterns = new TreeSet<>();
+        for (GroupMember member : members) {
+            names.addAll(member.getTopicsList());
+            patterns.addAll(patterns(member));
+        }
+        return SubscribedTopics.newBuilder()
+                .addAllNames(names)
+                .addAllPatterns(patterns)
+                .build();
+    }
+
+    private static List<String> patterns(GroupMember member) {
+        return member.getPattern().isEmpty() ? List.of() : List.of(member.getPattern());
     }
 
     private static String name(GroupMember member) {
@@ -104,11 +142,15 @@ final class TargetPlanner {
     }
 
     private static Set<ByteString> subscribed(GroupMember member, TopicCatalog catalog) {
-        Set<String> names = new HashSet<>(member.getTopicsList());
-        Pattern pattern = member.getPattern().isEmpty() ? null : Pattern.compile(member.getPattern());
+        return matching(member.getTopicsList(), patterns(member), catalog);
+    }
+
+    private static Set<ByteString> matching(List<String> topics, List<String> patterns, TopicCatalog catalog) {
+        Set<String> names = new HashSet<>(topics);
+        List<Pattern> compiled = patterns.stream().map(Pattern::compile).toList();
         Set<ByteString> ids = new HashSet<>();
         for (TopicCatalog.Topic topic : catalog.topics()) {
-            if (names.contains(topic.name()) || (pattern != null && pattern.matches(topic.name()))) {
+            if (names.contains(topic.name()) || compiled.stream().anyMatch(pattern -> pattern.matches(topic.name()))) {
                 ids.add(topic.id());
             }
         }
@@ -122,7 +164,7 @@ final class TargetPlanner {
         } catch (PatternSyntaxException e) {
             throw new BrokerException(
                     ErrorCode.INVALID_REQUEST,
-                    "pattern: " + pattern + " (expected: a regular expression as RE2 reads it): " + e.getDescription());
+                    "pattern: " + pattern + " (expected: a regular expression in RE2 syntax): " + e.getDescription());
         }
     }
 }

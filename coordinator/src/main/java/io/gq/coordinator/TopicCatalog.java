@@ -1,6 +1,7 @@
 package io.gq.coordinator;
 
 import com.google.protobuf.ByteString;
+import io.gq.core.Features;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -9,6 +10,8 @@ import java.util.Set;
 public interface TopicCatalog {
 
     long version();
+
+    Features features();
 
     Collection<Topic> topics();
 

@@ -102,7 +102,21 @@ class GroupCoordinatorTest {
                 commit("a1", epoch, before.reading.iterator().next(), 7);
         shard.scheduler.advance(SOON);
         assertThat(late).isCompletedExceptionally();
-        assertThatThrownBy(late::join).hasMessageContaining("member a1");
+        assertThatThrownBy(late::join).hasMessageContaining("Member a1 is not in group");
+    }
+
+    @Test
+    void shouldKeepPartitionsOfADisconnectedStaticMemberForItsWholeSession() {
+        SimulatedMember other = member("b");
+        SimulatedMember killed = new SimulatedMember(shard, "a", "worker-1", AT_ONCE, "logs");
+        shard.scheduler.advance(SOON);
+
+        killed.kill();
+        shard.scheduler.advance(Duration.ofSeconds(9));
+        assertThat(other.reading).hasSize(2);
+
+        shard.scheduler.advance(Duration.ofSeconds(2));
+        assertThat(other.reading).hasSize(4);
     }
 
     @Test
@@ -139,7 +153,7 @@ class GroupCoordinatorTest {
         CompletableFuture<List<BrokerException>> refused = commit("", 0, place, 4);
         shard.scheduler.advance(SOON);
 
-        assertThatThrownBy(refused::join).hasMessageContaining("group g: 1 members (expected: none");
+        assertThatThrownBy(refused::join).hasMessageContaining("Group 'g' has 1 member. Stop its consumers");
         assertThat(shard.leader().committed("g").join())
                 .extracting(GroupService.Offset::offset)
                 .containsExactly(3L);
@@ -228,10 +242,10 @@ class GroupCoordinatorTest {
         assertThatThrownBy(() -> join("g", "a", Duration.ofSeconds(10), "logs", "a["))
                 .hasMessageContaining("pattern: a[ (expected: a regular expression");
         assertThatThrownBy(() -> shard.leader().committed("unknown").join())
-                .hasMessageContaining("group: unknown (expected: one that exists)");
+                .hasMessageContaining("Consumer group 'unknown' does not exist.");
         assertThatThrownBy(() -> shard.leader().heartbeat(heartbeat("g", "a", 7, Optional.empty())))
                 .isInstanceOf(BrokerException.class)
-                .hasMessageContaining("member a (expected: one that is in the group)");
+                .hasMessageContaining("Member a is not in group 'g'.");
         shard.scheduler.advance(SOON);
         assertThat(shard.leader().list()).isEmpty();
     }

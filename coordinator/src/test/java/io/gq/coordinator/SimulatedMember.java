@@ -37,11 +37,20 @@ final class SimulatedMember {
     private @Nullable CompletableFuture<GroupService.Assignment> call;
 
     SimulatedMember(SimulatedShard shard, String id, String instance, Duration stopTakes, String... topics) {
+        this(shard, id, instance, stopTakes, new GroupService.Subscription(List.of(topics), "", ""));
+    }
+
+    SimulatedMember(
+            SimulatedShard shard,
+            String id,
+            String instance,
+            Duration stopTakes,
+            GroupService.Subscription subscription) {
         this.shard = shard;
         this.id = id;
         this.instance = instance;
         this.stopTakes = stopTakes;
-        this.subscription = new GroupService.Subscription(List.of(topics), "", "");
+        this.subscription = subscription;
         beat();
     }
 

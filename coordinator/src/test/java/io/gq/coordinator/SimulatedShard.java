@@ -3,6 +3,8 @@ package io.gq.coordinator;
 import com.google.protobuf.ByteString;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.Feature;
+import io.gq.core.Features;
 import io.gq.testing.ManualScheduler;
 import io.gq.testing.Seeds;
 import java.nio.ByteBuffer;
@@ -41,6 +43,7 @@ final class SimulatedShard {
     private int catalogVersion = 1;
     private int leader;
     private boolean troubled;
+    private int featureLevel = Feature.LEVEL_KNOWN;
 
     SimulatedShard(Seeds seeds, long snapshotBytesMin) {
         this.seeds = seeds;
@@ -86,6 +89,11 @@ final class SimulatedShard {
         catalogVersion++;
     }
 
+    void featureLevel(int level) {
+        featureLevel = level;
+        catalogVersion++;
+    }
+
     static ByteString id(String topic) {
         return Ids.of(topicId(topic));
     }
@@ -120,6 +128,11 @@ final class SimulatedShard {
             @Override
             public long version() {
                 return version;
+            }
+
+            @Override
+            public Features features() {
+                return () -> featureLevel;
             }
 
             @Override

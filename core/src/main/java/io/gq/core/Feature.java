@@ -19,6 +19,8 @@ public enum Feature {
     DELAYS(2),
     /** Batches known by their content: what entries and partitions say of it. */
     DEDUPLICATION(2),
+    /** A consumer group records its subscription, so that topics created later are read from their first record. */
+    GROUP_SUBSCRIPTIONS(3),
     /** Queue, job and delay tables that are read from the state store, and the commands and queue operations that depend on them. */
     STORED_TABLES(3);
 

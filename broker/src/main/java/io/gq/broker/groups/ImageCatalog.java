@@ -7,6 +7,7 @@ import io.gq.controller.image.PartitionImage;
 import io.gq.controller.image.TopicImage;
 import io.gq.coordinator.Ids;
 import io.gq.coordinator.TopicCatalog;
+import io.gq.core.Features;
 import io.gq.core.TopicName;
 import java.util.Collection;
 import java.util.HashSet;
@@ -45,6 +46,11 @@ final class ImageCatalog implements TopicCatalog {
     @Override
     public long version() {
         return image.version();
+    }
+
+    @Override
+    public Features features() {
+        return image::featureLevel;
     }
 
     @Override

@@ -396,6 +396,28 @@ class GroupsTest {
     }
 
     @Test
+    void shouldReadATopicCreatedAfterTheSubscriptionFromItsFirstRecord(ClusterFixture cluster) {
+        Topics topics = new Topics(cluster);
+        topics.create("matched-old", 1, 3);
+        topics.append("matched-old", 0, Topics.bytes("skipped"));
+        List<ConsumedRecord> read = new ArrayList<>();
+        try (GqClient client = GqClient.connect(cluster.bootstrap());
+                Consumer consumer = client.consumer().start(OffsetReset.LATEST).build()) {
+            consumer.subscribeToPattern("matching", "matched-.*", new RebalanceListener() {});
+            await().atMost(LONG).pollInSameThread().until(() -> {
+                read.addAll(consumer.poll(Duration.ofMillis(100)));
+                return !consumer.assignment().isEmpty();
+            });
+
+            topics.create("matched-new", 1, 3);
+            topics.append("matched-new", 0, Topics.bytes("first"));
+
+            await().atMost(LONG).pollInSameThread().until(() -> read.addAll(consumer.poll(Duration.ofMillis(100))));
+        }
+        assertThat(read).extracting(ConsumedRecord::valueText).containsExactly("first");
+    }
+
+    @Test
     void shouldSayWhatIsWrongWhenAGroupIsUsedWrongly(ClusterFixture cluster) throws Exception {
         new Topics(cluster).create("wrongly", 1, 1);
         try (GqClient client = GqClient.connect(cluster.bootstrap());
