@@ -280,20 +280,25 @@ final class PartitionSender {
 
     private void checkSilence(long now) {
         ProducerBatch first = inFlight.first();
-        if (first == null || first.generation != target.generation() || first.outstanding == 0) {
+        if (first == null || first.outstanding == 0) {
             return;
+        }
+        boolean currentTarget = first.generation == target.generation();
+        if (!currentTarget && config.idempotent()) {
+            return; // it is about to be resent; without idempotence only the former leader's response can complete it
         }
         long patience = target.patienceNanos(requestTimeoutNanos);
         if (now - first.sentNanos < patience) {
             return;
         }
-        target.wasSilent();
+        if (currentTarget) {
+            target.wasSilent();
+        }
         GqException reason = new GqException(
                 ErrorCode.TIMEOUT,
-                "broker " + target.node() + ": no answer within " + patience / 1_000_000 + " ms (partition " + tp
-                        + ")");
-        if (!host.link(target.node()).abandonIfSilentSince(first.sentNanos)) {
-            openOutcome(new BrokerLink.Attempt(this, first, target.generation(), first.numbering), reason);
+                "broker " + first.sentTo + " did not respond within " + patience / 1_000_000 + " ms");
+        if (!host.link(first.sentTo).abandonIfSilentSince(first.sentNanos)) {
+            openOutcome(new BrokerLink.Attempt(this, first, first.generation, first.numbering), reason);
         }
     }
 
@@ -310,7 +315,7 @@ final class PartitionSender {
         }
         TopicView topic = host.view().topics().get(tp.topic());
         if (topic == null && host.view().missing().contains(tp.topic())) {
-            abort(new GqException(ErrorCode.UNKNOWN_TOPIC, "topic: " + tp.topic() + " (expected: one that exists)"));
+            abort(new GqException(ErrorCode.UNKNOWN_TOPIC, "Topic '" + tp.topic() + "' does not exist."));
             return;
         }
         if (config.idempotent() && !numbers.isIdentified()) {
@@ -367,13 +372,15 @@ final class PartitionSender {
             refusedForGood(
                     batch,
                     new GqException(
-                            ErrorCode.UNKNOWN_TOPIC_ID, "topic: " + tp.topic() + " was deleted and made again"));
+                            ErrorCode.UNKNOWN_TOPIC_ID,
+                            "Topic '" + tp.topic() + "' was deleted and recreated while the batch was in flight."));
             return false;
         }
         batch.generation = target.generation();
         batch.outstanding++;
         batch.sends++;
         batch.sentNanos = now;
+        batch.sentTo = target.node();
         long left = Math.min(batch.deadlineNanos - now, requestTimeoutNanos / 4 * 3);
         host.link(target.node())
                 .send(

@@ -60,6 +60,9 @@ final class ProducerBatch {
 
     int sends;
     long sentNanos;
+    /** The broker that received the latest send. */
+    int sentTo;
+
     boolean done;
 
     ProducerBatch(

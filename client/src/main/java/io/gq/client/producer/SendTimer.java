@@ -48,6 +48,10 @@ final class SendTimer {
         next = earlier(next, queue.deadlineNanos(next));
         for (ProducerBatch batch : inFlight.unanswered()) {
             next = earlier(next, batch.deadlineNanos);
+            long responseDue = batch.sentNanos + requestTimeoutNanos;
+            if (batch.outstanding > 0 && responseDue - now > 0) {
+                next = earlier(next, responseDue);
+            }
         }
         if (needed && (timer == null || next - timerNanos < 0)) {
             if (timer != null) {

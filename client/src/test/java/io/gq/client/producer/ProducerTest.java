@@ -28,6 +28,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -504,6 +505,30 @@ class ProducerTest {
             cluster.broker(first).unfreeze();
 
             assertThat(held.join().offset()).isEqualTo(2);
+        }
+        assertThat(log()).isEqualTo(values(0, 3));
+    }
+
+    @Test
+    @Timeout(15) // well below the delivery timeout
+    void shouldFailAtTheRequestTimeoutWhenTheFormerLeaderNeverRespondsAndNotIdempotent() {
+        try (GqClient patient = GqClient.connect(cluster.bootstrap());
+                Producer producer = patient.producer()
+                        .idempotent(false)
+                        .deliveryTimeout(Duration.ofSeconds(30))
+                        .build()) {
+            cluster.moveLeader(TP, 3);
+            producer.sendAndWait(ProducerRecord.ofText("t", "v0"));
+            cluster.troubles((broker, tp) -> broker.node() == 3 ? Trouble.LOSE_ANSWER : Trouble.NONE);
+            CompletableFuture<RecordMetadata> held = producer.send(ProducerRecord.ofText("t", "v1"));
+            await().until(() -> cluster.endOffset(TP) == 2);
+            cluster.moveLeader(TP, 2);
+
+            GqException failure = failure(held);
+
+            assertThat(failure.outcomeUnknown()).isTrue();
+            assertThat(failure.getMessage()).containsIgnoringCase("broker 3");
+            producer.sendAndWait(ProducerRecord.ofText("t", "v2"));
         }
         assertThat(log()).isEqualTo(values(0, 3));
     }

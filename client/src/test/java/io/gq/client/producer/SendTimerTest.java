@@ -61,4 +61,14 @@ class SendTimerTest {
         timer.set(0, 0, false);
         assertThat(host.timers).containsOnlyKeys(REQUEST_TIMEOUT);
     }
+
+    @Test
+    void shouldMeasureTheRequestTimeoutFromTheSend() {
+        ProducerBatch batch = new ProducerBatch(FakeSenderHost.TP, Compression.NONE, 512, 0, TIMEOUT, false);
+        batch.outstanding = 1;
+        batch.sentNanos = -1_000_000;
+        inFlight.add(batch);
+        timer.set(0, 0, false);
+        assertThat(host.timers).containsOnlyKeys(REQUEST_TIMEOUT - 1_000_000);
+    }
 }
