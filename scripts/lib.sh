@@ -164,9 +164,15 @@ ready() {
   if [ -z "$body" ]; then
     echo "does not answer on port $(http_port "$1") yet"
   else
-    printf '%s\n' "$body" | sed -e 's/.*"reasons":\[\(.*\)\].*/\1/' -e 's/","/; /g' -e 's/"//g' -e 's/^\(.\{200\}\).*/\1 .../'
+    printf '%s\n' "$body" | sed -e 's/.*"reasons":\[\(.*\)\].*/\1/' -e 's/","/ /g' -e 's/"//g' -e 's/^\(.\{200\}\).*/\1 .../'
   fi
   return 1
+}
+
+# degraded <node>: prints the problems that do not keep the broker from being ready, one per line.
+degraded() {
+  { http_get "$(http_port "$1")" /health/ready || true; } 2> /dev/null |
+    sed -n 's/.*"degraded":\["\([^]]*\)"\].*/\1/p' | awk '{ gsub(/","/, "\n"); print }'
 }
 
 show_log() {

@@ -36,15 +36,25 @@ all_running
 
 # await_ok <what> <command ...>: repeats the command until it succeeds.
 await_ok() {
-  local what=$1 begin=$SECONDS
+  local what=$1 begin=$SECONDS output
   shift
-  until "$@" > /dev/null 2>&1; do
-    [ $((SECONDS - begin)) -lt "$TIMEOUT" ] || fail "$what: not within $TIMEOUT s"
+  until output=$("$@" 2>&1); do
+    [ $((SECONDS - begin)) -lt "$TIMEOUT" ] || { say "$output"; fail "$what: not within $TIMEOUT s"; }
     sleep 0.5
   done
 }
 
+# A broker can be ready while a partition has no leader, so catch-up is checked after every partition has one.
+caught_up() {
+  local node
+  for node in $(seq 1 "$NODES"); do
+    if degraded "$node" | grep .; then return 1; fi
+    ready "$node" || return 1
+  done
+}
+
 await_ok "cluster healthy before the first restart" "$GQ_ROOT/bin/gq-admin" describe-cluster
+await_ok "replicas caught up before the first restart" caught_up
 for node in $(seq 1 "$NODES"); do
   begin=$SECONDS
   stop_nodes "$TIMEOUT" "$node"
@@ -52,6 +62,7 @@ for node in $(seq 1 "$NODES"); do
   "$GQ_ROOT/scripts/start-cluster.sh" --nodes "$NODES" --port-offset "$OFFSET" --dir "$DIR" --timeout "$TIMEOUT" > /dev/null 2>&1 ||
     fail "broker$node: did not come back (expected: ready within $TIMEOUT s; see $DIR/logs/broker$node.log)"
   await_ok "cluster healthy after broker$node" "$GQ_ROOT/bin/gq-admin" describe-cluster
+  await_ok "replicas caught up after broker$node" caught_up
   await_ok "leaders balanced after broker$node" "$GQ_ROOT/bin/gq-admin" balance-leaders
   echo "broker$node restarted: stopped after $stopped s, back in balance after $((SECONDS - begin)) s"
 done

@@ -171,3 +171,8 @@ done
 archive_classes "$bootstrap"
 printf 'ready after %s s; bootstrap %s\n' "$((SECONDS - begin))" "$bootstrap"
 if [ "$OFFSET" -ne 0 ]; then echo "export GQ_BOOTSTRAP=$bootstrap # for gq and gq-admin"; fi
+problems=$(for node in $(seq 1 "$NODES"); do degraded "$node"; done | sort -u)
+if [ -n "$problems" ]; then
+  say "The cluster is degraded: some partitions are unavailable."
+  say "$problems"
+fi

@@ -137,7 +137,8 @@ public final class Broker implements AutoCloseable {
         Readiness readiness = new Readiness(
                 cluster::olderCopy,
                 state.member(),
-                disk::distrusted,
+                runtime.node(),
+                state.images(),
                 state.hosted(),
                 state.leaders(),
                 state.catchUp(),
@@ -146,7 +147,7 @@ public final class Broker implements AutoCloseable {
         runtime.scheduler().every(READY_INTERVAL, () -> {
             state.catchUp().ask();
             if (!stopping.get()) {
-                boolean serving = readiness.reasons().isEmpty();
+                boolean serving = readiness.check().passes();
                 doors.serving(serving);
                 if (serving) {
                     ready.countDown();
@@ -162,7 +163,7 @@ public final class Broker implements AutoCloseable {
                 load::produceBytesPerS,
                 disk::distrusted,
                 disk.guard());
-        doors.startHttp(HealthView.of(readiness::reasons, disk::notLiveReasons));
+        doors.startHttp(HealthView.of(readiness::check, disk::notLiveReasons));
     }
 
     private Map<String, Endpoint> listeners() {

@@ -36,6 +36,7 @@ import io.gq.raft.RatisGroup;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -366,8 +367,19 @@ public final class ClusterMember {
         return registration.registered();
     }
 
-    public boolean settled() {
-        return reconciler.settled();
+    /** Whether the last attempt to open the partition's replica failed. */
+    boolean failedToOpen(GroupId group) {
+        return reconciler.failing(group);
+    }
+
+    /** Whether the partition's replica may be missing acknowledged records. */
+    boolean distrusted(GroupId group) {
+        return Arrays.stream(Durability.values())
+                .anyMatch(durability -> env.host()
+                        .partitionRaft(durability)
+                        .distrusted()
+                        .why(group)
+                        .isPresent());
     }
 
     /** The controller group has another leader, or none. */

@@ -109,17 +109,10 @@ public final class PartitionReconciler {
         (deleted ? deleting : opening).execute(attempt);
     }
 
-    /** True once every partition assigned here is open. */
-    public boolean settled() {
-        ClusterImage image = images.image();
-        for (TopicImage topic : image.topics()) {
-            for (PartitionImage partition : topic.partitions()) {
-                if (partition.hasReplicaOn(self.node()) && !host.isOpen(partition.group())) {
-                    return false;
-                }
-            }
-        }
-        return true;
+    /** Whether the last attempt to open the replica failed. */
+    boolean failing(GroupId group) {
+        RetryingTask task = tasks.get(group);
+        return task != null && task.failing();
     }
 
     public void stop() {

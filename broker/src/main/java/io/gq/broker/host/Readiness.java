@@ -1,39 +1,44 @@
 package io.gq.broker.host;
 
+import io.gq.broker.host.ReplicaReadiness.Replica;
+import io.gq.broker.host.ReplicaReadiness.State;
+import io.gq.broker.http.HealthReport;
+import io.gq.broker.metadata.ImageHolder;
 import io.gq.broker.metadata.LeaderTable;
+import io.gq.controller.image.PartitionImage;
+import io.gq.controller.image.TopicImage;
+import io.gq.core.GroupId;
+import io.gq.core.NodeId;
+import io.gq.core.TopicPartition;
 import io.gq.raft.RatisGroup;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.BooleanSupplier;
-import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 
 /**
- * Whether this node serves all it should, so that another one may go: it belongs to a cluster, is registered, and every group it hosts has
- * a leader with whom the replica here has caught up. A group that had a leader a moment ago counts as led: wherever leaders go back to a
- * broker, or one dies, each group is without for some milliseconds, and none of the others is the worse for it. Safe for use by many threads.
+ * Decides whether this broker is ready: it is registered with a controller that has a leader, and its replicas have caught up
+ * ({@link ReplicaReadiness}). Thread-safe.
  */
 public final class Readiness {
 
     private final BooleanSupplier outdated;
     private final LocalMember self;
-    private final IntSupplier distrusted;
+    private final NodeId node;
+    private final ImageHolder images;
     private final HostedPartitions hosted;
     private final LeaderTable leaders;
     private final CatchUp catchUp;
     private final BooleanSupplier stopping;
     private final RecentLeaders recently;
+    private final ReplicaReadiness replicas;
 
-    /**
-     * @param outdated the data directory is an older copy
-     * @param distrusted replicas that may lack records they acknowledged, and have not been taken in anew
-     */
+    /** @param outdated whether the data directory is an older copy */
     public Readiness(
             BooleanSupplier outdated,
             LocalMember self,
-            IntSupplier distrusted,
+            NodeId node,
+            ImageHolder images,
             HostedPartitions hosted,
             LeaderTable leaders,
             CatchUp catchUp,
@@ -41,69 +46,69 @@ public final class Readiness {
             LongSupplier nanoClock) {
         this.outdated = outdated;
         this.self = self;
-        this.distrusted = distrusted;
+        this.node = node;
+        this.images = images;
         this.hosted = hosted;
         this.leaders = leaders;
         this.catchUp = catchUp;
         this.stopping = stopping;
         this.recently = new RecentLeaders(nanoClock);
+        this.replicas = new ReplicaReadiness(nanoClock);
     }
 
-    /** Why the node is not ready; empty where it is. */
-    public List<String> reasons() {
+    public HealthReport check() {
         List<String> reasons = new ArrayList<>();
         if (stopping.getAsBoolean()) {
-            reasons.add("stopping");
+            reasons.add("The broker is stopping.");
         }
         if (outdated.getAsBoolean()) {
-            reasons.add(
-                    "the data directory is an older copy: waiting for the other brokers to have a leader, to join anew");
-            return reasons;
+            reasons.add("The data directory is an older copy. The broker rejoins once the others have a leader.");
+            return HealthReport.of(reasons);
         }
         ClusterMember member = self.get().orElse(null);
         if (member == null) {
-            reasons.add("waiting for the other controllers to found or name the cluster");
-            return reasons;
+            reasons.add("Waiting for the other controllers in order to form or join the cluster.");
+            return HealthReport.of(reasons);
         }
-        Optional<RatisGroup> replica = member.controllerReplica();
-        if (replica.isEmpty()
-                || !recently.led(
-                        replica.get(), replica.get().leadership().leader().isPresent())) {
-            reasons.add("controller group: no leader known");
-        } else if (!catchUp.has(replica.get())) {
-            reasons.add("controller group: this replica has not caught up with its leader yet");
+        RatisGroup controller = member.controllerReplica().orElse(null);
+        if (controller == null
+                || !recently.led(controller, controller.leadership().leader().isPresent())) {
+            reasons.add("The controller has no leader.");
+        } else if (!catchUp.has(controller)) {
+            reasons.add("The cluster metadata is catching up with the controller.");
         }
         if (!member.registered()) {
-            reasons.add("not registered with the controller yet");
-        } else if (!member.settled()) {
-            reasons.add("opening or rebuilding replicas");
-            int waiting = distrusted.getAsInt();
-            if (waiting > 0) {
-                reasons.add(
-                        "replicas that are damaged or may have forgotten records wait for a leader on another machine to take them in: "
-                                + waiting);
+            reasons.add("The broker has not registered with the controller yet.");
+            return HealthReport.of(reasons);
+        }
+        HealthReport partitions = replicas.check(assigned(member));
+        reasons.addAll(partitions.reasons());
+        return new HealthReport(reasons, partitions.degraded());
+    }
+
+    private List<Replica> assigned(ClusterMember member) {
+        List<Replica> assigned = new ArrayList<>();
+        for (TopicImage topic : images.image().topics()) {
+            for (PartitionImage partition : topic.partitions()) {
+                if (partition.hasReplicaOn(node)) {
+                    assigned.add(new Replica(
+                            new TopicPartition(topic.name(), partition.partition()),
+                            state(member, partition.group()),
+                            leaders.leaderOf(partition.group()).isPresent()));
+                }
             }
         }
-        List<String> leaderless = names(p -> !isLed(p));
-        if (!leaderless.isEmpty()) {
-            reasons.add("partitions without a leader: " + leaderless);
-        }
-        List<String> behind = names(p -> isLed(p) && !catchUp.has(p.group()));
-        if (!behind.isEmpty()) {
-            reasons.add("partitions whose replica here has not caught up with its leader yet: " + behind);
-        }
-        return reasons;
+        return assigned;
     }
 
-    private boolean isLed(HostedPartition partition) {
-        return recently.led(partition.group(), leaders.leaderOf(partition.id()).isPresent());
-    }
-
-    private List<String> names(Predicate<HostedPartition> which) {
-        return hosted.all().stream()
-                .filter(which)
-                .map(p -> p.name().toString())
-                .sorted()
-                .toList();
+    private State state(ClusterMember member, GroupId group) {
+        HostedPartition replica = hosted.find(group).orElse(null);
+        if (replica != null) {
+            return replica.serving() && catchUp.has(replica.group()) ? State.CAUGHT_UP : State.CATCHING_UP;
+        }
+        if (!member.failedToOpen(group)) {
+            return State.OPENING;
+        }
+        return member.distrusted(group) ? State.DISTRUSTED : State.FAILED;
     }
 }

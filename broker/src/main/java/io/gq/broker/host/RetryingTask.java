@@ -30,6 +30,7 @@ final class RetryingTask {
     private boolean running;
     private boolean wanted;
     private boolean stopped;
+    private boolean failing;
     private Duration pause = PAUSE_MIN;
 
     RetryingTask(String name, Attempt attempt, Executor executor, Scheduler scheduler) {
@@ -46,6 +47,11 @@ final class RetryingTask {
             running = true;
             executor.execute(this::run);
         }
+    }
+
+    /** Whether the last completed attempt failed. */
+    synchronized boolean failing() {
+        return failing;
     }
 
     /** No attempt begins after it. */
@@ -71,6 +77,7 @@ final class RetryingTask {
     }
 
     private synchronized void ended(@Nullable Throwable failure) {
+        failing = failure != null;
         if (failure != null && !stopped) {
             LOG.warn(
                     "attempt failed, trying again in {} ms task={} cause={}",

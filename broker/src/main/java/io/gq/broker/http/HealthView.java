@@ -6,19 +6,19 @@ import java.util.function.Supplier;
 /** How the node is, for those who run it. Safe for use by many threads; must not wait. */
 public interface HealthView {
 
-    /** What the node waits for before it can serve, each a short sentence with names and values; empty where it is ready. */
-    List<String> notReadyReasons();
+    /** Whether the broker can serve clients. */
+    HealthReport readiness();
 
     /** What is so broken that only a restart helps; empty where the process is alive. */
     default List<String> notLiveReasons() {
         return List.of();
     }
 
-    static HealthView of(Supplier<List<String>> notReady, Supplier<List<String>> notLive) {
+    static HealthView of(Supplier<HealthReport> readiness, Supplier<List<String>> notLive) {
         return new HealthView() {
             @Override
-            public List<String> notReadyReasons() {
-                return notReady.get();
+            public HealthReport readiness() {
+                return readiness.get();
             }
 
             @Override

@@ -8,7 +8,7 @@ import io.gq.broker.config.Listener;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
@@ -50,8 +50,8 @@ public final class HttpFrontDoor {
         HttpServer server = HttpServer.create(
                 new InetSocketAddress(listener.bind().host(), listener.bind().port()), BACKLOG);
         HttpFrontDoor endpoint = new HttpFrontDoor(server);
-        endpoint.pages.put("/health/live", () -> health("live", health.notLiveReasons()));
-        endpoint.pages.put("/health/ready", () -> health("ready", health.notReadyReasons()));
+        endpoint.pages.put("/health/live", () -> health("live", HealthReport.of(health.notLiveReasons())));
+        endpoint.pages.put("/health/ready", () -> health("ready", health.readiness()));
         metrics.forEach((path, text) -> endpoint.pages.put(path, () -> new Answer(200, METRICS_TYPE, text.get())));
         server.createContext("/", endpoint::handle);
         server.setExecutor(executor);
@@ -104,10 +104,16 @@ public final class HttpFrontDoor {
         }
     }
 
-    private static Answer health(String state, List<String> reasons) {
-        return reasons.isEmpty()
-                ? json(200, Map.of("status", state))
-                : json(503, new TreeMap<>(Map.of("status", "not " + state, "reasons", reasons)));
+    private static Answer health(String state, HealthReport report) {
+        Map<String, Object> body = new LinkedHashMap<>();
+        if (!report.degraded().isEmpty()) {
+            body.put("degraded", report.degraded());
+        }
+        if (!report.passes()) {
+            body.put("reasons", report.reasons());
+        }
+        body.put("status", report.passes() ? state : "not " + state);
+        return json(report.passes() ? 200 : 503, body);
     }
 
     private static Answer error(int status, String message) {

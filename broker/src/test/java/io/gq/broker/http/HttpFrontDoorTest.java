@@ -31,6 +31,7 @@ class HttpFrontDoorTest {
     private final HttpClient client = HttpClient.newHttpClient();
     private volatile List<String> missing = List.of("group orders-3: no leader", "cluster \"a\": not founded");
     private volatile List<String> broken = List.of();
+    private volatile List<String> degraded = List.of();
     private HttpFrontDoor endpoint;
 
     @BeforeEach
@@ -38,7 +39,8 @@ class HttpFrontDoorTest {
         Map<String, Supplier<String>> metrics = Map.of("/metrics", () -> "gq_some 1\n", "/broken", () -> {
             throw new IllegalStateException("defect");
         });
-        endpoint = HttpFrontDoor.start(listener(0), executor, HealthView.of(() -> missing, () -> broken), metrics);
+        endpoint = HttpFrontDoor.start(
+                listener(0), executor, HealthView.of(() -> new HealthReport(missing, degraded), () -> broken), metrics);
     }
 
     @AfterEach
@@ -94,7 +96,7 @@ class HttpFrontDoorTest {
     @Test
     void shouldReportAPortThatIsTakenAsSuch() {
         Listener taken = listener(endpoint.port());
-        assertThatThrownBy(() -> HttpFrontDoor.start(taken, executor, List::of, Map.of()))
+        assertThatThrownBy(() -> HttpFrontDoor.start(taken, executor, () -> HealthReport.of(List.of()), Map.of()))
                 .isInstanceOfSatisfying(IOException.class, e -> {
                     BrokerException mapped = GrpcFrontDoor.bindFailure(taken, e);
                     assertThat(mapped.code()).isEqualTo(ErrorCode.ADDRESS_IN_USE);
@@ -102,6 +104,15 @@ class HttpFrontDoorTest {
                             .hasMessageContaining("listeners.http.bind")
                             .hasMessageContaining("is already in use");
                 });
+    }
+
+    @Test
+    void shouldStayReadyWhenDegraded() throws Exception {
+        missing = List.of();
+        degraded = List.of("No leader.");
+        HttpResponse<String> ready = send("GET", "/health/ready");
+        assertThat(ready.statusCode()).isEqualTo(200);
+        assertThat(ready.body().trim()).isEqualTo("{\"degraded\":[\"No leader.\"],\"status\":\"ready\"}");
     }
 
     private HttpResponse<String> send(String method, String path) throws Exception {

@@ -99,10 +99,11 @@ class ReplicatedTopicTest {
             }
 
             for (BrokerProcess broker : cluster.brokers()) {
-                await("it says why it is not ready")
+                await("it is ready and names the partition to recover")
                         .atMost(Duration.ofSeconds(60))
                         .until(() -> broker.get("/health/ready")
-                                .filter(answer -> answer.body().contains("may have forgotten"))
+                                .filter(answer -> answer.statusCode() == 200
+                                        && answer.body().contains("gq-admin recover-partitions replicated"))
                                 .isPresent());
                 assertThat(broker.metric("gq_partitions_distrusted")).contains(1.0);
                 assertThat(broker.output()).contains("NO_QUORUM");

@@ -271,8 +271,11 @@ public final class BrokerProcess implements AutoCloseable {
         }
     }
 
+    /** Whether the broker is ready and all of its partitions have a leader. */
     public boolean ready() {
-        return get("/health/ready").filter(answer -> answer.statusCode() == 200).isPresent();
+        return get("/health/ready")
+                .filter(answer -> answer.statusCode() == 200 && !answer.body().contains("\"degraded\""))
+                .isPresent();
     }
 
     /** Waits until {@code /health/live} answers, whatever it says. */
