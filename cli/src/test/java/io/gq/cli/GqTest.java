@@ -21,6 +21,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -241,14 +242,13 @@ class GqTest {
     }
 
     @Test
+    @Timeout(8)
     void shouldWaitNoLongerThanToldWhenNoBrokerAnswers() {
         cluster.brokers().forEach(broker -> broker.kill());
-        long start = System.nanoTime();
 
         int exit = cli.gq("consume", "logs", "--from-beginning", "--exit-at-end", "--timeout", "300ms");
 
         assertThat(exit).isEqualTo(ExitCodes.TIMEOUT);
-        assertThat(System.nanoTime() - start).isLessThan(8_000_000_000L);
         assertThat(cli.errText()).contains("no metadata within 300 ms").contains("BROKER_UNAVAILABLE");
     }
 

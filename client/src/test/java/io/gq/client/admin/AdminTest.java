@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class AdminTest {
 
@@ -106,14 +107,13 @@ class AdminTest {
     }
 
     @Test
+    @Timeout(15)
     void shouldGiveUpAtTheTimeoutWhenNobodyAnswers() {
         cluster.brokers().forEach(broker -> broker.freeze());
-        long start = System.nanoTime();
 
         GqException failure = refusal(() -> admin.within(Duration.ofMillis(300)).listTopics());
 
         assertThat(failure.code()).isIn(ErrorCode.TIMEOUT, ErrorCode.BROKER_UNAVAILABLE);
-        assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(15));
         cluster.brokers().forEach(broker -> broker.unfreeze());
     }
 

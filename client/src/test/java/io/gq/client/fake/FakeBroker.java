@@ -25,6 +25,7 @@ public final class FakeBroker {
 
     private final FakeCluster cluster;
     private final int node;
+    private final FakeGroupService groups = new FakeGroupService();
     private final ExecutorService threads = Executors.newCachedThreadPool(task -> {
         Thread thread = new Thread(task, "fake-broker");
         thread.setDaemon(true);
@@ -46,6 +47,10 @@ public final class FakeBroker {
 
     public int node() {
         return node;
+    }
+
+    public FakeGroupService groups() {
+        return groups;
     }
 
     public int port() {
@@ -74,6 +79,7 @@ public final class FakeBroker {
                     .intercept(new CallLog())
                     .addService(new FakeBrokerService(cluster, this))
                     .addService(admin)
+                    .addService(groups)
                     .addService(new FakeQueueService(cluster, admin))
                     .build()
                     .start();
