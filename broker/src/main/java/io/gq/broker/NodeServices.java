@@ -230,6 +230,7 @@ final class NodeServices {
                 runtime.random(),
                 new GroupMeters(runtime.metrics()),
                 config.groups().shards(),
+                controllers.size(),
                 config.cluster().requestTimeout()));
         GroupMeters.register(runtime.metrics(), groups::lags);
         groups.start();

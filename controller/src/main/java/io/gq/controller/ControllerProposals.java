@@ -1,6 +1,5 @@
 package io.gq.controller;
 
-import io.gq.controller.image.BrokerImage;
 import io.gq.controller.image.ClusterImage;
 import io.gq.controller.image.Decision;
 import io.gq.controller.image.ListenerAddress;
@@ -48,6 +47,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Makes the commands the controller's leader proposes: everything that needs a clock, a random number or a view of the load happens
@@ -289,7 +289,13 @@ public final class ControllerProposals {
 
     private List<PartitionAssignment> assign(
             ClusterImage image, Map<NodeId, BrokerLoad> loads, String name, int from, int to, int replicas) {
-        List<Candidate> candidates = candidates(image, loads);
+        List<Candidate> candidates = candidates(image, loads, true);
+        if (TopicName.isInternal(name) && candidates.size() < replicas) {
+            // Created on first use, so it cannot wait for a broker that is down. That replica catches up later.
+            Stream<Candidate> down = candidates(image, loads, false).stream();
+            candidates =
+                    Stream.concat(candidates.stream(), down).limit(replicas).toList();
+        }
         if (replicas < 1 || replicas > candidates.size()) {
             throw new BrokerException(ErrorCode.INVALID_REPLICAS, replicasMessage(image, replicas, candidates.size()));
         }
@@ -313,11 +319,11 @@ public final class ControllerProposals {
                 + (down.isEmpty() ? "" : "; down: " + down) + ")";
     }
 
-    /** The live brokers with what the image says they hold. */
-    private static List<Candidate> candidates(ClusterImage image, Map<NodeId, BrokerLoad> loads) {
+    /** The brokers that are alive, or those that are down, with their replica counts. */
+    private static List<Candidate> candidates(ClusterImage image, Map<NodeId, BrokerLoad> loads, boolean alive) {
         PlacementCounts counts = PlacementCounts.of(image);
         return image.brokers().stream()
-                .filter(BrokerImage::alive)
+                .filter(broker -> broker.alive() == alive)
                 .map(broker -> new Candidate(
                         broker.node(),
                         broker.rack(),

@@ -1,10 +1,9 @@
 package io.gq.broker.groups;
 
 import io.gq.broker.metadata.ImageHolder;
-import io.gq.broker.service.MetadataChanges;
 import io.gq.controller.ControllerProposals;
 import io.gq.controller.NewTopic;
-import io.gq.controller.image.BrokerImage;
+import io.gq.controller.Proposal;
 import io.gq.controller.image.ClusterImage;
 import io.gq.controller.placement.BrokerLoad;
 import io.gq.core.BrokerException;
@@ -15,11 +14,12 @@ import io.gq.core.NodeId;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes the coordinator's topic when the first consumer group is asked for, in a cluster that stands already too. */
+/** Creates the coordinator's topic on the first consumer group request. */
 final class CoordinatorTopicMaker {
 
     private static final Logger LOG = LoggerFactory.getLogger(CoordinatorTopicMaker.class);
@@ -38,26 +38,30 @@ final class CoordinatorTopicMaker {
 
     private final ImageHolder images;
     private final ControllerProposals proposals;
-    private final MetadataChanges changes;
+    private final Function<Proposal, CompletableFuture<ClusterImage>> controller;
     private final Supplier<Map<NodeId, BrokerLoad>> loads;
     private final int shards;
+    private final int controllers;
     private final AtomicBoolean making = new AtomicBoolean();
 
+    /** @param controllers the number of configured controllers: the cluster has at least that many brokers */
     CoordinatorTopicMaker(
             ImageHolder images,
             ControllerProposals proposals,
-            MetadataChanges changes,
+            Function<Proposal, CompletableFuture<ClusterImage>> controller,
             Supplier<Map<NodeId, BrokerLoad>> loads,
-            int shards) {
+            int shards,
+            int controllers) {
         this.images = images;
         this.proposals = proposals;
-        this.changes = changes;
+        this.controller = controller;
         this.loads = loads;
         this.shards = shards;
+        this.controllers = controllers;
     }
 
     /**
-     * Begins to make it, and says so to whoever asked: the call may be repeated.
+     * Starts creating the topic and returns the retriable error for the request that needed it.
      *
      * @throws BrokerException UNSUPPORTED_VERSION while older brokers may belong to the cluster
      */
@@ -66,24 +70,32 @@ final class CoordinatorTopicMaker {
         if (!images.has(Feature.CONSUMER_GROUPS)) {
             throw new BrokerException(
                     ErrorCode.UNSUPPORTED_VERSION,
-                    "consumer groups: feature level " + images.level() + " (expected: "
-                            + Feature.CONSUMER_GROUPS.level()
-                            + "; run gq-admin finalize-upgrade once every broker is upgraded)");
+                    "Consumer groups require feature level " + Feature.CONSUMER_GROUPS.level()
+                            + ", but the cluster is at level " + images.level()
+                            + ". Upgrade every broker, then run gq-admin finalize-upgrade.");
+        }
+        int registered = image.brokers().size();
+        int replicas = Math.min(REPLICAS_MAX, Math.max(controllers, registered));
+        if (registered < replicas) {
+            return new BrokerException(
+                    ErrorCode.LEADER_NOT_AVAILABLE,
+                    "Consumer groups are available once " + replicas + " brokers have joined the new cluster; "
+                            + registered + " joined so far.");
         }
         if (making.compareAndSet(false, true)) {
-            int alive =
-                    (int) image.brokers().stream().filter(BrokerImage::alive).count();
-            NewTopic topic =
-                    new NewTopic(CoordinatorTopic.NAME, shards, Math.max(1, Math.min(REPLICAS_MAX, alive)), SETTINGS);
+            NewTopic topic = new NewTopic(CoordinatorTopic.NAME, shards, replicas, SETTINGS);
             CompletableFuture<?> unused = CompletableFuture.supplyAsync(
                             () -> proposals.createTopic(image, loads.get(), topic), Runnable::run)
-                    .thenCompose(changes::propose)
+                    .thenCompose(controller)
                     .whenComplete((made, failure) -> {
                         making.set(false);
-                        LOG.info("topic of the consumer groups made failure={}", String.valueOf(failure));
+                        if (failure == null) {
+                            LOG.info("coordinator topic created shards={} replicas={}", shards, replicas);
+                        } else {
+                            LOG.info("coordinator topic not created cause={}", failure.toString());
+                        }
                     });
         }
-        return new BrokerException(
-                ErrorCode.LEADER_NOT_AVAILABLE, "consumer groups: being set up (expected: ready in a moment)");
+        return new BrokerException(ErrorCode.LEADER_NOT_AVAILABLE, "The group coordinator is starting; retry shortly.");
     }
 }

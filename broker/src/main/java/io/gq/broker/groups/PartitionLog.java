@@ -1,6 +1,5 @@
 package io.gq.broker.groups;
 
-import io.gq.broker.host.HostedPartition;
 import io.gq.coordinator.ShardLog;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
@@ -38,7 +37,7 @@ final class PartitionLog implements ShardLog {
 
     private record Waiter(long end, CompletableFuture<Void> reached) {}
 
-    private final HostedPartition replica;
+    private final ShardReplica replica;
     private final Executor executor;
     private final InstantSource clock;
     private final Duration barrierTimeout;
@@ -53,7 +52,7 @@ final class PartitionLog implements ShardLog {
     private Runnable unsubscribe = () -> {};
 
     /** @param executor reads; may wait for a disk */
-    PartitionLog(HostedPartition replica, Executor executor, InstantSource clock, Duration barrierTimeout) {
+    PartitionLog(ShardReplica replica, Executor executor, InstantSource clock, Duration barrierTimeout) {
         this.replica = replica;
         this.executor = executor;
         this.clock = clock;
@@ -63,8 +62,8 @@ final class PartitionLog implements ShardLog {
     /** From the first record that is kept. */
     void start(Reader records) {
         reader = records;
-        next = replica.view().logStartOffset();
-        unsubscribe = replica.view().onHighWatermark(offset -> readSoon());
+        next = replica.logStartOffset();
+        unsubscribe = replica.onHighWatermark(offset -> readSoon());
         readSoon();
     }
 
@@ -105,12 +104,12 @@ final class PartitionLog implements ShardLog {
     }
 
     private void readAll() {
-        while (!over && !failed && next < replica.view().highWatermark()) {
-            if (next < replica.view().logStartOffset()) {
+        while (!over && !failed && next < replica.highWatermark()) {
+            if (next < replica.logStartOffset()) {
                 over = true; // this replica was copied from another one meanwhile
                 return;
             }
-            Slice slice = replica.view().read(next, READ_BYTES);
+            Slice slice = replica.read(next, READ_BYTES);
             for (RecordBatch batch : RecordBatches.in(slice.batches())) {
                 for (Record record : batch.records()) {
                     ByteBuffer value = record.value();
@@ -132,19 +131,17 @@ final class PartitionLog implements ShardLog {
                 records.stream().mapToInt(ByteBuffer::remaining).sum() + 64 * records.size());
         long now = clock.millis();
         records.forEach(record -> batch.append(now, null, record, List.of()));
-        return replica.appender().append(batch.build()).thenApply(appended -> appended.baseOffset());
+        return replica.append(batch.build());
     }
 
     @Override
     public CompletableFuture<Void> barrier() {
-        return replica.group()
-                .readBarrier(barrierTimeout)
-                .thenCompose(done -> reached(replica.view().highWatermark()));
+        return replica.readBarrier(barrierTimeout).thenCompose(done -> reached(replica.highWatermark()));
     }
 
     /** Completes when all that this replica has applied by now was handed on. */
     CompletableFuture<Void> readApplied() {
-        return reached(replica.view().highWatermark());
+        return reached(replica.highWatermark());
     }
 
     /** Completes when every record before the offset was handed on. */
@@ -170,8 +167,8 @@ final class PartitionLog implements ShardLog {
     }
 
     private void failWaiters() {
-        BrokerException why =
-                new BrokerException(ErrorCode.NOT_LEADER, replica.name() + ": not read here any more (expected: read)");
+        BrokerException why = new BrokerException(
+                ErrorCode.NOT_LEADER, "This broker no longer serves coordinator shard " + replica.name() + ".");
         List<Waiter> left;
         synchronized (waiters) {
             left = List.copyOf(waiters);

@@ -1,6 +1,5 @@
 package io.gq.broker.groups;
 
-import io.gq.broker.host.HostedPartition;
 import io.gq.coordinator.GroupCoordinator;
 import io.gq.core.time.Scheduler;
 import io.gq.partition.PartitionStateMachine;
@@ -22,7 +21,7 @@ final class Shard {
     private static final Logger LOG = LoggerFactory.getLogger(Shard.class);
     private static final long NONE = -1;
 
-    private final HostedPartition replica;
+    private final ShardReplica replica;
     private final PartitionLog log;
     private final GroupCoordinator coordinator;
     private final Scheduler scheduler;
@@ -31,7 +30,7 @@ final class Shard {
     private boolean leading; // guarded by this
     private boolean stopped; // guarded by this
 
-    Shard(HostedPartition replica, PartitionLog log, GroupCoordinator coordinator, Scheduler scheduler) {
+    Shard(ShardReplica replica, PartitionLog log, GroupCoordinator coordinator, Scheduler scheduler) {
         this.replica = replica;
         this.log = log;
         this.coordinator = coordinator;
@@ -43,7 +42,7 @@ final class Shard {
         unsubscribe = replica.onLeadership(() -> scheduler.after(Duration.ZERO, this::tick));
     }
 
-    HostedPartition replica() {
+    ShardReplica replica() {
         return replica;
     }
 

@@ -53,6 +53,7 @@ public final class ShardedGroupService implements GroupService {
      * @param loads how much each broker has to do
      * @param reads reads logs; may wait for disks
      * @param shards of a topic that is yet to be made
+     * @param controllers the number of configured controllers
      * @param barrierTimeout bounds each round in which a leader makes sure that it leads
      */
     public record Environment(
@@ -70,11 +71,13 @@ public final class ShardedGroupService implements GroupService {
             RandomGenerator random,
             GroupMetrics metrics,
             int shards,
+            int controllers,
             Duration barrierTimeout) {}
 
     public ShardedGroupService(Environment env) {
         this.env = env;
-        this.topic = new CoordinatorTopicMaker(env.images(), env.proposals(), env.changes(), env.loads(), env.shards());
+        this.topic = new CoordinatorTopicMaker(
+                env.images(), env.proposals(), env.changes()::propose, env.loads(), env.shards(), env.controllers());
         this.catalog = new ImageCatalog(env.images().image());
     }
 
@@ -95,9 +98,14 @@ public final class ShardedGroupService implements GroupService {
 
     /** Opens and closes shards as replicas come and go, and lets each look who leads. */
     private synchronized void look() {
-        shards.values().removeIf(shard -> {
-            HostedPartition now = env.hosted().find(shard.replica().id()).orElse(null);
-            boolean gone = now != shard.replica() || shard.over();
+        shards.entrySet().removeIf(entry -> {
+            Shard shard = entry.getValue();
+            boolean stillOpen = env.hosted()
+                    .find(entry.getKey())
+                    .map(HostedShardReplica::new)
+                    .filter(shard.replica()::equals)
+                    .isPresent();
+            boolean gone = !stillOpen || shard.over();
             if (gone) {
                 shard.stop();
             }
@@ -107,12 +115,13 @@ public final class ShardedGroupService implements GroupService {
             env.hosted()
                     .find(partition.group())
                     .filter(HostedPartition::serving)
+                    .map(HostedShardReplica::new)
                     .ifPresent(replica -> shards.computeIfAbsent(partition.group(), group -> open(replica)));
         }
         shards.values().forEach(Shard::tick);
     }
 
-    private Shard open(HostedPartition replica) {
+    private Shard open(ShardReplica replica) {
         PartitionLog log = new PartitionLog(replica, env.reads(), env.clock(), env.barrierTimeout());
         Shard shard = new Shard(
                 replica,

@@ -3,7 +3,7 @@ package io.gq.controller.placement;
 import io.gq.core.NodeId;
 
 /**
- * A live broker that may get replicas.
+ * A broker that may get replicas.
  *
  * @param rack empty where none is configured
  * @param replicas partitions it holds a replica of
