@@ -42,6 +42,10 @@ final class NodeLoad {
         return produceRate.bytesPerS();
     }
 
+    boolean diskFull(NodeId node) {
+        return node.equals(runtime.node()) ? disk.full() : state.peers().diskFull(node);
+    }
+
     /** What this node tells the others. */
     io.gq.proto.v1.BrokerLoad told() {
         return io.gq.proto.v1.BrokerLoad.newBuilder()

@@ -93,7 +93,7 @@ final class NodeServices {
         router = new Router(runtime.node(), state.images(), state.hosted(), state.leaders(), state::heardLately);
         versions = new BrokerVersions(runtime.node(), Broker.VERSION, state.peers(), state::heardLately);
         descriptions = new Descriptions(
-                state.leaders(), state.peers(), state::heardLately, versions, proposals::configInForce);
+                state.leaders(), state.peers(), state::heardLately, load::diskFull, versions, proposals::configInForce);
         controller = new ControllerClient(
                 runtime.node(),
                 state.member()::controllerReplica,

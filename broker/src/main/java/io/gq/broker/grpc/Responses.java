@@ -78,7 +78,8 @@ final class Responses {
                 .setReplicas(broker.replicas())
                 .setLeaders(broker.leaders())
                 .setVersion(broker.version())
-                .setFeatureLevel(broker.featureLevel());
+                .setFeatureLevel(broker.featureLevel())
+                .setDiskFull(broker.diskFull());
         broker.listeners().forEach((name, address) -> info.putListeners(name, endpoint(address)));
         return info.build();
     }

@@ -31,6 +31,7 @@ public final class Descriptions {
     private final LeaderTable leaders;
     private final PeerTable peers;
     private final Predicate<NodeId> heard;
+    private final Predicate<NodeId> diskFull;
     private final BrokerVersions versions;
     private final Function<TopicImage, TopicConfig> configInForce;
 
@@ -39,11 +40,13 @@ public final class Descriptions {
             LeaderTable leaders,
             PeerTable peers,
             Predicate<NodeId> heard,
+            Predicate<NodeId> diskFull,
             BrokerVersions versions,
             Function<TopicImage, TopicConfig> configInForce) {
         this.leaders = leaders;
         this.peers = peers;
         this.heard = heard;
+        this.diskFull = diskFull;
         this.versions = versions;
         this.configInForce = configInForce;
     }
@@ -83,17 +86,19 @@ public final class Descriptions {
         Map<String, Address> listeners = new HashMap<>();
         broker.listeners().forEach((name, address) -> listeners.put(name, address(address)));
         Optional<Known> version = versions.of(node);
+        boolean alive = broker.alive() && heard.test(node);
         return new BrokerDescription(
                 node,
                 broker.incarnation(),
                 address(broker, listener),
                 listeners,
                 broker.rack(),
-                broker.alive() && heard.test(node),
+                alive,
                 replicas,
                 (int) leaders.ledBy(node, image::knowsGroup),
                 version.map(Known::version).orElse(""),
-                version.map(Known::featureLevel).orElse(0));
+                version.map(Known::featureLevel).orElse(0),
+                alive && diskFull.test(node));
     }
 
     /** Where clients of that listener reach the node; null if that is not known. */

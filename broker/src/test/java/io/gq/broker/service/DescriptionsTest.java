@@ -30,6 +30,7 @@ class DescriptionsTest {
             new LeaderTable(),
             peers,
             node -> true,
+            NODE::equals,
             new BrokerVersions(new NodeId(9), "9.9", peers, node -> true),
             topic -> {
                 throw new AssertionError("no topic is asked for");
@@ -52,6 +53,16 @@ class DescriptionsTest {
         assertThat(descriptions.broker(ClusterImage.EMPTY, REGISTERED, "other").address())
                 .isNull();
         assertThat(descriptions.address(ClusterImage.EMPTY, NODE, "other")).isNull();
+    }
+
+    @Test
+    void shouldReportAFullDiskOnlyWhileTheBrokerIsAlive() {
+        assertThat(descriptions.broker(ClusterImage.EMPTY, REGISTERED, "grpc").diskFull())
+                .isTrue();
+        assertThat(descriptions
+                        .broker(ClusterImage.EMPTY, REGISTERED.withAlive(false), "grpc")
+                        .diskFull())
+                .isFalse();
     }
 
     private String host(String listener) {

@@ -3,7 +3,6 @@ package io.gq.cli.cluster;
 import io.gq.cli.support.AdminCommand;
 import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
-import io.gq.cli.support.Shown;
 import io.gq.cli.support.Subject;
 import io.gq.cli.support.Terminal;
 import io.gq.cli.support.UnhealthyException;
@@ -32,7 +31,7 @@ public final class DescribeClusterCommand extends AdminCommand {
     @Override
     protected int run(Admin admin) {
         ClusterDescription cluster = describe(admin);
-        reply(Shown.json(cluster), Shown.text(cluster));
+        reply(ClusterText.json(cluster), ClusterText.text(cluster));
         return cluster.healthy() ? ExitCodes.OK : ExitCodes.UNHEALTHY;
     }
 

@@ -1,8 +1,5 @@
 package io.gq.cli.support;
 
-import io.gq.client.admin.BrokerDescription;
-import io.gq.client.admin.ClusterDescription;
-import io.gq.client.admin.MeshPeerDescription;
 import io.gq.client.admin.PartitionDescription;
 import io.gq.client.admin.ReplicaDescription;
 import io.gq.client.admin.TopicDescription;
@@ -14,7 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Topics and the cluster, as JSON and as text. */
+/** Topics, as JSON and as text. */
 public final class Shown {
 
     private Shown() {}
@@ -62,48 +59,6 @@ public final class Shown {
         return json;
     }
 
-    public static Map<String, Object> json(ClusterDescription cluster) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("cluster_id", cluster.clusterId());
-        json.put("controller", cluster.controller());
-        json.put("controller_voters", cluster.controllerVoters());
-        json.put("image_version", cluster.imageVersion());
-        json.put("feature_level", cluster.featureLevel());
-        json.put("topics", cluster.topics());
-        json.put("partitions", cluster.partitions());
-        json.put("leaderless_partitions", cluster.leaderlessPartitions());
-        json.put("healthy", cluster.healthy());
-        List<Map<String, Object>> brokers = new ArrayList<>();
-        for (BrokerDescription broker : cluster.brokers()) {
-            Map<String, Object> one = new LinkedHashMap<>();
-            one.put("node", broker.node());
-            one.put("address", broker.address());
-            one.put("rack", broker.rack());
-            one.put("alive", broker.alive());
-            one.put("incarnation", broker.incarnation());
-            one.put("replicas", broker.replicas());
-            one.put("leaders", broker.leaders());
-            one.put("version", broker.version());
-            one.put("feature_level", broker.featureLevel());
-            brokers.add(one);
-        }
-        json.put("brokers", brokers);
-        json.put("answered_by", cluster.answeredBy());
-        json.put("mesh", cluster.mesh().stream().map(Shown::json).toList());
-        return json;
-    }
-
-    private static Map<String, Object> json(MeshPeerDescription peer) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("node", peer.node());
-        json.put("state", peer.state());
-        json.put("silent_ms", peer.silentMs());
-        json.put("limit_ms", peer.limitMs());
-        json.put("gap_max_ms", peer.gapMaxMs());
-        json.put("deaths", peer.deaths());
-        return json;
-    }
-
     public static String text(TopicDescription topic) {
         Table table = new Table("PARTITION", "LEADER", "TERM", "REPLICAS");
         for (PartitionDescription p : topic.partitions()) {
@@ -137,44 +92,6 @@ public final class Shown {
             }
         }
         return head(details.topic()) + table.text();
-    }
-
-    public static String text(ClusterDescription cluster) {
-        Table table = new Table("NODE", "ADDRESS", "STATE", "REPLICAS", "LEADERS", "VERSION", "RACK");
-        for (BrokerDescription b : cluster.brokers()) {
-            table.row(
-                    b.node(),
-                    b.address(),
-                    b.alive() ? "alive" : "DOWN",
-                    b.replicas(),
-                    b.leaders(),
-                    b.version().isEmpty() ? "-" : b.version() + " (level " + b.featureLevel() + ")",
-                    b.rack());
-        }
-        return "cluster " + cluster.clusterId() + ": " + (cluster.healthy() ? "healthy" : "UNHEALTHY") + "\n"
-                + "controller " + (cluster.controller() == 0 ? "none" : cluster.controller()) + " of "
-                + list(cluster.controllerVoters()) + ", topics " + cluster.topics() + ", partitions "
-                + cluster.partitions() + ", without leader " + cluster.leaderlessPartitions()
-                + ", feature level " + cluster.featureLevel() + "\n"
-                + table.text()
-                + mesh(cluster);
-    }
-
-    private static String mesh(ClusterDescription cluster) {
-        if (cluster.mesh().isEmpty()) {
-            return "";
-        }
-        Table table = new Table("NODE", "SEEN AS", "SILENT MS", "LIMIT MS", "LONGEST GAP MS", "DEATHS");
-        for (MeshPeerDescription peer : cluster.mesh()) {
-            table.row(
-                    peer.node(),
-                    peer.state(),
-                    peer.silentMs() < 0 ? "-" : peer.silentMs(),
-                    peer.limitMs(),
-                    peer.gapMaxMs(),
-                    peer.deaths());
-        }
-        return "liveness mesh as node " + cluster.answeredBy() + " sees it\n" + table.text();
     }
 
     private static String head(TopicDescription topic) {

@@ -7,6 +7,7 @@ package io.gq.client.admin;
  * @param incarnation the random id assigned when its data directory was formatted
  * @param version its gq version, or empty if unknown
  * @param featureLevel the highest feature level it supports, or 0 if unknown
+ * @param diskFull whether it is rejecting appends for lack of disk space; false if it is down
  */
 public record BrokerDescription(
         int node,
@@ -17,7 +18,22 @@ public record BrokerDescription(
         int replicas,
         int leaders,
         String version,
-        int featureLevel) {
+        int featureLevel,
+        boolean diskFull) {
+
+    /** Describes a broker whose disk is not full. */
+    public BrokerDescription(
+            int node,
+            String address,
+            String rack,
+            boolean alive,
+            String incarnation,
+            int replicas,
+            int leaders,
+            String version,
+            int featureLevel) {
+        this(node, address, rack, alive, incarnation, replicas, leaders, version, featureLevel, false);
+    }
 
     /** Describes a broker whose version is unknown. */
     public BrokerDescription(

@@ -29,8 +29,10 @@ public record ClusterDescription(
         mesh = List.copyOf(mesh);
     }
 
-    /** Returns true if the controller and all partitions have a leader and every broker is alive. */
+    /** Returns true if the controller and all partitions have a leader and every broker is alive and has disk space. */
     public boolean healthy() {
-        return controller != 0 && leaderlessPartitions == 0 && brokers.stream().allMatch(BrokerDescription::alive);
+        return controller != 0
+                && leaderlessPartitions == 0
+                && brokers.stream().allMatch(broker -> broker.alive() && !broker.diskFull());
     }
 }

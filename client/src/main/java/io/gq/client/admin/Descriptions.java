@@ -128,7 +128,8 @@ final class Descriptions {
                 info.getReplicas(),
                 info.getLeaders(),
                 info.getVersion(),
-                info.getFeatureLevel());
+                info.getFeatureLevel(),
+                info.getDiskFull());
     }
 
     static UpgradePlan upgrade(FinalizeUpgradeResponse answer) {

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param leaders partitions it leads
  * @param version of its gq; empty if it was not heard of lately
  * @param featureLevel the highest it knows; 0 if it was not heard of lately
+ * @param diskFull whether it is rejecting appends for lack of disk space; false if it is down
  */
 public record BrokerDescription(
         NodeId node,
@@ -26,7 +27,8 @@ public record BrokerDescription(
         int replicas,
         int leaders,
         String version,
-        int featureLevel) {
+        int featureLevel,
+        boolean diskFull) {
     public BrokerDescription {
         listeners = Map.copyOf(listeners);
     }

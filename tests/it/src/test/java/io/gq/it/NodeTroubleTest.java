@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
+import io.gq.cli.Tool;
 import io.gq.core.ErrorCode;
+import io.gq.it.cluster.AdminTool;
 import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.DataFiles;
@@ -229,6 +231,11 @@ class NodeTroubleTest {
             assertThat(client.dump("reserved", 0, ReadLevel.READ_LEVEL_LEADER).rows())
                     .hasSize(1);
         }
+        Tool.Run table = new AdminTool(cluster).run("describe-cluster");
+        assertThat(table.exit()).isEqualTo(10);
+        assertThat(table.out()).contains("UNHEALTHY", "FULL", "The disk of broker 1 is full");
+        assertThat(new AdminTool(cluster).run("describe-cluster", "-o", "json").out())
+                .contains("\"disk_full\":true", "\"healthy\":false");
         cluster.node(1).terminate();
         cluster.node(1).set("storage.disk_reserve_bytes", "16MB");
     }
