@@ -58,7 +58,11 @@ final class AppliedState {
     }
 
     synchronized Outcome apply(Entry entry, SegmentedLog log) {
-        Outcome outcome = apply(LoggedCommands.decode(entry), entry.index(), log);
+        PartitionCommand command = LoggedCommands.decode(entry);
+        Outcome outcome;
+        synchronized (tables.rows()) {
+            outcome = apply(command, entry.index(), log);
+        }
         position = entry.position();
         return outcome;
     }
@@ -68,11 +72,18 @@ final class AppliedState {
             return Outcome.rejected(ErrorCode.INVALID_REQUEST, "command: malformed");
         }
         lastTimestampMs = Math.max(lastTimestampMs, command.timestampMs());
+        if (command.level3() && !tables.upgraded()) {
+            tables.upgrade(committedOffset);
+        }
         return switch (command.kind()) {
             case APPEND -> append((PartitionCommand.Append) command);
             case TRIM -> trim((PartitionCommand.Trim) command, log);
             case QUEUE -> queue((PartitionCommand.Queue) command, index);
             case CANCEL -> cancel((PartitionCommand.Cancel) command);
+            case IDS -> {
+                tables.ids().apply(((PartitionCommand.Ids) command).command(), lastTimestampMs, log.startOffset());
+                yield Outcome.DONE;
+            }
         };
     }
 
@@ -98,7 +109,12 @@ final class AppliedState {
         producers.limit(append.producersMax());
         committedOffset = append.endOffset();
         delay(append);
-        tables.contents().apply(append.contents(), append.timestampMs());
+        if (tables.upgraded()) {
+            tables.ids().adopt(append.contents().batches(), append.timestampMs()); // in flight during the upgrade
+            tables.ids().apply(append.ids(), append.baseOffset(), append.timestampMs());
+        } else {
+            tables.level2Contents().apply(append.contents(), append.timestampMs());
+        }
         metrics.committed(append.batches().size(), append.endOffset() - append.baseOffset(), append.payloadBytes());
         return Outcome.DONE;
     }
@@ -117,7 +133,8 @@ final class AppliedState {
         tables.producers().expire(trim.producersBeforeMs());
         tables.queues().trimmed(log.startOffset());
         tables.delays().trimmed(log.startOffset());
-        tables.contents().trimmed(log.startOffset());
+        tables.level2Contents().trimmed(log.startOffset());
+        tables.ids().trimmed(log.startOffset());
         return Outcome.done(ByteBuffer.allocate(Long.BYTES).putLong(0, log.startOffset()));
     }
 
@@ -155,7 +172,10 @@ final class AppliedState {
     synchronized void adopt(SnapshotFrames.Manifest manifest, PartitionTables.Incoming incoming) {
         committedOffset = manifest.highWatermark();
         lastTimestampMs = manifest.timestampMs();
-        incoming.adopt();
+        synchronized (tables.rows()) {
+            incoming.adopt();
+            tables.reload();
+        }
         position = manifest.position();
     }
 

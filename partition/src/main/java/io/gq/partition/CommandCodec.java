@@ -3,12 +3,17 @@ package io.gq.partition;
 import io.gq.core.UnsupportedVersionException;
 import io.gq.core.record.RecordBatch;
 import io.gq.partition.content.Contents;
+import io.gq.partition.content.IdChanges;
+import io.gq.partition.content.IdCommand;
 import io.gq.partition.delay.Delays;
 import io.gq.partition.queue.QueueCommand;
+import io.gq.partition.table.Decoder;
+import io.gq.partition.table.Encoder;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  *   QUEUE  (4): timestampMs i64, {@link QueueCommand}
  *   APPEND_MORE (5), APPEND_MORE_INLINE (6): as APPEND, then {@link Delays} and {@link Contents}, then the payload of the second
  *   CANCEL (7): timestampMs i64, offset i64, {@link Delays}
+ *   From feature level 3:
+ *   APPEND_3 (8), APPEND_3_INLINE (9): as APPEND, then {@link Delays} and {@link IdChanges}, then the payload of the second
+ *   IDS   (10): timestampMs i64, {@link IdCommand}
  * </pre>
  */
 public final class CommandCodec {
@@ -45,7 +53,10 @@ public final class CommandCodec {
         QUEUE(4),
         APPEND_MORE(5),
         APPEND_MORE_INLINE(6),
-        CANCEL(7);
+        CANCEL(7),
+        APPEND_3(8),
+        APPEND_3_INLINE(9),
+        IDS(10);
 
         private final byte code;
 
@@ -54,6 +65,9 @@ public final class CommandCodec {
         }
 
         static Form of(PartitionCommand.Append append) {
+            if (append.level3()) {
+                return append.payload() == null ? APPEND_3 : APPEND_3_INLINE;
+            }
             if (!append.more()) {
                 return append.payload() == null ? APPEND : APPEND_INLINE;
             }
@@ -93,7 +107,14 @@ public final class CommandCodec {
             case TRIM -> encode((PartitionCommand.Trim) command);
             case QUEUE -> encode((PartitionCommand.Queue) command);
             case CANCEL -> encode((PartitionCommand.Cancel) command);
+            case IDS -> encode(Form.IDS, command, ((PartitionCommand.Ids) command).command()::encode);
         };
+    }
+
+    private static ByteBuffer encode(Form form, PartitionCommand command, Consumer<Encoder> body) {
+        Encoder out = new Encoder().u8(VERSION).u8(form.code).i64(command.timestampMs());
+        body.accept(out);
+        return ByteBuffer.wrap(out.toArray());
     }
 
     private static ByteBuffer encode(PartitionCommand.Trim trim) {
@@ -139,9 +160,13 @@ public final class CommandCodec {
             bytes += BATCH_BYTES + (batch.idempotent() ? PRODUCER_BYTES : 0);
         }
         ByteBuffer payload = append.payload();
-        bytes += append.more()
-                ? append.delays().sizeInBytes() + append.contents().sizeInBytes()
-                : 0;
+        Encoder ids = new Encoder();
+        if (append.level3()) {
+            append.ids().encode(ids);
+            bytes += append.delays().sizeInBytes() + ids.size();
+        } else if (append.more()) {
+            bytes += append.delays().sizeInBytes() + append.contents().sizeInBytes();
+        }
         ByteBuffer out = ByteBuffer.allocate(bytes + (payload == null ? 0 : payload.remaining()));
         out.put(VERSION).put(Form.of(append).code);
         out.putLong(append.timestampMs()).putLong(append.term());
@@ -155,7 +180,10 @@ public final class CommandCodec {
                 out.putLong(batch.producerId()).putShort(batch.producerEpoch()).putInt(batch.baseSequence());
             }
         }
-        if (append.more()) {
+        if (append.level3()) {
+            append.delays().encode(out);
+            out.put(ids.toArray());
+        } else if (append.more()) {
             append.delays().encode(out);
             append.contents().encode(out);
         }
@@ -178,21 +206,30 @@ public final class CommandCodec {
             Form form = Form.of(kind);
             if (version != VERSION || form == null) {
                 throw new MalformedCommandException(
-                        "command: version " + version + ", kind " + kind + " (expected: version 1, kind 1 to 7)", true);
+                        "command: version " + version + ", kind " + kind + " (expected: version 1, kind 1 to "
+                                + Form.values().length + ")",
+                        true);
             }
             PartitionCommand decoded = switch (form) {
                 case APPEND -> append(in);
                 case APPEND_INLINE -> inline(append(in), in);
                 case TRIM -> trim(in);
-                case QUEUE -> queue(in);
-                case CANCEL -> cancel(in);
+                case QUEUE -> new PartitionCommand.Queue(in.getLong(), QueueCommand.decode(in));
+                case CANCEL -> new PartitionCommand.Cancel(in.getLong(), in.getLong(), Delays.decode(in));
                 case APPEND_MORE -> more(append(in), in);
                 case APPEND_MORE_INLINE -> inline(more(append(in), in), in);
+                case APPEND_3 -> level3(append(in), in);
+                case APPEND_3_INLINE -> inline(level3(append(in), in), in);
+                case IDS -> new PartitionCommand.Ids(in.getLong(), IdCommand.decode(new Decoder(in)));
             };
             if (in.hasRemaining()) {
                 throw new MalformedCommandException("command: " + in.remaining() + " bytes too long", false);
             }
             return decoded;
+        } catch (UnsupportedVersionException e) {
+            throw new MalformedCommandException("command: " + e.getMessage(), true);
+        } catch (IllegalArgumentException e) {
+            throw new MalformedCommandException("command: " + e.getMessage(), false);
         } catch (BufferUnderflowException e) {
             throw new MalformedCommandException("command: cut short at " + command.remaining() + " bytes", false);
         }
@@ -206,35 +243,20 @@ public final class CommandCodec {
         return trim;
     }
 
-    private static PartitionCommand.Queue queue(ByteBuffer in) throws MalformedCommandException {
-        try {
-            return new PartitionCommand.Queue(in.getLong(), QueueCommand.decode(in));
-        } catch (UnsupportedVersionException e) {
-            throw new MalformedCommandException("command: " + e.getMessage(), true);
-        } catch (IllegalArgumentException e) {
-            throw new MalformedCommandException("command: " + e.getMessage(), false);
+    private static PartitionCommand.Append more(PartitionCommand.Append append, ByteBuffer in) {
+        PartitionCommand.Append more = append.with(Delays.decode(in), Contents.decode(in));
+        if (!more.more()) {
+            throw new IllegalArgumentException("an extended append without delays or contents");
         }
+        return more;
     }
 
-    private static PartitionCommand.Append more(PartitionCommand.Append append, ByteBuffer in)
-            throws MalformedCommandException {
-        try {
-            PartitionCommand.Append more = append.with(Delays.decode(in), Contents.decode(in));
-            if (!more.more()) {
-                throw new MalformedCommandException("command: nothing beside its batches (expected: more)", false);
-            }
-            return more;
-        } catch (IllegalArgumentException e) {
-            throw new MalformedCommandException("command: " + e.getMessage(), false);
+    private static PartitionCommand.Append level3(PartitionCommand.Append append, ByteBuffer in) {
+        PartitionCommand.Append extended = append.with(Delays.decode(in), IdChanges.decode(new Decoder(in)));
+        if (!extended.level3()) {
+            throw new IllegalArgumentException("a level-3 append that changes no table");
         }
-    }
-
-    private static PartitionCommand.Cancel cancel(ByteBuffer in) throws MalformedCommandException {
-        try {
-            return new PartitionCommand.Cancel(in.getLong(), in.getLong(), Delays.decode(in));
-        } catch (IllegalArgumentException e) {
-            throw new MalformedCommandException("command: " + e.getMessage(), false);
-        }
+        return extended;
     }
 
     private static PartitionCommand.Append inline(PartitionCommand.Append append, ByteBuffer in)

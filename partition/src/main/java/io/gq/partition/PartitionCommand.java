@@ -1,6 +1,8 @@
 package io.gq.partition;
 
 import io.gq.partition.content.Contents;
+import io.gq.partition.content.IdChanges;
+import io.gq.partition.content.IdCommand;
 import io.gq.partition.delay.Delays;
 import io.gq.partition.log.StoredEntry;
 import io.gq.partition.queue.QueueCommand;
@@ -19,13 +21,19 @@ public sealed interface PartitionCommand {
         APPEND,
         TRIM,
         QUEUE,
-        CANCEL
+        CANCEL,
+        IDS
     }
 
     Kind kind();
 
     /** When the leader made the entry; never earlier than the entry before it. */
     long timestampMs();
+
+    /** Whether it needs feature level 3. The first such command upgrades the partition's tables. */
+    default boolean level3() {
+        return false;
+    }
 
     /**
      * Record batches, whose bytes are the entry's payload.
@@ -39,6 +47,7 @@ public sealed interface PartitionCommand {
      * @param payloadCrc CRC32C of the payload, base offsets and leader epochs included
      * @param producersMax how many producers are remembered after this entry
      * @param contents by which batches that repeat others are known; none unless the topic asks for it
+     * @param ids replaces {@code contents} at feature level 3
      * @param delays which batches hold records that wait, from this entry on
      * @param payload where the command carries it; null where it is stored beside the Raft log
      */
@@ -53,6 +62,7 @@ public sealed interface PartitionCommand {
             List<BatchDescriptor> batches,
             Delays delays,
             Contents contents,
+            IdChanges ids,
             @Nullable ByteBuffer payload)
             implements PartitionCommand {
 
@@ -86,20 +96,31 @@ public sealed interface PartitionCommand {
                     batches,
                     Delays.NONE,
                     Contents.NONE,
+                    IdChanges.NONE,
                     null);
         }
 
         /** The same with its payload in the command. */
         public Append inline(ByteBuffer bytes) {
-            return with(delays, contents, bytes);
+            return with(delays, contents, ids, bytes);
         }
 
         /** The same with what it says of records that wait and of contents. */
         public Append with(Delays changed, Contents taken) {
-            return with(changed, taken, payload);
+            return with(changed, taken, IdChanges.NONE, payload);
         }
 
-        private Append with(Delays changed, Contents taken, @Nullable ByteBuffer bytes) {
+        /** Adds delays and identities at feature level 3. */
+        public Append with(Delays changed, IdChanges newIds) {
+            return with(changed, Contents.NONE, newIds, payload);
+        }
+
+        @Override
+        public boolean level3() {
+            return !ids.isEmpty();
+        }
+
+        private Append with(Delays changed, Contents taken, IdChanges newIds, @Nullable ByteBuffer bytes) {
             return new Append(
                     timestampMs,
                     term,
@@ -111,6 +132,7 @@ public sealed interface PartitionCommand {
                     batches,
                     changed,
                     taken,
+                    newIds,
                     bytes);
         }
 
@@ -172,6 +194,19 @@ public sealed interface PartitionCommand {
         @Override
         public Kind kind() {
             return Kind.QUEUE;
+        }
+    }
+
+    /** Sweeps or migrates the table of identities. */
+    record Ids(long timestampMs, IdCommand command) implements PartitionCommand {
+        @Override
+        public Kind kind() {
+            return Kind.IDS;
+        }
+
+        @Override
+        public boolean level3() {
+            return true;
         }
     }
 }

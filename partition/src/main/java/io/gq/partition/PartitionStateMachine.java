@@ -1,5 +1,7 @@
 package io.gq.partition;
 
+import io.gq.core.Feature;
+import io.gq.core.Features;
 import io.gq.core.GroupId;
 import io.gq.core.Invariant;
 import io.gq.core.io.StorageFiles;
@@ -12,8 +14,11 @@ import io.gq.core.replication.PayloadStore;
 import io.gq.core.replication.SnapshotReader;
 import io.gq.core.replication.StateMachine;
 import io.gq.core.store.StateStore;
-import io.gq.partition.content.ContentTable;
+import io.gq.partition.content.IdTable;
+import io.gq.partition.content.JobStates;
+import io.gq.partition.content.KnownIds;
 import io.gq.partition.delay.DelayTable;
+import io.gq.partition.level2.ContentTable;
 import io.gq.partition.log.DiskFlusher;
 import io.gq.partition.log.LastWrites;
 import io.gq.partition.log.LogScrub;
@@ -24,6 +29,7 @@ import io.gq.partition.log.SegmentedLog;
 import io.gq.partition.log.Slice;
 import io.gq.partition.log.TimestampOffset;
 import io.gq.partition.producer.ProducerStateTable;
+import io.gq.partition.queue.Job;
 import io.gq.partition.queue.QueueTable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -33,6 +39,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,6 +73,7 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
     private volatile @Nullable SegmentedLog log;
     private volatile @Nullable PartitionPayloads payloads;
     private volatile long leaderTerm = NOT_LEADING;
+    private volatile Features features = () -> Feature.LEVEL_FIRST;
 
     /**
      * @param directory holds the segments, and nothing else
@@ -252,9 +260,46 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
         return tables.delays();
     }
 
-    /** What was taken lately, as of the applied state. */
-    public ContentTable contents() {
+    /** Identities and batch contents as of the applied state, at either feature level. */
+    public KnownIds contents() {
         return tables.contents();
+    }
+
+    /** The identities at feature level 3; empty until the partition is {@link #upgraded}. */
+    public IdTable ids() {
+        return tables.ids();
+    }
+
+    /** The identities at feature level 2; empty once the partition is {@link #upgraded}. */
+    public ContentTable level2Contents() {
+        return tables.level2Contents();
+    }
+
+    /** As {@link JobStates#stateOf}; always null before the partition is {@link #upgraded}. */
+    public Job.@Nullable State jobState(long offset, long endedSinceMs) {
+        return readTables(() -> upgraded() ? tables.jobs().stateOf(offset, endedSinceMs) : null);
+    }
+
+    /** Runs a short read of the tables between two entries. */
+    public <T extends @Nullable Object> T readTables(Supplier<T> read) {
+        synchronized (tables.rows()) {
+            return read.get();
+        }
+    }
+
+    /** Sets where the leader learns the cluster's feature level. Applying entries never depends on it. */
+    public void observe(Features cluster) {
+        features = cluster;
+    }
+
+    /** Whether this replica has applied a command of feature level 3. */
+    public boolean upgraded() {
+        return tables.upgraded();
+    }
+
+    /** Whether a leader writes commands of feature level 3. */
+    public boolean level3() {
+        return upgraded() || features.has(Feature.STORED_TABLES);
     }
 
     /** By when the records were there. Of this replica alone; no entry changes it. */

@@ -1,9 +1,14 @@
 package io.gq.partition;
 
+import io.gq.core.Feature;
 import io.gq.core.GroupId;
+import io.gq.core.UnsupportedVersionException;
 import io.gq.core.store.StateStore;
-import io.gq.partition.content.ContentTable;
+import io.gq.partition.content.IdTable;
+import io.gq.partition.content.JobStates;
+import io.gq.partition.content.KnownIds;
 import io.gq.partition.delay.DelayTable;
+import io.gq.partition.level2.ContentTable;
 import io.gq.partition.producer.ProducerStateTable;
 import io.gq.partition.producer.StoredProducers;
 import io.gq.partition.queue.QueueTable;
@@ -25,13 +30,19 @@ import java.util.stream.Collectors;
  */
 final class PartitionTables {
 
+    /** The row that marks a partition as upgraded; its value is the feature level of the rows. */
+    private static final byte[] LEVEL = {'L'};
+
     private final ProducerStateTable producers = new ProducerStateTable();
     private final RowTable rows;
     private final AppendTimes appendTimes;
     private final QueueTable queues;
     private final DelayTable delays;
     private final ContentTable contents;
+    private final JobStates jobs = new PartitionJobs(this);
+    private final IdTable ids;
     private final List<PartitionTable> all = new ArrayList<>();
+    private volatile boolean upgraded;
 
     /** @param more tables beside those that every partition has */
     PartitionTables(GroupId group, StateStore store, PartitionTable... more) {
@@ -46,6 +57,7 @@ final class PartitionTables {
         add(delays);
         contents = new ContentTable(group, store);
         add(contents);
+        ids = new IdTable(rows, jobs);
         for (PartitionTable table : more) {
             add(table);
         }
@@ -77,8 +89,44 @@ final class PartitionTables {
         return delays;
     }
 
-    ContentTable contents() {
+    KnownIds contents() {
+        return upgraded ? ids : contents;
+    }
+
+    ContentTable level2Contents() {
         return contents;
+    }
+
+    IdTable ids() {
+        return ids;
+    }
+
+    JobStates jobs() {
+        return jobs;
+    }
+
+    boolean upgraded() {
+        return upgraded;
+    }
+
+    /** Moves the level-2 tables into the rows. The next checkpoint writes the new rows and deletes the old ones in one batch. */
+    void upgrade(long committedOffset) {
+        rows.put(LEVEL, new byte[] {(byte) Feature.STORED_TABLES.level()});
+        if (contents.moveTo(ids) && (!queues.ids().isEmpty() || delays.records() > 0)) {
+            ids.requestBackfill(0, committedOffset); // level 2 may have evicted the ids of open jobs
+        }
+        upgraded = true;
+    }
+
+    /** Rebuilds what is derived from the rows, after they were loaded or replaced. */
+    void reload() {
+        byte[] level = rows.get(LEVEL);
+        if (level != null && level[0] > Feature.LEVEL_KNOWN) {
+            throw new UnsupportedVersionException(
+                    "tables of feature level " + level[0] + " (expected: <= " + Feature.LEVEL_KNOWN + ")");
+        }
+        upgraded = level != null;
+        ids.reload();
     }
 
     AppendTimes appendTimes() {
@@ -88,6 +136,7 @@ final class PartitionTables {
     /** As {@link PartitionTable#load}, of every table. */
     void load() {
         all.forEach(PartitionTable::load);
+        reload();
     }
 
     void save(StateStore.Batch batch) {

@@ -7,6 +7,7 @@ import io.gq.core.QueueId;
 import io.gq.partition.CommandCodec.MalformedCommandException;
 import io.gq.partition.content.Content;
 import io.gq.partition.content.Contents;
+import io.gq.partition.content.IdCommand;
 import io.gq.partition.delay.DelayedBatch;
 import io.gq.partition.delay.Delays;
 import io.gq.partition.queue.QueueCommand;
@@ -83,6 +84,7 @@ class CommandCodecTest {
             case TRIM -> TRIM;
             case QUEUE -> QUEUE;
             case CANCEL -> CANCEL;
+            case IDS -> new PartitionCommand.Ids(1, new IdCommand.Sweep(2, 3));
         };
         assertThat(command.kind()).isEqualTo(kind);
         assertThat(CommandCodec.decode(CommandCodec.encode(command)).kind()).isEqualTo(kind);
@@ -136,7 +138,7 @@ class CommandCodecTest {
                 .isInstanceOfSatisfying(
                         MalformedCommandException.class,
                         e -> assertThat(e.unknown()).isTrue());
-        assertThatThrownBy(() -> CommandCodec.decode(bytes("0109")))
+        assertThatThrownBy(() -> CommandCodec.decode(bytes("017f")))
                 .isInstanceOfSatisfying(
                         MalformedCommandException.class,
                         e -> assertThat(e.unknown()).isTrue());

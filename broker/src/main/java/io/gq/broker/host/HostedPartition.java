@@ -13,6 +13,7 @@ import io.gq.partition.LeadershipListener;
 import io.gq.partition.PartitionConfig;
 import io.gq.partition.PartitionStateMachine;
 import io.gq.partition.PartitionView;
+import io.gq.partition.append.IdMaintenance;
 import io.gq.partition.append.PartitionAppender;
 import io.gq.partition.append.RetentionProposer;
 import io.gq.partition.delay.Deliveries;
@@ -36,6 +37,7 @@ public final class HostedPartition implements ScrubTarget {
     private final PartitionAppender appender;
     private final RetentionProposer retention;
     private final Deliveries deliveries;
+    private final IdMaintenance ids;
     private final CommitWaiters waiters;
     private volatile boolean serving;
 
@@ -55,6 +57,7 @@ public final class HostedPartition implements ScrubTarget {
         this.appender = appender;
         this.retention = retention;
         this.deliveries = deliveries;
+        this.ids = new IdMaintenance(machine, group);
         this.waiters = waiters;
     }
 
@@ -110,6 +113,10 @@ public final class HostedPartition implements ScrubTarget {
         if (machine.sinceCheckpoint() > APPLIED_ANEW_MAX) {
             group.checkpoint(timeout).join();
         }
+    }
+
+    IdMaintenance ids() {
+        return ids;
     }
 
     /** Gives delayed records to readers when they are due. */

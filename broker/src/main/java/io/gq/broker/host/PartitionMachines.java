@@ -95,7 +95,10 @@ public final class PartitionMachines implements StateMachineFactory, PayloadExam
     public StateMachine create(GroupId group) throws IOException {
         GroupImage assigned = assigned(group);
         files.createDirectories(directory.resolve(group.toString()));
-        return factory.create(group, directory.resolve(group.toString()), config(assigned), events.apply(group));
+        PartitionStateMachine machine =
+                factory.create(group, directory.resolve(group.toString()), config(assigned), events.apply(group));
+        machine.observe(images);
+        return machine;
     }
 
     @Override

@@ -17,6 +17,7 @@ import org.slf4j.LoggerFactory;
 public final class RetentionTask {
 
     private static final Logger LOG = LoggerFactory.getLogger(RetentionTask.class);
+    private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(2);
     private static final Duration CHECKPOINT_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration CHECKPOINTS = Duration.ofSeconds(10);
     /** So much younger records may seem after a crash where nothing else makes the tables durable. */
@@ -29,6 +30,7 @@ public final class RetentionTask {
     private final Executor executor;
     private final Duration interval;
     private Scheduler.Cancellable ticking = () -> {};
+    private Scheduler.Cancellable sweeping = () -> {};
     private Scheduler.Cancellable flushing = () -> {};
     private Scheduler.Cancellable checkpointing = () -> {};
 
@@ -54,12 +56,14 @@ public final class RetentionTask {
 
     public void start() {
         ticking = every(interval, this::keep);
+        sweeping = every(SWEEP_INTERVAL, partition -> partition.ids().run(agreed.nowMs(), executor));
         checkpointing = every(CHECKPOINTS, RetentionTask::checkpoint);
         flushing = scheduler.every(FLUSH_INTERVAL, () -> executor.execute(flushTables));
     }
 
     public void stop() {
         ticking.cancel();
+        sweeping.cancel();
         flushing.cancel();
         checkpointing.cancel();
         executor.execute(flushTables); // leaders are handed over meanwhile

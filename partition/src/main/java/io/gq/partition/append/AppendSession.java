@@ -3,8 +3,10 @@ package io.gq.partition.append;
 import io.gq.core.Invariant;
 import io.gq.core.record.RecordBatch;
 import io.gq.partition.PartitionConfig;
+import io.gq.partition.PartitionStateMachine;
 import io.gq.partition.content.Content;
-import io.gq.partition.content.ContentTable;
+import io.gq.partition.content.RecordIds;
+import io.gq.partition.level2.ContentTable;
 import io.gq.partition.producer.AppendedBatch;
 import io.gq.partition.producer.ProducerState;
 import io.gq.partition.producer.ProducerStateTable;
@@ -115,7 +117,10 @@ final class AppendSession {
         if (batch.content() != null) {
             contents.put(batch.content(), batch);
         }
-        batch.ids().forEach(id -> contents.put(id.content(), batch));
+        for (RecordIds.Id id : batch.ids()) {
+            contents.put(id.content(), batch);
+            contents.put(id.level2Content(), batch);
+        }
         if (batch.header().hasProducerId()) {
             producers
                     .computeIfAbsent(batch.header().producerId(), id -> new ArrayDeque<>(2))
@@ -130,7 +135,7 @@ final class AppendSession {
 
     /** Puts what waits together to the next entry; null where nothing waits. */
     @Nullable
-    ProposedEntry next(AppenderConfig config, long nowMs, PartitionConfig settings, ContentTable taken) {
+    ProposedEntry next(AppenderConfig config, long nowMs, PartitionStateMachine machine) {
         List<WaitingBatch> batches = new ArrayList<>();
         long entryBytes = 0;
         int commandBytes = 0;
@@ -152,7 +157,13 @@ final class AppendSession {
         waitingBytes -= entryBytes;
         lastTimestampMs = Math.max(lastTimestampMs, nowMs);
         ProposedEntry entry = new ProposedEntry(
-                this, batches, baseOffset, lastTimestampMs, settings, forgetBeforeMs(settings, taken));
+                this,
+                batches,
+                baseOffset,
+                lastTimestampMs,
+                machine.config(),
+                machine.level3(),
+                forgetBeforeMs(machine.config(), machine.level2Contents()));
         inFlight.add(entry);
         return entry;
     }
@@ -184,7 +195,10 @@ final class AppendSession {
         if (batch.content() != null) {
             contents.remove(batch.content(), batch);
         }
-        batch.ids().forEach(id -> contents.remove(id.content(), batch));
+        for (RecordIds.Id id : batch.ids()) {
+            contents.remove(id.content(), batch);
+            contents.remove(id.level2Content(), batch);
+        }
         if (batch.header().hasProducerId()) {
             long id = batch.header().producerId();
             Deque<WaitingBatch> ofProducer = producers.get(id);

@@ -2,6 +2,8 @@ package io.gq.partition.append;
 
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.QueueId;
+import io.gq.core.queue.LetterId;
 import io.gq.core.record.RecordBatch;
 import io.gq.core.replication.Leadership;
 import io.gq.core.replication.Outcome;
@@ -10,16 +12,16 @@ import io.gq.partition.LeadershipListener;
 import io.gq.partition.PartitionMetrics;
 import io.gq.partition.PartitionStateMachine;
 import io.gq.partition.content.Content;
+import io.gq.partition.content.IdChanges;
 import io.gq.partition.content.RecordIds;
 import io.gq.partition.delay.Delays;
 import io.gq.partition.delay.TimedBatch;
+import io.gq.partition.producer.AppendedBatch;
 import io.gq.partition.producer.SequenceCheck;
 import java.nio.ByteBuffer;
 import java.time.InstantSource;
-import java.util.HashSet;
 import java.util.List;
-import java.util.OptionalLong;
-import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +38,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class PartitionAppender implements AutoCloseable {
 
+    /** The limit for dead letters and redriven records: the largest limit that a topic can have, plus room for the broker's headers. */
+    public static final int BROKER_BATCH_BYTES_MAX = (2 << 20) - (32 << 10);
+
     private static final Logger LOG = LoggerFactory.getLogger(PartitionAppender.class);
 
     private final PartitionStateMachine machine;
@@ -43,6 +48,7 @@ public final class PartitionAppender implements AutoCloseable {
     private final AppenderConfig config;
     private final InstantSource clock;
     private final PartitionMetrics metrics;
+    private final Deduplication deduplication;
     private final Runnable unsubscribe;
 
     private final Object lock = new Object();
@@ -61,6 +67,7 @@ public final class PartitionAppender implements AutoCloseable {
         this.config = config;
         this.clock = clock;
         this.metrics = metrics;
+        this.deduplication = new Deduplication(machine, clock);
         this.unsubscribe = machine.onLeadership(new LeadershipListener() {
             @Override
             public void leadershipChanged() {
@@ -95,11 +102,46 @@ public final class PartitionAppender implements AutoCloseable {
         }
         RecordBatch header = RecordBatch.at(batch, batch.position());
         List<RecordIds.Id> ids = RecordIds.in(header);
-        if (ids.isEmpty()) {
-            return new WaitingBatch(batch, Content.of(header), List.of());
+        return new WaitingBatch(batch, ids.isEmpty() ? Content.of(header) : null, ids);
+    }
+
+    /**
+     * Appends a dead letter unless it is already in the log, in which case the response has its offset. Needs feature level 3.
+     *
+     * @param batch without a producer id; exempt from the topic's size limit and deduplication
+     * @param level2ProducerId under which a broker may have appended the same letter before the upgrade
+     */
+    public CompletableFuture<Appended> appendDeadLetter(ByteBuffer batch, UUID identity, long level2ProducerId) {
+        AppendedBatch earlier = SequenceCheck.check(machine.producers().find(level2ProducerId), (short) 0, 0, 0)
+                .duplicate();
+        if (earlier != null) {
+            return CompletableFuture.completedFuture(
+                    new Appended(earlier.baseOffset(), machine.leaderTerm(), true, Appended.NO_TIME));
         }
-        boolean single = header.lastOffsetDelta() == 0 && !ids.get(0).again();
-        return single ? new WaitingBatch(batch, ids.get(0).content(), List.of()) : new WaitingBatch(batch, null, ids);
+        Content content = new Content(identity.getMostSignificantBits(), identity.getLeastSignificantBits());
+        return append(WaitingBatch.deadLetter(batch, content), () -> checkBrokerBatch(batch));
+    }
+
+    /**
+     * Appends the record of a dead letter for one queue. Needs feature level 3.
+     *
+     * @param batch one record, without a producer id
+     * @return whether the letter was still dead when the entry was applied; if not, no queue delivers the record
+     */
+    public CompletableFuture<Boolean> redrive(ByteBuffer batch, QueueId queue, LetterId letter) {
+        List<RecordIds.Id> ids = compares() ? RecordIds.in(RecordBatch.at(batch, batch.position())) : List.of();
+        var redrive = new IdChanges.Redrive(
+                queue, letter, ids.isEmpty() ? null : ids.get(0).content());
+        return append(WaitingBatch.redriven(batch, redrive), () -> checkBrokerBatch(batch))
+                .thenApply(appended ->
+                        machine.contents().nextDelivered(queue, appended.baseOffset()) == appended.baseOffset());
+    }
+
+    private void checkBrokerBatch(ByteBuffer batch) {
+        if (!machine.level3()) {
+            throw new BrokerException(ErrorCode.NOT_READY, "This broker has not seen the finalized upgrade yet.");
+        }
+        checkSize(batch.remaining(), BROKER_BATCH_BYTES_MAX);
     }
 
     private boolean compares() {
@@ -130,7 +172,10 @@ public final class PartitionAppender implements AutoCloseable {
     }
 
     private void checkSize(int bytes) {
-        int max = machine.config().batchBytesMax();
+        checkSize(bytes, machine.config().batchBytesMax());
+    }
+
+    private static void checkSize(int bytes, int max) {
         if (bytes > max) {
             throw new BrokerException(
                     ErrorCode.MESSAGE_TOO_LARGE, "batchBytes: " + bytes + " (expected: <= " + max + ")");
@@ -178,9 +223,8 @@ public final class PartitionAppender implements AutoCloseable {
             SequenceCheck.Verdict verdict = s.check(batch, machine.producers());
             if (verdict.duplicate() != null) {
                 metrics.duplicate();
-                long offset =
-                        original(batch.content()).orElse(verdict.duplicate().baseOffset());
-                return CompletableFuture.completedFuture(new Appended(offset, s.term(), true, Appended.NO_TIME));
+                return CompletableFuture.completedFuture(
+                        deduplication.retried(batch, verdict.duplicate().baseOffset(), s.term()));
             }
             check.run();
             if (verdict.error() != null) {
@@ -196,42 +240,13 @@ public final class PartitionAppender implements AutoCloseable {
                     "the partition's append queue is full: " + (s.bytes() + bytes) + " bytes would exceed the limit of "
                             + config.waitingBytesMax());
         }
-        WaitingBatch accepted = unrepeated(s, batch);
+        WaitingBatch accepted = deduplication.filter(s, batch);
+        if (accepted.isEmptied()) {
+            metrics.duplicate();
+        }
         CompletableFuture<Appended> future = accepted.await(false);
         s.add(accepted);
         return future;
-    }
-
-    /** The batch, or what is left of it if its records are in the log already or on their way. */
-    private WaitingBatch unrepeated(AppendSession s, WaitingBatch batch) {
-        Content content = batch.content();
-        if (content == null) {
-            Set<Content> own = new HashSet<>();
-            batch.keepIds(id -> !id.content().equals(Content.REPEATED)
-                    && (id.again()
-                            || (own.add(id.content())
-                                    && s.withContent(id.content()) == null
-                                    && original(id.content()).isEmpty())));
-            return batch;
-        }
-        WaitingBatch first = s.withContent(content);
-        OptionalLong taken = first == null ? original(content) : OptionalLong.empty();
-        if (first == null && taken.isEmpty()) {
-            return batch;
-        }
-        metrics.duplicate();
-        return batch.repeating(first == null ? taken::getAsLong : first::placedAt);
-    }
-
-    /** Where the same records stand; nowhere if they left the log: then they are wanted again. */
-    private OptionalLong original(@Nullable Content content) {
-        if (content == null) {
-            return OptionalLong.empty();
-        }
-        long nowMs = Math.max(machine.lastTimestampMs(), clock.millis());
-        OptionalLong taken =
-                machine.contents().find(content, nowMs - machine.config().deduplicationMs());
-        return taken.isPresent() && taken.getAsLong() < machine.logStartOffset() ? OptionalLong.empty() : taken;
     }
 
     /** Proposes what waits. One thread at a time, without the lock, for the group takes locks of its own. */
@@ -244,7 +259,7 @@ public final class PartitionAppender implements AutoCloseable {
                 if (proposing || s == null || s.isBroken() || !s.isDue(config)) {
                     return;
                 }
-                entry = s.next(config, clock.millis(), machine.config(), machine.contents());
+                entry = s.next(config, clock.millis(), machine);
                 if (entry == null) {
                     return;
                 }

@@ -5,9 +5,7 @@ import io.gq.partition.CommandCodec;
 import io.gq.partition.PartitionCommand;
 import io.gq.partition.PartitionConfig;
 import io.gq.partition.TimestampType;
-import io.gq.partition.content.Content;
 import io.gq.partition.content.Contents;
-import io.gq.partition.content.RecordIds;
 import io.gq.partition.delay.DelayedBatch;
 import io.gq.partition.delay.Delays;
 import java.nio.ByteBuffer;
@@ -27,6 +25,7 @@ final class ProposedEntry {
     private final long timestampMs;
     private final boolean logAppendTime;
     private final int producersMax;
+    private final boolean level3;
     private final long forgetBeforeMs;
 
     ProposedEntry(
@@ -35,6 +34,7 @@ final class ProposedEntry {
             long baseOffset,
             long timestampMs,
             PartitionConfig settings,
+            boolean level3,
             long forgetBeforeMs) {
         this.session = session;
         this.batches = batches;
@@ -42,6 +42,7 @@ final class ProposedEntry {
         this.timestampMs = timestampMs;
         this.logAppendTime = settings.timestampType() == TimestampType.APPEND;
         this.producersMax = settings.producersMax();
+        this.level3 = level3;
         this.forgetBeforeMs = forgetBeforeMs;
     }
 
@@ -65,21 +66,12 @@ final class ProposedEntry {
         List<BatchDescriptor> descriptors = new ArrayList<>(batches.size());
         List<DelayedBatch> ended = new ArrayList<>();
         List<DelayedBatch> begun = new ArrayList<>();
-        List<Contents.Placed> contents = new ArrayList<>();
+
         long offset = baseOffset;
         int bytes = 0;
         for (WaitingBatch batch : batches) {
             descriptors.add(batch.assign(offset, session.term(), logAppendTime ? timestampMs : Appended.NO_TIME));
             batch.changes(offset, ended, begun);
-            if (batch.content() != null) {
-                contents.add(new Contents.Placed(offset, batch.content()));
-            }
-            for (RecordIds.Id id : batch.ids()) {
-                contents.add(new Contents.Placed(offset + id.offset(), id.content()));
-            }
-            for (long repeated : batch.repeats()) {
-                contents.add(new Contents.Placed(offset + repeated, Content.REPEATED));
-            }
             offset += batch.offsets();
             bytes += batch.sizeInBytes();
         }
@@ -95,9 +87,10 @@ final class ProposedEntry {
                 (int) crc.getValue(),
                 producersMax,
                 descriptors);
-        if (!ended.isEmpty() || !begun.isEmpty() || !contents.isEmpty()) {
-            append = append.with(new Delays(ended, begun), new Contents(forgetBeforeMs, contents));
-        }
+        Delays delays = new Delays(ended, begun);
+        append = level3
+                ? append.with(delays, EntryIds.changes(batches))
+                : append.with(delays, new Contents(forgetBeforeMs, EntryIds.level2Contents(batches)));
         return bytes > inlineBytesMax
                 ? new Encoded(CommandCodec.encode(append), payload)
                 : new Encoded(CommandCodec.encode(append.inline(payload)), INLINE.duplicate());

@@ -5,6 +5,7 @@ import io.gq.core.record.RecordBatches;
 import io.gq.partition.BatchDescriptor;
 import io.gq.partition.content.Content;
 import io.gq.partition.content.Contents;
+import io.gq.partition.content.IdChanges;
 import io.gq.partition.content.RecordIds;
 import io.gq.partition.delay.DelayedBatch;
 import io.gq.partition.delay.Delays;
@@ -23,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 /** A batch on its way, and who waits for it: its producer, and whoever sent it again meanwhile. Guarded by the appender's lock. */
 final class WaitingBatch {
 
-    private static final int BATCH_BYTES = 32;
-    private static final int DELAY_BYTES = 20;
+    private static final int BATCH_BYTES = 42;
+    private static final int DELAY_BYTES = 30;
 
     private final ByteBuffer bytes;
     private final RecordBatch header;
@@ -40,6 +41,8 @@ final class WaitingBatch {
     /** Where the records stand that it repeats, if it does. */
     private final @Nullable LongSupplier original;
 
+    private boolean deadLetter;
+    private IdChanges.@Nullable Redrive redrive;
     private long placedAt = -1;
     private final List<Waiter> waiters = new ArrayList<>(1);
 
@@ -83,9 +86,43 @@ final class WaitingBatch {
         this.offsets = count;
     }
 
-    /** The same without its records, which stand elsewhere: the producer's numbers go on. */
+    /** A dead letter, which is appended once per identity. */
+    static WaitingBatch deadLetter(ByteBuffer bytes, Content identity) {
+        WaitingBatch batch = new WaitingBatch(bytes, identity, List.of());
+        batch.deadLetter = true;
+        return batch;
+    }
+
+    /** A dead letter that returns to its queue. */
+    static WaitingBatch redriven(ByteBuffer bytes, IdChanges.Redrive redrive) {
+        WaitingBatch batch = new WaitingBatch(bytes, null, List.of());
+        batch.redrive = redrive;
+        return batch;
+    }
+
+    /** Returns the batch without its records, which are already in the log. It still advances the producer's sequence. */
     WaitingBatch repeating(LongSupplier where) {
-        return new WaitingBatch(RecordBatches.emptied(bytes), List.of(), Delays.NONE, null, List.of(), where);
+        WaitingBatch emptied =
+                new WaitingBatch(RecordBatches.emptied(bytes), List.of(), Delays.NONE, null, List.of(), where);
+        emptied.repeats = ids.stream().map(RecordIds.Id::offset).toList();
+        return emptied;
+    }
+
+    boolean isEmptied() {
+        return original != null;
+    }
+
+    boolean isDeadLetter() {
+        return deadLetter;
+    }
+
+    /** Whether it is one record that changes no delay, so that it can be emptied if it is a duplicate. */
+    boolean isSingleRecord() {
+        return offsets == 1 && !header.control() && delivered.isEmpty();
+    }
+
+    IdChanges.@Nullable Redrive redrive() {
+        return redrive;
     }
 
     @Nullable
@@ -101,7 +138,10 @@ final class WaitingBatch {
     int commandBytes() {
         int places = ids.size() + repeats.size() + (content == null ? 0 : 1);
         int delays = waits.size() + delivered.ended().size() + delivered.begun().size();
-        return BATCH_BYTES + places * Contents.PLACED_BYTES + delays * DELAY_BYTES;
+        return BATCH_BYTES
+                + places * Contents.PLACED_BYTES
+                + delays * DELAY_BYTES
+                + (redrive == null ? 0 : IdChanges.REDRIVE_BYTES);
     }
 
     List<Long> repeats() {
@@ -196,8 +236,9 @@ final class WaitingBatch {
     /** Once, without the lock, when nobody can begin to wait any more. */
     void complete(long baseOffset, long term, long logAppendTimeMs) {
         long told = original == null ? baseOffset : original.getAsLong();
+        List<Integer> known = repeats.stream().map(Long::intValue).toList();
         for (Waiter w : waiters) {
-            w.future.complete(new Appended(told, term, w.duplicate || original != null, logAppendTimeMs));
+            w.future.complete(new Appended(told, term, w.duplicate || original != null, logAppendTimeMs, known));
         }
     }
 

@@ -3,6 +3,8 @@ package io.gq.partition.content;
 import io.gq.core.record.Record;
 import io.gq.core.record.RecordBatch;
 import io.gq.core.record.RecordHeader;
+import io.gq.partition.table.Decoder;
+import io.gq.partition.table.Encoder;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -41,6 +43,22 @@ public record Content(long high, long low) {
         digest.update(id.duplicate());
         ByteBuffer hash = ByteBuffer.wrap(digest.digest());
         return new Content(hash.getLong(), hash.getLong());
+    }
+
+    /** Derives the identity of a job from the hash of its id. The high half stays, so that jobs can be found by id alone. */
+    public Content withKey(@Nullable ByteBuffer key) {
+        MessageDigest digest = sha256();
+        digest.update(encode(new Encoder()).toArray());
+        add(digest, key);
+        return new Content(high, ByteBuffer.wrap(digest.digest()).getLong());
+    }
+
+    Encoder encode(Encoder out) {
+        return out.i64(high).i64(low);
+    }
+
+    static Content decode(Decoder in) {
+        return new Content(in.i64(), in.i64());
     }
 
     private static void add(MessageDigest digest, @Nullable ByteBuffer bytes) {

@@ -8,21 +8,41 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The ids that records have of their own ({@link BrokerHeaders#ID}). Each stands for its record as a {@link Content} does. */
+/** Reads the identities of records that have an id ({@link BrokerHeaders#ID}). */
 public final class RecordIds {
 
-    /** In one batch: each stands beside the payload, where Raft takes 256 KB. */
+    /** The limit for one batch: every id is part of the command, which Raft limits to 256 KB. */
     public static final int MAX = 8_000;
 
     private RecordIds() {}
 
+    /** What happens if the identity is already known. */
+    public enum Mode {
+        /** The record is a duplicate. */
+        NEW,
+        /** The record replaces the job if that was cancelled. */
+        REPLACE,
+        /** The record replaces the job if that is dead. Clients of version 0.2.0 redrive this way. */
+        REDRIVE,
+        /** The record is the same job at a new offset, because its delay has ended. */
+        MOVE,
+        /** The record is a duplicate even if the identity has expired. */
+        DUPLICATE
+    }
+
     /**
      * @param offset counted from the first record of its batch
-     * @param again it stands for the new record from now on, though there was one before
+     * @param content the hash of key and id
+     * @param level2Content the hash of the id alone, which identifies the record at feature level 2
      */
-    public record Id(long offset, Content content, boolean again) {}
+    public record Id(long offset, Content content, Content level2Content, Mode mode) {
 
-    /** Those of a batch that was checked. */
+        public Id withMode(Mode newMode) {
+            return new Id(offset, content, level2Content, newMode);
+        }
+    }
+
+    /** Returns the identities in a validated batch. */
     public static List<Id> in(RecordBatch batch) {
         if (!batch.asks()) {
             return List.of();
@@ -35,16 +55,21 @@ public final class RecordIds {
         return ids;
     }
 
-    /** Adds the record's id, if it has one. */
+    /** Adds the record's identity, if it has an id. */
     public static void add(long offset, Record record, List<Id> ids) {
         ByteBuffer id = null;
-        boolean again = false;
+        Mode mode = Mode.NEW;
         for (RecordHeader header : record.headers()) {
-            id = header.key().equals(BrokerHeaders.ID) ? header.value() : id;
-            again |= header.key().equals(BrokerHeaders.REDRIVEN);
+            switch (header.key()) {
+                case BrokerHeaders.ID -> id = header.value();
+                case BrokerHeaders.REDRIVEN -> mode = Mode.REDRIVE;
+                case BrokerHeaders.REPLACE -> mode = mode == Mode.NEW ? Mode.REPLACE : mode;
+                default -> {}
+            }
         }
         if (id != null) {
-            ids.add(new Id(offset, Content.ofId(id), again));
+            Content ofId = Content.ofId(id);
+            ids.add(new Id(offset, ofId.withKey(record.key()), ofId, mode));
         }
     }
 }

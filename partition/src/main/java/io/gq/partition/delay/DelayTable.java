@@ -109,6 +109,16 @@ public final class DelayTable implements PartitionTable {
         return Optional.ofNullable(index.find(new DelayedBatch(dueMs, offset, 1)));
     }
 
+    /** Whether the per-record index holds the record with this offset. */
+    public boolean waiting(long offset) {
+        return false;
+    }
+
+    /** Whether batches of feature level 2 remain. */
+    public boolean migrating() {
+        return records() > 0;
+    }
+
     public synchronized boolean cancelled(long offset) {
         return cancelled.contains(offset);
     }

@@ -9,8 +9,7 @@ import io.gq.core.record.RecordBatch;
 import io.gq.core.record.RecordBatchBuilder;
 import io.gq.core.record.RecordHeader;
 import io.gq.core.record.Repeat;
-import io.gq.partition.content.Content;
-import io.gq.partition.content.ContentTable;
+import io.gq.partition.content.KnownIds;
 import io.gq.partition.content.RecordIds;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -96,7 +95,7 @@ record DueRecords(ByteBuffer batches, List<DelayedBatch> waits, List<Delayed> re
     }
 
     /** As they enter the log. An id goes with the record that it stood for while that one waited. */
-    TimedBatch entering(ContentTable known) {
+    TimedBatch entering(KnownIds known) {
         List<RecordIds.Id> ids = new ArrayList<>();
         for (int i = 0; i < ready.size(); i++) {
             Record record = ready.get(i).record();
@@ -104,10 +103,11 @@ record DueRecords(ByteBuffer batches, List<DelayedBatch> waits, List<Delayed> re
             RecordIds.add(i, record, own);
             // of a batch that has more, the others are forgotten
             for (RecordIds.Id id : ids.size() < RecordIds.MAX ? own : List.<RecordIds.Id>of()) {
+                KnownIds.Holder holder = known.holder(id);
                 if (known.repeats(record.offset())) {
-                    ids.add(new RecordIds.Id(i, Content.REPEATED, false));
-                } else if (known.find(id.content(), Long.MIN_VALUE).orElse(record.offset()) == record.offset()) {
-                    ids.add(new RecordIds.Id(i, id.content(), true));
+                    ids.add(id.withMode(RecordIds.Mode.DUPLICATE));
+                } else if (holder == null || holder.offset() == record.offset()) {
+                    ids.add(id.withMode(RecordIds.Mode.MOVE));
                 }
             }
         }

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Reads the records that wait: which they are stands in the table, what they are in the log. */
-record WaitingRecords(PartitionView log, DelayTable table) {
+public record WaitingRecords(PartitionView log, DelayTable table) {
 
     static final Comparator<Delayed> ORDER = Comparator.comparingLong(Delayed::dueMs)
             .thenComparingLong(delayed -> delayed.record().offset());
@@ -40,6 +40,23 @@ record WaitingRecords(PartitionView log, DelayTable table) {
         }
         waiting.sort(ORDER);
         return List.copyOf(waiting.subList(0, Math.min(max, waiting.size())));
+    }
+
+    /** Returns the record that waits under this offset. */
+    public Optional<Delayed> find(long offset) {
+        return fromOffset(offset, 1).stream()
+                .filter(delayed -> delayed.record().offset() == offset)
+                .findFirst();
+    }
+
+    /** Returns waiting records in offset order; fewer than {@code max} only if there are no more. */
+    public List<Delayed> fromOffset(long offset, int max) {
+        return table.due(Long.MAX_VALUE, Integer.MAX_VALUE).stream()
+                .sorted(Comparator.comparingLong(DelayedBatch::offset))
+                .flatMap(batch -> left(read(batch.offset()), batch).stream())
+                .filter(delayed -> delayed.record().offset() >= offset)
+                .limit(max)
+                .toList();
     }
 
     /** Those of a batch that still wait. */

@@ -6,6 +6,7 @@ import io.gq.core.record.DelayedRecords;
 import io.gq.core.record.RecordBatch;
 import io.gq.partition.PartitionStateMachine;
 import io.gq.partition.content.Content;
+import io.gq.partition.content.KnownIds;
 import io.gq.partition.delay.DelayedBatch;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -41,7 +42,9 @@ final class Jobs {
 
     /** Empty if the partition has none with this id, or has forgotten it. */
     Optional<Job> find(String id) {
-        OptionalLong offset = machine.contents().find(Content.ofId(StandardCharsets.UTF_8.encode(id)), Long.MIN_VALUE);
+        OptionalLong offset = machine.contents().holders(Content.ofId(StandardCharsets.UTF_8.encode(id)), 1).stream()
+                .mapToLong(KnownIds.Holder::offset)
+                .max();
         return offset.isEmpty() || offset.getAsLong() < machine.logStartOffset()
                 ? Optional.empty()
                 : Optional.of(job(id, offset.getAsLong()));

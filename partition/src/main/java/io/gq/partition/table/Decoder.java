@@ -1,6 +1,8 @@
 package io.gq.partition.table;
 
+import io.gq.core.TopicId;
 import io.gq.core.UnsupportedVersionException;
+import io.gq.core.queue.LetterId;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -53,6 +55,10 @@ public final class Decoder {
 
     public UUID uuid() {
         return new UUID(in.getLong(), in.getLong());
+    }
+
+    public LetterId letter() {
+        return new LetterId(new TopicId(uuid()), i32(), i64());
     }
 
     public String text() {

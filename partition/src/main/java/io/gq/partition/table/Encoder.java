@@ -1,5 +1,6 @@
 package io.gq.partition.table;
 
+import io.gq.core.queue.LetterId;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collection;
@@ -42,6 +43,10 @@ public final class Encoder {
 
     public Encoder uuid(UUID value) {
         return i64(value.getMostSignificantBits()).i64(value.getLeastSignificantBits());
+    }
+
+    public Encoder letter(LetterId id) {
+        return uuid(id.topic().value()).i32(id.partition()).i64(id.offset());
     }
 
     /** Writes the length as u16, then UTF-8. */

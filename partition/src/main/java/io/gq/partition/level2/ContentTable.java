@@ -1,19 +1,28 @@
-package io.gq.partition.content;
+package io.gq.partition.level2;
 
 import io.gq.core.GroupId;
+import io.gq.core.QueueId;
 import io.gq.core.UnsupportedVersionException;
 import io.gq.core.store.StateStore;
+import io.gq.partition.content.Content;
+import io.gq.partition.content.Contents;
+import io.gq.partition.content.IdTable;
+import io.gq.partition.content.KnownIds;
+import io.gq.partition.content.RecordIds;
 import io.gq.partition.table.PartitionTable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Rows, in the order of offsets, so that they are read and written in theirs: {@code h} offset i64: version u8, high i64, low i64, timeMs i64. A range of
  * {@link Repeats} has its end in place of {@code high}, and -1 in place of the time. In snapshots the same, key before value.
  */
-public final class ContentTable implements PartitionTable {
+public final class ContentTable implements PartitionTable, KnownIds {
 
     private static final byte LETTER = 'h';
     private static final byte VERSION = 1;
@@ -37,16 +46,13 @@ public final class ContentTable implements PartitionTable {
 
     private final GroupId group;
     private final StateStore store;
-    private final LinkedHashMap<Content, Seen> contents = new LinkedHashMap<>(); // guarded by this
+    private final LinkedHashMap<Content, Holder> contents = new LinkedHashMap<>(); // guarded by this
     /** Offsets with rows to be written or deleted, and whose they are or were. */
     private Map<Long, Content> changed = new HashMap<>(); // guarded by this
 
     private Map<Long, Content> saved = Map.of(); // guarded by this
     private final Repeats repeats = new Repeats(); // guarded by this
     private Set<Long> repeatsSaved = Set.of(); // guarded by this
-
-    /** @param timeMs of the entry that brought it */
-    private record Seen(long offset, long timeMs) {}
 
     public ContentTable(GroupId group, StateStore store) {
         this.group = group;
@@ -58,8 +64,8 @@ public final class ContentTable implements PartitionTable {
         if (taken.isEmpty()) {
             return;
         }
-        for (Iterator<Map.Entry<Content, Seen>> all = contents.entrySet().iterator(); all.hasNext(); ) {
-            Map.Entry<Content, Seen> oldest = all.next();
+        for (Iterator<Map.Entry<Content, Holder>> all = contents.entrySet().iterator(); all.hasNext(); ) {
+            Map.Entry<Content, Holder> oldest = all.next();
             if (oldest.getValue().timeMs() >= taken.forgetBeforeMs()) {
                 break;
             }
@@ -76,21 +82,63 @@ public final class ContentTable implements PartitionTable {
     }
 
     private void take(long offset, Content content, long timeMs) {
-        Seen before = contents.remove(content);
+        Holder before = contents.remove(content);
         if (before != null) {
             changed.put(before.offset(), content);
         }
-        contents.put(content, new Seen(offset, timeMs));
+        contents.put(content, new Holder(offset, timeMs));
         changed.put(offset, content);
     }
 
-    /** Where the content was taken, if that was not earlier than the time. */
-    public synchronized OptionalLong find(Content content, long notBeforeMs) {
-        Seen seen = contents.get(content);
-        return seen == null || seen.timeMs() < notBeforeMs ? OptionalLong.empty() : OptionalLong.of(seen.offset());
+    @Override
+    public synchronized @Nullable Holder holder(Content content) {
+        return contents.get(content);
     }
 
-    /** Whether the record repeats another one with its id. */
+    @Override
+    public @Nullable Holder holder(RecordIds.Id id) {
+        return holder(id.level2Content());
+    }
+
+    @Override
+    public List<Holder> holders(Content id, int max) {
+        return Stream.ofNullable(holder(id)).toList();
+    }
+
+    @Override
+    public synchronized long nextDelivered(QueueId queue, long offset) {
+        return repeats.has(offset) ? repeats.ranges().floorEntry(offset).getValue() : offset;
+    }
+
+    @Override
+    public synchronized long nextSkipped(long offset) {
+        return repeats.has(offset)
+                ? offset
+                : Objects.requireNonNullElse(repeats.ranges().ceilingKey(offset), Long.MAX_VALUE);
+    }
+
+    @Override
+    public synchronized long skippedFrom(long offset) {
+        return repeats.ranges().tailMap(offset).entrySet().stream()
+                .mapToLong(range -> range.getValue() - range.getKey())
+                .sum();
+    }
+
+    /** Moves all rows to the level-3 table; returns whether there were any identities. */
+    public synchronized boolean moveTo(IdTable ids) {
+        Map<Long, List<Contents.Placed>> byTime = new TreeMap<>();
+        contents.forEach((content, holder) -> byTime.computeIfAbsent(holder.timeMs(), timeMs -> new ArrayList<>())
+                .add(new Contents.Placed(holder.offset(), content)));
+        byTime.forEach((timeMs, placed) -> {
+            placed.sort(Comparator.comparingLong(Contents.Placed::offset));
+            ids.adopt(placed, timeMs);
+        });
+        repeats.ranges().forEach(ids::adoptDuplicates);
+        replace(List.of());
+        return !byTime.isEmpty();
+    }
+
+    @Override
     public synchronized boolean repeats(long offset) {
         return repeats.has(offset);
     }
@@ -107,7 +155,7 @@ public final class ContentTable implements PartitionTable {
         return contents.values().stream()
                 .skip(CONTENTS_MAX / 8)
                 .findFirst()
-                .map(Seen::timeMs)
+                .map(Holder::timeMs)
                 .orElse(Long.MIN_VALUE);
     }
 
@@ -137,7 +185,7 @@ public final class ContentTable implements PartitionTable {
         if (timeMs == REPEATS) {
             repeats.put(offset, high);
         } else {
-            contents.put(new Content(high, low), new Seen(offset, timeMs));
+            contents.put(new Content(high, low), new Holder(offset, timeMs));
         }
     }
 
@@ -153,7 +201,7 @@ public final class ContentTable implements PartitionTable {
         saved = changed;
         changed = new HashMap<>();
         saved.forEach((offset, content) -> {
-            Seen seen = contents.get(content);
+            Holder seen = contents.get(content);
             boolean there = seen != null && seen.offset() == offset;
             save(batch, offset, there ? value(content, seen.timeMs()) : null);
         });
@@ -197,7 +245,7 @@ public final class ContentTable implements PartitionTable {
     public synchronized Iterator<ByteBuffer> snapshot() {
         List<ByteBuffer> frames = new ArrayList<>();
         ByteBuffer frame = ByteBuffer.allocate(ROWS_PER_FRAME * ROW_BYTES);
-        for (Map.Entry<Content, Seen> one : contents.entrySet()) {
+        for (Map.Entry<Content, Holder> one : contents.entrySet()) {
             frame = add(
                     frame,
                     one.getValue().offset(),

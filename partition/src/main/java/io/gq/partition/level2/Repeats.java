@@ -1,4 +1,4 @@
-package io.gq.partition.content;
+package io.gq.partition.level2;
 
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,0 +1,131 @@
+package io.gq.partition.append;
+
+import io.gq.core.BrokerException;
+import io.gq.core.record.DelayedRecords;
+import io.gq.core.record.Record;
+import io.gq.core.record.RecordBatch;
+import io.gq.core.record.RecordBatches;
+import io.gq.core.replication.ReplicatedGroup;
+import io.gq.partition.CommandCodec;
+import io.gq.partition.PartitionCommand;
+import io.gq.partition.PartitionStateMachine;
+import io.gq.partition.content.IdCommand;
+import io.gq.partition.content.IdTable;
+import io.gq.partition.content.RecordIds;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Proposes the entries that sweep a partition's {@link IdTable} and migrate it from feature level 2, one at a time. Thread-safe. */
+public final class IdMaintenance {
+
+    private static final Logger LOG = LoggerFactory.getLogger(IdMaintenance.class);
+
+    /** Keeps a short window from causing constant rechecks of a large backlog. */
+    private static final long RECHECK_MS_MIN = Duration.ofHours(1).toMillis();
+
+    private static final int BACKFILL_IDS_MAX = 4_000;
+    private static final int BACKFILL_BYTES = 4 << 20;
+
+    private final PartitionStateMachine machine;
+    private final ReplicatedGroup group;
+    private final AtomicBoolean busy = new AtomicBoolean();
+
+    public IdMaintenance(PartitionStateMachine machine, ReplicatedGroup group) {
+        this.machine = machine;
+        this.group = group;
+    }
+
+    /**
+     * Starts the work that is due, if this replica leads. May read the disk.
+     *
+     * @param now the wall time that the brokers agree on; nothing expires without one
+     * @param executor continues after each entry
+     */
+    public void run(OptionalLong now, Executor executor) {
+        if (machine.leaderTerm() != PartitionStateMachine.NOT_LEADING
+                && machine.level3()
+                && busy.compareAndSet(false, true)) {
+            step(now, executor);
+        }
+    }
+
+    private void step(OptionalLong now, Executor executor) {
+        boolean proposed = false;
+        try {
+            IdCommand command = next(now);
+            if (command != null) {
+                var unused = group.propose(
+                                CommandCodec.encode(
+                                        new PartitionCommand.Ids(Math.max(0, machine.lastTimestampMs()), command)),
+                                null)
+                        .whenComplete((outcome, failure) -> {
+                            if (failure == null && outcome.accepted()) {
+                                executor.execute(() -> step(now, executor));
+                            } else {
+                                busy.set(false);
+                            }
+                        });
+                proposed = true;
+            }
+        } catch (BrokerException e) {
+            LOG.debug("id maintenance postponed group={} cause={}", machine.group(), e.toString());
+        } finally {
+            if (!proposed) {
+                busy.set(false);
+            }
+        }
+    }
+
+    private @Nullable IdCommand next(OptionalLong now) {
+        if (!machine.upgraded()) {
+            // Any level-3 command upgrades the partition.
+            return machine.config().deduplicationMs() > 0 ? new IdCommand.Backfill(0, List.of()) : null;
+        }
+        if (machine.delays().migrating()) {
+            return null; // which delayed jobs are still open is not known yet
+        }
+        OptionalLong from = machine.ids().backfillFrom();
+        if (from.isPresent()) {
+            return backfill(Math.max(from.getAsLong(), machine.logStartOffset()));
+        }
+        long windowMs = machine.config().deduplicationMs();
+        long beforeMs = now.orElse(0) - windowMs;
+        return machine.ids().needsSweep(beforeMs, machine.logStartOffset())
+                ? new IdCommand.Sweep(beforeMs, beforeMs + Math.max(windowMs, RECHECK_MS_MIN))
+                : null;
+    }
+
+    private IdCommand backfill(long from) {
+        List<RecordIds.Id> ids = new ArrayList<>();
+        long to = from;
+        for (RecordBatch batch :
+                RecordBatches.in(machine.read(from, BACKFILL_BYTES).batches())) {
+            for (Record record : records(batch)) {
+                if (ids.size() == BACKFILL_IDS_MAX) {
+                    return new IdCommand.Backfill(record.offset(), ids);
+                }
+                if (record.offset() >= from) {
+                    RecordIds.add(record.offset(), record, ids);
+                }
+            }
+            to = batch.nextOffset();
+        }
+        return new IdCommand.Backfill(to, ids);
+    }
+
+    private static Iterable<Record> records(RecordBatch batch) {
+        if (batch.delayed()) {
+            return DelayedRecords.in(batch).stream()
+                    .map(DelayedRecords.Delayed::record)
+                    .toList();
+        }
+        return batch.asks() && !batch.control() ? batch.records() : List.of();
+    }
+}
