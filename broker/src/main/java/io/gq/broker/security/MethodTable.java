@@ -45,6 +45,10 @@ public final class MethodTable {
             "gq.v1.Queues/Depth",
             "gq.v1.Queues/Jobs",
             "gq.v1.Schedules/List",
+            "gq.v1.Schedules/Put",
+            "gq.v1.Schedules/Delete",
+            "gq.v1.Schedules/DeliverNow",
+            "gq.v1.Schedules/CancelByKey",
             "gq.v1.Schedules/Cancel");
 
     private static final List<String> OPERATE = List.of(

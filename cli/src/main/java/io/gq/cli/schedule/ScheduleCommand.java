@@ -1,97 +1,99 @@
 package io.gq.cli.schedule;
 
 import io.gq.cli.support.ClientCommand;
+import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
-import io.gq.cli.support.Table;
+import io.gq.cli.support.Subject;
 import io.gq.cli.support.Terminal;
 import io.gq.cli.support.UsageException;
-import io.gq.cli.support.Values;
 import io.gq.client.GqClient;
 import io.gq.client.GqException;
 import io.gq.client.producer.Producer;
 import io.gq.client.producer.ProducerRecord;
 import io.gq.client.producer.RecordMetadata;
-import io.gq.client.schedule.Scheduled;
 import io.gq.client.schedule.Schedules;
 import io.gq.core.ErrorCode;
-import java.time.DateTimeException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.time.ZoneId;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code gq schedule}: records that wait for their time. */
+/** {@code gq schedule}: manages schedules and delayed records. */
 @Command(
         name = "schedule",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Shows records that wait for their time, makes some that come again and again, and takes them back.",
-            "list TOPIC: the next ones; create TOPIC VALUE, with --cron or --every; delete TOPIC ID, as list tells it, or --key. "
-                    + "A record that is to come once is written with gq produce --delay or --deliver-at."
+            "Manage schedules and delayed records.",
+            "'list' shows them by due time. 'create' adds a schedule, or replaces the one with the same --name. "
+                    + "'delete' cancels by ID, --name or --key. 'deliver' delivers a delayed record immediately.",
+            "To delay a single record, use gq produce --delay or --deliver-at."
+        })
+@CommandHelp(
+        subject = Subject.JOBS,
+        examples = {
+            "gq schedule create reports build --name nightly --cron '0 3 * * 1-5'",
+            "gq schedule create jobs '{}' --name cleanup --job-type cleanup --every 1h",
+            "gq schedule list reports",
+            "gq schedule delete reports --name nightly",
+            "gq schedule deliver reminders 0-17"
         })
 public final class ScheduleCommand extends ClientCommand {
-
-    private static final int LISTED_MAX = 1_000;
-    private static final int VALUE_SHOWN = 60;
 
     enum Action {
         LIST,
         CREATE,
-        DELETE
+        DELETE,
+        DELIVER
     }
 
-    @Parameters(index = "0", paramLabel = "list|create|delete", description = "What to do.")
+    @Parameters(index = "0", paramLabel = "ACTION", description = "One of list, create, delete and deliver.")
     Action action = Action.LIST;
 
-    @Parameters(index = "1", paramLabel = "TOPIC", description = "Where the records are.")
+    @Parameters(index = "1", paramLabel = "TOPIC", description = "The topic that receives the records.")
     String topic = "";
 
     @Parameters(
             index = "2",
             arity = "0..1",
             paramLabel = "VALUE|ID",
-            description = "For create: the record. For delete: which one.")
+            description = "For create, the record's value. For delete and deliver, an ID from the list.")
     @Nullable
-    String what;
+    String argument;
 
     @Option(
-            names = "--cron",
+            names = "--name",
+            paramLabel = "NAME",
+            description = "Name of the schedule to create, replace or delete. Names are unique in a topic.")
+    @Nullable
+    String name;
+
+    @Option(
+            names = "--key",
             paramLabel = "TEXT",
-            description = "Minute, hour, day, month, weekday, such as '0 3 * * 1-5'.")
-    @Nullable
-    String cron;
-
-    @Option(
-            names = "--zone",
-            paramLabel = "ZONE",
-            description = "For --cron, such as Europe/Berlin. Default: the local one.")
-    @Nullable
-    String zone;
-
-    @Option(
-            names = "--every",
-            paramLabel = "TIME",
-            description = "Again and again after such a while, a second at least.")
-    @Nullable
-    Duration every;
-
-    @Option(names = "--key", paramLabel = "TEXT", description = "The record's key. For delete: all records with it.")
+            description = "For create, the record's key. For delete, cancel everything that has this key.")
     @Nullable
     String key;
+
+    @Mixin
+    ScheduleOptions definition = new ScheduleOptions();
 
     @Option(
             names = "--max",
             paramLabel = "N",
             defaultValue = "20",
-            description = "For list: no more than so many. Default: 20.")
+            description = "Maximum number of records to list. Default: 20.")
     int max = 20;
+
+    @Option(names = "--after", paramLabel = "CURSOR", description = "Continue a list at the cursor that it printed.")
+    String after = "";
 
     public ScheduleCommand(Terminal terminal) {
         super(terminal);
@@ -100,129 +102,86 @@ public final class ScheduleCommand extends ClientCommand {
     @Override
     protected int run(GqClient client, Duration limit) {
         Schedules schedules = client.schedules().within(limit);
-        switch (action) {
-            case LIST -> list(schedules);
-            case CREATE -> create(client);
-            case DELETE -> delete(schedules);
+        try {
+            switch (action) {
+                case LIST -> list(schedules);
+                case CREATE -> create(client, schedules);
+                case DELETE -> delete(schedules);
+                case DELIVER -> deliver(schedules);
+            }
+        } catch (IllegalArgumentException e) {
+            throw new UsageException(String.valueOf(e.getMessage()));
         }
         return ExitCodes.OK;
     }
 
-    private static String id(Scheduled record) {
-        return record.partition() + "-" + record.offset();
-    }
-
-    private static String orNothing(@Nullable String text) {
-        return text == null ? "" : text;
-    }
-
-    private static String repeat(Scheduled record) {
-        if (!record.every().isZero()) {
-            return "every " + Values.text(record.every());
-        }
-        return record.cron().isEmpty() ? "" : record.cron() + " " + record.zone();
-    }
-
     private void list(Schedules schedules) {
-        if (max < 1 || max > LISTED_MAX) {
-            throw new UsageException("--max: " + max + " (expected: 1 to " + LISTED_MAX + ")");
+        if (max < 1) {
+            throw new UsageException("--max: " + max + " (expected: 1 or more)");
         }
-        Schedules.Waiting waiting = schedules.next(topic, max);
-        Table table = new Table("ID", "DUE", "AGAIN", "KEY", "VALUE");
-        List<Map<String, Object>> json = new ArrayList<>();
-        for (Scheduled record : waiting.next()) {
-            String value = orNothing(record.valueText());
-            table.row(
-                    id(record),
-                    record.due(),
-                    repeat(record),
-                    orNothing(record.keyText()),
-                    value.length() <= VALUE_SHOWN ? value : value.substring(0, VALUE_SHOWN) + "...");
-            json.add(json(record));
+        if (name != null) {
+            throw new UsageException("--name applies only to create and delete.");
         }
-        Map<String, Object> all = new LinkedHashMap<>();
-        all.put("topic", topic);
-        all.put("waiting", waiting.waiting());
-        all.put("next", json);
-        reply(all, table.text() + waiting.waiting() + " records wait\n");
+        ScheduleList list = ScheduleList.read(schedules, topic, after, max);
+        reply(list.json(), list.text());
     }
 
-    private static Map<String, Object> json(Scheduled record) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("id", id(record));
-        json.put("due_ms", record.due().toEpochMilli());
-        json.put("key", record.keyText());
-        json.put("value", record.valueText());
-        json.put("cron", record.cron().isEmpty() ? null : record.cron());
-        json.put("zone", record.cron().isEmpty() ? null : record.zone());
-        json.put("every_ms", record.every().isZero() ? null : record.every().toMillis());
-        return json;
-    }
-
-    private void create(GqClient client) {
-        if ((cron == null) == (every == null)) {
-            throw new UsageException("--cron, --every: " + (cron == null ? "none" : "both") + " given (expected: one)");
+    private void create(GqClient client, Schedules schedules) {
+        ProducerRecord record = definition.record(topic, name, key, Objects.requireNonNullElse(argument, ""));
+        if (name == null) {
+            try (Producer producer = client.producer().build()) {
+                RecordMetadata written = producer.sendAndWait(record);
+                ScheduleId id = new ScheduleId(written.topicPartition().partition(), written.offset());
+                done(result("id", id.toString()), "created: " + topic + " " + id);
+            }
+            return;
         }
-        ProducerRecord record = key == null
-                ? ProducerRecord.ofText(topic, what == null ? "" : what)
-                : ProducerRecord.ofText(topic, key, what == null ? "" : what);
-        try (Producer producer = client.producer().build()) {
-            RecordMetadata written = producer.sendAndWait(repeated(record));
-            String id = written.topicPartition().partition() + "-" + written.offset();
-            Map<String, Object> json = new LinkedHashMap<>();
-            json.put("topic", topic);
-            json.put("id", id);
-            done(json, "created: " + topic + " " + id);
-        }
-    }
-
-    private ProducerRecord repeated(ProducerRecord record) {
-        try {
-            return every != null
-                    ? record.every(every)
-                    : record.cron(String.valueOf(cron), zone == null ? ZoneId.systemDefault() : ZoneId.of(zone));
-        } catch (DateTimeException e) {
-            throw new UsageException("--zone: " + zone + " (expected: one such as Europe/Berlin)");
-        } catch (IllegalArgumentException e) {
-            throw new UsageException(String.valueOf(e.getMessage()));
-        }
+        Schedules.Saved saved = schedules.put(name, record);
+        ScheduleId id = new ScheduleId(saved.partition(), saved.offset());
+        Map<String, Object> json = result("id", id.toString());
+        json.put("name", name);
+        json.put("due_ms", saved.due().toEpochMilli());
+        json.put("replaced", saved.replaced());
+        done(
+                json,
+                (saved.replaced() ? "replaced: " : "created: ") + topic + " " + id + " (" + name + "), next at "
+                        + saved.due());
     }
 
     private void delete(Schedules schedules) {
-        if ((what == null) == (key == null)) {
-            throw new UsageException("ID, --key: " + (what == null ? "none" : "both") + " given (expected: one)");
+        if (Stream.of(argument, name, key).filter(Objects::nonNull).count() != 1) {
+            throw new UsageException("Specify exactly one of ID, --name and --key.");
         }
-        int deleted = 0;
-        if (what != null) {
-            cancel(schedules, what);
-            deleted = 1;
-        } else {
-            for (Scheduled record : schedules.next(topic, LISTED_MAX).next()) {
-                if (orNothing(record.keyText()).equals(key)) {
-                    schedules.cancel(topic, record.partition(), record.offset());
-                    deleted++;
-                }
-            }
+        long deleted = 1;
+        if (name != null) {
+            schedules.delete(topic, name);
+        } else if (key != null) {
+            deleted = schedules.cancelByKey(topic, key.getBytes(StandardCharsets.UTF_8));
             if (deleted == 0) {
                 throw new GqException(
-                        ErrorCode.UNKNOWN_SCHEDULE,
-                        "--key: " + key + " (expected: one of the next " + LISTED_MAX + " records that wait in " + topic
-                                + ")");
+                        ErrorCode.UNKNOWN_SCHEDULE, "No record with key '" + key + "' is waiting in " + topic + ".");
             }
+        } else {
+            ScheduleId id = id();
+            schedules.cancel(topic, id.partition(), id.offset());
         }
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("topic", topic);
-        json.put("deleted", deleted);
-        done(json, "deleted: " + deleted);
+        done(result("deleted", deleted), "deleted: " + deleted);
     }
 
-    private void cancel(Schedules schedules, String id) {
-        String[] parts = id.split("-", -1);
-        try {
-            schedules.cancel(topic, Integer.parseInt(parts[0]), Long.parseLong(parts[parts.length - 1]));
-        } catch (NumberFormatException e) {
-            throw new UsageException(
-                    "ID: " + id + " (expected: one such as 0-17, as gq schedule list " + topic + " tells it)");
-        }
+    private void deliver(Schedules schedules) {
+        ScheduleId id = id();
+        schedules.deliverNow(topic, id.partition(), id.offset());
+        done(result("id", id.toString()), "delivered: " + topic + " " + id);
+    }
+
+    private ScheduleId id() {
+        return ScheduleId.parse(Objects.requireNonNullElse(argument, ""));
+    }
+
+    private Map<String, Object> result(String field, Object value) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("topic", topic);
+        json.put(field, value);
+        return json;
     }
 }

@@ -4,6 +4,7 @@ import io.gq.client.GqException;
 import io.gq.client.internal.ClientRuntime;
 import io.gq.client.internal.Errors;
 import io.gq.client.internal.LoopThread;
+import io.gq.client.internal.Murmur2;
 import io.gq.client.internal.TopicView;
 import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;

@@ -7,13 +7,18 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record that waits.
+ * A delayed record or a schedule.
  *
- * @param offset that it was given when it was written, or when it came last
- * @param key read-only, as the value
- * @param value its beginning, 1,000 bytes at most
- * @param cron empty unless it comes again by the calendar, in the time zone {@code zone}
- * @param every zero unless it comes again at a fixed rate
+ * @param partition the partition that stores it; 0 for a named schedule
+ * @param offset the offset from its acknowledgement, which identifies it in that partition
+ * @param due the time of the next delivery
+ * @param key the key, read-only
+ * @param value the first 1,000 bytes of the value, read-only
+ * @param cron the cron expression, evaluated in {@code zone}; empty unless this is a cron schedule
+ * @param every the interval; zero unless this is a fixed-rate schedule
+ * @param name empty unless this is a named schedule
+ * @param jobId empty unless this is a job
+ * @param jobType empty unless this is a job with a type
  */
 public record Scheduled(
         int partition,
@@ -23,14 +28,30 @@ public record Scheduled(
         @Nullable ByteBuffer value,
         String cron,
         String zone,
-        Duration every) {
+        Duration every,
+        String name,
+        String jobId,
+        String jobType) {
 
-    /** In UTF-8; null: it has none. */
+    /** Describes a record that has no name and is not a job. */
+    public Scheduled(
+            int partition,
+            long offset,
+            Instant due,
+            @Nullable ByteBuffer key,
+            @Nullable ByteBuffer value,
+            String cron,
+            String zone,
+            Duration every) {
+        this(partition, offset, due, key, value, cron, zone, every, "", "", "");
+    }
+
+    /** Returns the key decoded as UTF-8, or null if there is none. */
     public @Nullable String keyText() {
         return text(key);
     }
 
-    /** In UTF-8; null: it has none. */
+    /** Returns the value decoded as UTF-8, or null if there is none. */
     public @Nullable String valueText() {
         return text(value);
     }

@@ -1,23 +1,49 @@
 package io.gq.client.schedule;
 
+import com.google.protobuf.ByteString;
 import io.gq.client.GqException;
 import io.gq.client.internal.ClientRuntime;
-import io.gq.client.internal.ScheduleCalls;
+import io.gq.client.internal.Futures;
+import io.gq.client.internal.LeaderCalls;
+import io.gq.client.internal.Murmur2;
+import io.gq.client.producer.ProducerRecord;
+import io.gq.core.ErrorCode;
+import io.gq.core.record.Compression;
+import io.gq.core.record.RecordBatch;
+import io.gq.core.record.RecordBatchBuilder;
+import io.gq.core.record.Repeat;
+import io.gq.proto.v1.CancelByKeyRequest;
+import io.gq.proto.v1.CancelByKeyResponse;
+import io.gq.proto.v1.CancelScheduledRequest;
+import io.gq.proto.v1.DeleteScheduleRequest;
+import io.gq.proto.v1.DeliverNowRequest;
+import io.gq.proto.v1.ListScheduledRequest;
 import io.gq.proto.v1.ListScheduledResponse;
-import io.gq.proto.v1.ScheduledRecord;
+import io.gq.proto.v1.PutScheduleRequest;
+import io.gq.proto.v1.PutScheduleResponse;
+import io.gq.proto.v1.SchedulesGrpc;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 
-/** Records that wait for their time. Safe for use by many threads; calls wait for their answers. */
+/**
+ * Manages delayed records and schedules. Thread-safe. Calls block, and retry through leader changes for 20 seconds by
+ * default. {@link #put}, {@link #delete} and {@link #deliverNow} fail with UNSUPPORTED_VERSION below feature level 3.
+ */
 public final class Schedules {
+
+    /** The largest page that {@link #list} returns. */
+    public static final int PAGE_MAX = 1_000;
+
+    private static final int NAMES_PARTITION = 0;
 
     private final ClientRuntime runtime;
     private final Duration timeout;
 
-    /** For {@link io.gq.client.GqClient#schedules()}. */
+    /** Use {@link io.gq.client.GqClient#schedules()} instead. */
     public Schedules(ClientRuntime runtime) {
         this(runtime, Duration.ofSeconds(20));
     }
@@ -27,50 +53,203 @@ public final class Schedules {
         this.timeout = timeout;
     }
 
-    /** The same, with another limit for each call. */
+    /** Returns a copy with another timeout for each request. */
     public Schedules within(Duration limit) {
         return new Schedules(runtime, limit);
     }
 
-    /** @param waiting how many there are, told or not */
+    /**
+     * The records that are due next.
+     *
+     * @param waiting the total number of delayed records and schedules in the topic
+     */
     public record Waiting(long waiting, List<Scheduled> next) {}
 
     /**
-     * The next records of a topic that are due.
+     * One page of a list.
      *
-     * @param max 1 to 1000
-     * @throws GqException UNKNOWN_TOPIC
+     * @param waiting the total number of delayed records and schedules in the topic
+     * @param cursor selects the next page; empty if this is the last one
      */
-    public Waiting next(String topic, int max) {
-        List<Scheduled> next = new ArrayList<>();
-        long waiting = 0;
-        for (ListScheduledResponse part : new ScheduleCalls(runtime, timeout).list(topic, max)) {
-            waiting += part.getWaiting();
-            part.getRecordsList().forEach(record -> next.add(scheduled(record)));
-        }
-        next.sort(Comparator.comparing(Scheduled::due));
-        return new Waiting(waiting, List.copyOf(next.subList(0, Math.min(max, next.size()))));
-    }
+    public record Page(long waiting, List<Scheduled> records, String cursor) {}
 
-    private static Scheduled scheduled(ScheduledRecord record) {
-        return new Scheduled(
-                record.getPartition(),
-                record.getOffset(),
-                Instant.ofEpochMilli(record.getDueMs()),
-                record.hasKey() ? record.getKey().asReadOnlyByteBuffer() : null,
-                record.hasValue() ? record.getValue().asReadOnlyByteBuffer() : null,
-                record.getCron(),
-                record.getZone(),
-                Duration.ofMillis(record.getEveryMs()));
+    /**
+     * A named schedule that was saved. Its partition and offset identify it as in {@link Scheduled}.
+     *
+     * @param due the time of the next firing
+     * @param replaced whether the name already existed
+     */
+    public record Saved(int partition, long offset, Instant due, boolean replaced) {}
+
+    /** Returns the first page of {@link #list}. */
+    public Waiting next(String topic, int max) {
+        Page page = list(topic, "", max);
+        return new Waiting(page.waiting(), page.records());
     }
 
     /**
-     * Takes a record back, so that it never comes, or never again.
+     * Lists delayed records and schedules by due time. A schedule that fires between two pages can appear on both.
      *
-     * @param offset as it was acknowledged, or as {@link #next} tells it
-     * @throws GqException UNKNOWN_SCHEDULE where no record waits there
+     * @param cursor empty for the first page, then the cursor of the previous page
+     * @param max 1 to {@value #PAGE_MAX}; a page of large records may be shorter
+     * @throws GqException UNKNOWN_TOPIC
+     */
+    public Page list(String topic, String cursor, int max) {
+        ListScheduledRequest.Builder builder =
+                ListScheduledRequest.newBuilder().setTopic(topic).setRecordsMax(max);
+        if (!cursor.isEmpty()) {
+            builder.setAfter(SchedulePages.position(cursor));
+        }
+        ListScheduledRequest request = builder.build();
+        return SchedulePages.merge(
+                request,
+                leaders(topic).all(SchedulesGrpc.getListMethod(), request, ListScheduledResponse::getPartitionsList));
+    }
+
+    /**
+     * Creates a named schedule, or atomically replaces the topic's schedule of that name. If the timing is unchanged, so
+     * is the next firing, which makes it safe to call this at every deployment.
+     *
+     * <p>Firings go to the record's partition, else to the current partition of its key, else to one chosen by the name.
+     *
+     * @param name 1 to 200 characters
+     * @param record a record with {@link ProducerRecord#every} or {@link ProducerRecord#cron}, and optionally with
+     *     {@link ProducerRecord#deliverAt} for the first firing
+     */
+    public Saved put(String name, ProducerRecord record) {
+        LeaderCalls leaders = leaders(record.topic());
+        ByteBuffer placement = Objects.requireNonNullElse(record.key(), StandardCharsets.UTF_8.encode(name));
+        RecordBatchBuilder batch = new RecordBatchBuilder(Compression.NONE, RecordBatch.HEADER_BYTES);
+        batch.append(0, record.key(), record.value(), record.headers());
+        if (batch.sizeInBytes() > Repeat.BYTES_MAX) {
+            throw new GqException(
+                    ErrorCode.MESSAGE_TOO_LARGE,
+                    "schedule: " + batch.sizeInBytes() + " bytes (expected: <= " + Repeat.BYTES_MAX + ")");
+        }
+        PutScheduleResponse response = leaders.one(
+                NAMES_PARTITION,
+                SchedulesGrpc.getPutMethod(),
+                PutScheduleRequest.newBuilder()
+                        .setTopic(record.topic())
+                        .setName(name)
+                        .setPartition(record.partition()
+                                .orElseGet(() -> Murmur2.partition(placement, partitions(record.topic()))))
+                        .setBatch(ByteString.copyFrom(batch.build()))
+                        .build());
+        return new Saved(
+                NAMES_PARTITION,
+                response.getOffset(),
+                Instant.ofEpochMilli(response.getDueMs()),
+                response.getReplaced());
+    }
+
+    /**
+     * Deletes a named schedule. A firing that was already due may still arrive.
+     *
+     * @throws GqException UNKNOWN_SCHEDULE if the topic has no schedule of that name
+     */
+    public void delete(String topic, String name) {
+        var unused = leaders(topic)
+                .one(
+                        NAMES_PARTITION,
+                        SchedulesGrpc.getDeleteMethod(),
+                        DeleteScheduleRequest.newBuilder()
+                                .setTopic(topic)
+                                .setName(name)
+                                .build());
+    }
+
+    /**
+     * Cancels a delayed record or deletes a schedule.
+     *
+     * @param offset the offset from its acknowledgement or from {@link #list}
+     * @throws GqException UNKNOWN_SCHEDULE if it is not waiting
      */
     public void cancel(String topic, int partition, long offset) {
-        new ScheduleCalls(runtime, timeout).cancel(topic, partition, offset);
+        var unused = leaders(topic)
+                .one(
+                        partition,
+                        SchedulesGrpc.getCancelMethod(),
+                        CancelScheduledRequest.newBuilder()
+                                .setTopic(topic)
+                                .setPartition(partition)
+                                .setOffset(offset)
+                                .build());
+    }
+
+    /**
+     * Cancels every delayed record and schedule that has the key, and returns their number. The brokers read all
+     * waiting records of the topic to find them. Not atomic, but safe to repeat.
+     *
+     * @param key an empty key also matches records without a key
+     */
+    public long cancelByKey(String topic, byte[] key) {
+        long cancelled = 0;
+        int partitions = partitions(topic);
+        try {
+            for (int partition = 0; partition < partitions; partition++) {
+                CancelByKeyRequest.Builder request = CancelByKeyRequest.newBuilder()
+                        .setTopic(topic)
+                        .setPartition(partition)
+                        .setKey(ByteString.copyFrom(key));
+                CancelByKeyResponse response;
+                do {
+                    response = leaders(topic).one(partition, SchedulesGrpc.getCancelByKeyMethod(), request.build());
+                    cancelled += response.getCancelled();
+                    request.setFromOffset(response.getNextOffset());
+                } while (response.hasNextOffset());
+            }
+            return cancelled;
+        } catch (GqException e) {
+            if (e.code() != ErrorCode.UNSUPPORTED_VERSION) {
+                throw e;
+            }
+            return cancelled + cancelListed(topic, ByteBuffer.wrap(key));
+        }
+    }
+
+    /** Brokers of version 0.2 can neither search nor page. */
+    private long cancelListed(String topic, ByteBuffer key) {
+        Waiting listed = next(topic, PAGE_MAX);
+        List<Scheduled> matching = listed.next().stream()
+                .filter(record -> record.key() == null ? !key.hasRemaining() : key.equals(record.key()))
+                .toList();
+        matching.forEach(record -> cancel(topic, record.partition(), record.offset()));
+        if (listed.waiting() > listed.next().size()) {
+            throw new GqException(
+                    ErrorCode.UNSUPPORTED_VERSION,
+                    "Cancelled " + matching.size() + " of the next "
+                            + listed.next().size() + " records; upgrade the brokers to search all " + listed.waiting()
+                            + ".");
+        }
+        return matching.size();
+    }
+
+    /**
+     * Delivers a delayed record immediately, and returns once that is committed.
+     *
+     * @param offset the offset from its acknowledgement or from {@link #list}
+     * @throws GqException UNKNOWN_SCHEDULE if it is not waiting; INVALID_REQUEST if it is a schedule
+     */
+    public void deliverNow(String topic, int partition, long offset) {
+        var unused = leaders(topic)
+                .one(
+                        partition,
+                        SchedulesGrpc.getDeliverNowMethod(),
+                        DeliverNowRequest.newBuilder()
+                                .setTopic(topic)
+                                .setPartition(partition)
+                                .setOffset(offset)
+                                .build());
+    }
+
+    private int partitions(String topic) {
+        return Futures.join(runtime.metadata().topic(topic, timeout), "metadata of " + topic)
+                .partitions()
+                .size();
+    }
+
+    private LeaderCalls leaders(String topic) {
+        return new LeaderCalls(runtime, topic, timeout);
     }
 }

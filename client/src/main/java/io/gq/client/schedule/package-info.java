@@ -1,4 +1,4 @@
-/** Records that wait for their time: shown and taken back. They are written by a producer. */
+/** Lists, cancels and delivers delayed records, and manages schedules. */
 @NullMarked
 package io.gq.client.schedule;
 

@@ -2,6 +2,7 @@ package io.gq.client.producer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gq.client.internal.Murmur2;
 import io.gq.client.internal.PartitionView;
 import io.gq.testing.Seeds;
 import java.nio.ByteBuffer;

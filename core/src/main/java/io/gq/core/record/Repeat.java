@@ -16,6 +16,9 @@ public record Repeat(String cron, String zone, long everyMs) {
 
     private static final long EVERY_MS_MIN = 1_000;
 
+    /** The maximum size of a batch of recurring records. */
+    public static final int BYTES_MAX = 512 << 10;
+
     /** Tells when a calendar's next moment is. */
     public interface Calendar {
         /** @throws IllegalArgumentException where the expression is none, or names no moment */

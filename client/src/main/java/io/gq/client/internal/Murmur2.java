@@ -1,10 +1,10 @@
-package io.gq.client.producer;
+package io.gq.client.internal;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /** The 32-bit murmur2 hash with the seed that Kafka's clients use, so that equal keys go to equal partitions. */
-final class Murmur2 {
+public final class Murmur2 {
 
     private static final int SEED = 0x9747b28c;
     private static final int M = 0x5bd1e995;
@@ -13,7 +13,7 @@ final class Murmur2 {
     private Murmur2() {}
 
     /** Hash of the bytes from position to limit, which do not move. */
-    static int hash(ByteBuffer bytes) {
+    public static int hash(ByteBuffer bytes) {
         ByteBuffer in = bytes.duplicate().order(ByteOrder.LITTLE_ENDIAN);
         int h = SEED ^ in.remaining();
         while (in.remaining() >= Integer.BYTES) {
@@ -33,7 +33,7 @@ final class Murmur2 {
     }
 
     /** The partition of a key: positive for every hash. */
-    static int partition(ByteBuffer key, int partitions) {
+    public static int partition(ByteBuffer key, int partitions) {
         return (hash(key) & Integer.MAX_VALUE) % partitions;
     }
 }
