@@ -5,24 +5,38 @@ import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.core.importer.Location;
+import com.tngtech.archunit.core.importer.Locations;
+import java.net.URI;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /** The shipped classes of all modules, read once, and the words the rules are made of. */
 final class Code {
 
-    /** Everything but tests and the module {@code testing}, which never ships. */
-    static final JavaClasses MAIN = new ClassFileImporter()
-            .withImportOption(new ImportOption.DoNotIncludeTests())
-            .withImportOption(location -> !location.contains("/io/gq/testing/"))
-            .withImportOption(location -> !location.contains("/io/gq/arch/"))
-            .importPackages("io.gq");
+    private static final Pattern NOT_SHIPPED =
+            Pattern.compile("(/test-classes|/testing/target/classes|/gq-testing-[^/]*|-tests\\.jar!)/$");
 
     /** The project's root. Modules run their tests in their own folder. */
     static final Path ROOT = Path.of("..", "..").toAbsolutePath().normalize();
 
+    /** The Ratis package in which the module {@code raft} has classes of its own. */
+    static final String RATIS_PACKAGE = "org.apache.ratis.server.impl";
+
+    /** Every class, in any package, that is compiled from a module's main sources. The module {@code testing} never ships. */
+    static final JavaClasses MAIN = new ClassFileImporter().importLocations(moduleLocations());
+
     private Code() {}
+
+    private static List<Location> moduleLocations() {
+        return Locations.ofPackage("io.gq").stream()
+                .map(location -> location.asURI().toString().replaceFirst("io/gq/?$", ""))
+                .filter(module -> !NOT_SHIPPED.matcher(module).find())
+                .map(module -> Location.of(URI.create(module)))
+                .toList();
+    }
 
     /** The class itself or anything nested in it. */
     static DescribedPredicate<JavaClass> oneOf(Set<String> names) {

@@ -12,7 +12,7 @@ class LibraryRulesTest {
 
     @Test
     void shouldKnowRatisOnlyInRaft() {
-        onlyIn("org.apache.ratis..", "io.gq.raft..");
+        onlyIn("org.apache.ratis..", "io.gq.raft..", Code.RATIS_PACKAGE);
     }
 
     @Test
@@ -79,14 +79,14 @@ class LibraryRulesTest {
                 .check(Code.MAIN);
     }
 
-    private static void onlyIn(String library, String home) {
+    private static void onlyIn(String library, String... homes) {
         noClasses()
                 .that()
-                .resideOutsideOfPackage(home)
+                .resideOutsideOfPackages(homes)
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage(library)
-                .because(library + " is known in " + home + " only")
+                .because(library + " is known in " + String.join(" and ", homes) + " only")
                 .check(Code.MAIN);
     }
 }

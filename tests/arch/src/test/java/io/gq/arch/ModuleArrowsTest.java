@@ -55,16 +55,22 @@ class ModuleArrowsTest {
 
         noClasses()
                 .that()
-                .resideInAPackage("io.gq." + module + "..")
+                .resideInAnyPackage(packagesOf(module))
                 .should()
                 .dependOnClassesThat(resideInAPackage("io.gq..").and(not(resideInAnyPackage(allowed))))
                 .because("arrows point down: " + module + " may know " + MAY_KNOW.get(module))
                 .check(Code.MAIN);
     }
 
+    private static String[] packagesOf(String module) {
+        String own = "io.gq." + module + "..";
+        return module.equals("raft") ? new String[] {own, Code.RATIS_PACKAGE} : new String[] {own};
+    }
+
     @Test
     void shouldHaveArrowsForEveryModule() {
         List<String> found = Code.MAIN.stream()
+                .filter(type -> !type.getPackageName().equals(Code.RATIS_PACKAGE))
                 .map(type -> type.getPackageName().split("\\."))
                 .filter(parts -> parts.length > 2)
                 .map(parts -> parts[2])

@@ -2,20 +2,32 @@ package io.gq.arch;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.AccessTarget.CodeUnitAccessTarget;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.lang.ArchRule;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Clock, randomness and threads come through constructors; only composition roots draw them from the system. */
 class OutsideWorldTest {
@@ -29,9 +41,7 @@ class OutsideWorldTest {
             "io.gq.client.GqClient");
 
     private static final DescribedPredicate<JavaClass> NOT_A_ROOT = not(Code.oneOf(ROOTS))
-            .and(describe(
-                    "no command of the CLI", type -> !type.getPackageName().startsWith("io.gq.cli")))
-            .and(describe("no load generator", type -> !type.getPackageName().startsWith("io.gq.bench")))
+            .and(not(resideInAnyPackage("io.gq.cli..", "io.gq.bench..")))
             .as("outside of composition roots");
 
     private static final Pattern TEST_SOURCE = Pattern.compile("/(src/test|testing/src/main)/java/.*\\.java$");
@@ -39,9 +49,8 @@ class OutsideWorldTest {
     /** {@code Thread.sleep} and that of a time unit, imported or not. */
     private static final Pattern SLEEP = Pattern.compile("\\bsleep\\s*\\(");
 
-    @Test
-    void shouldNotReadSystemClock() {
-        forbid(Code.accessTo(
+    private static ArchRule noSystemClock() {
+        return forbid(Code.accessTo(
                 "read the system clock",
                 Set.of(
                         "java.lang.System.currentTimeMillis",
@@ -56,9 +65,8 @@ class OutsideWorldTest {
                         "java.time.Clock.system")));
     }
 
-    @Test
-    void shouldNotDrawDefaultRandomness() {
-        forbid(Code.accessTo(
+    private static ArchRule noDefaultRandomness() {
+        return forbid(Code.accessTo(
                         "draw default randomness",
                         Set.of(
                                 "java.lang.Math.random",
@@ -76,9 +84,8 @@ class OutsideWorldTest {
                                 .equals("java.util.concurrent.ThreadLocalRandom"))));
     }
 
-    @Test
-    void shouldNotStartThreads() {
-        forbid(Code.accessTo(
+    private static ArchRule noThreads() {
+        return forbid(Code.accessTo(
                         "start threads",
                         Set.of(
                                 "java.lang.Thread.<init>",
@@ -90,12 +97,69 @@ class OutsideWorldTest {
                                 "java.util.concurrent.CompletableFuture.completeOnTimeout"))
                 .or(describe(
                         "use Executors",
-                        access -> access.getTargetOwner().getFullName().equals("java.util.concurrent.Executors"))));
+                        access -> access.getTargetOwner().getFullName().equals("java.util.concurrent.Executors")))
+                .or(describe("create a pool without a thread factory", OutsideWorldTest::createsDefaultPool)));
+    }
+
+    private static boolean createsDefaultPool(JavaAccess<?> access) {
+        return access.getTargetOwner().isAssignableTo(ThreadPoolExecutor.class)
+                && access.getName().equals("<init>")
+                && access.getTarget() instanceof CodeUnitAccessTarget constructor
+                && constructor.getRawParameterTypes().stream()
+                        .noneMatch(type -> type.isEquivalentTo(ThreadFactory.class));
+    }
+
+    private static ArchRule noSleep() {
+        return forbid(Code.accessTo(
+                "sleep",
+                Set.of(
+                        "java.lang.Thread.sleep",
+                        "java.util.concurrent.TimeUnit.sleep",
+                        "java.util.concurrent.locks.LockSupport.parkNanos",
+                        "java.util.concurrent.locks.LockSupport.parkUntil",
+                        "org.apache.ratis.util.TimeDuration.sleep")));
+    }
+
+    static Stream<ArchRule> rules() {
+        return Stream.of(noSystemClock(), noDefaultRandomness(), noThreads(), noSleep());
+    }
+
+    @ParameterizedTest
+    @MethodSource("rules")
+    void shouldHoldForShippedCode(ArchRule rule) {
+        rule.check(Code.MAIN);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "io.gq.client, System.nanoTime(), 1",
+        "io.gq.client.queue, Math.random(), 1",
+        "io.gq.client.queue, java.util.concurrent.Executors.newFixedThreadPool(2), 1",
+        "io.gq.client.queue, new java.util.concurrent.ScheduledThreadPoolExecutor(2), 1",
+        "io.gq.client.queue, java.util.concurrent.locks.LockSupport.parkNanos(1), 1",
+        "org.apache.ratis.server.impl, new Thread(), 1",
+        "io.gq.cli.topic, System.nanoTime(), 0"
+    })
+    void shouldDetectDeliberateViolation(String packageName, String statement, int broken, @TempDir Path folder)
+            throws IOException {
+        Path source = Files.writeString(
+                folder.resolve("Violation.java"),
+                "package %s; class Violation { void run() { %s; } }".formatted(packageName, statement));
+        assertThat(ToolProvider.getSystemJavaCompiler()
+                        .run(null, null, null, "-cp", folder.toString(), source.toString()))
+                .isZero();
+        JavaClasses violation = new ClassFileImporter().importPath(folder);
+
+        assertThat(rules().filter(rule ->
+                        rule.allowEmptyShould(true).evaluate(violation).hasViolation()))
+                .hasSize(broken);
     }
 
     @Test
-    void shouldNotSleep() {
-        forbid(Code.accessTo("sleep", Set.of("java.lang.Thread.sleep", "java.util.concurrent.TimeUnit.sleep")));
+    void shouldCheckOurClassesInTheRatisPackageButNotRatisItself() {
+        assertThat(Code.MAIN.that(NOT_A_ROOT).stream().map(JavaClass::getName))
+                .contains(Code.RATIS_PACKAGE + ".PooledLeader")
+                .doesNotContain(Code.RATIS_PACKAGE + ".RaftServerImpl");
     }
 
     /** By their sources: not every module's tests are compiled when this one runs. */
@@ -114,13 +178,12 @@ class OutsideWorldTest {
                         .doesNotContainPattern(SLEEP));
     }
 
-    private static void forbid(DescribedPredicate<? super JavaAccess<?>> access) {
-        noClasses()
+    private static ArchRule forbid(DescribedPredicate<? super JavaAccess<?>> access) {
+        return noClasses()
                 .that(NOT_A_ROOT)
                 .should()
                 .accessTargetWhere(access)
                 .because(
-                        "a class that takes its clock, randomness and threads by constructor can be tested without them")
-                .check(Code.MAIN);
+                        "a class that takes its clock, randomness and threads by constructor can be tested without them");
     }
 }
