@@ -1,12 +1,10 @@
 #!/bin/sh
-# Runs the broker of a container. What its settings do not say: it listens on every address, and others call it by the container's name.
-name=$(hostname -f 2> /dev/null || hostname)
-for listener in GRPC:9092 RAFT:8001 RAFT_REPLICATED:8201 CONTROLLER:8101 HTTP:8081; do
-  port=${listener#*:}
-  listener=GQ_LISTENERS_${listener%:*}
-  eval "bind=\${${listener}_BIND:-} advertised=\${${listener}_ADVERTISED:-}"
-  if [ -z "$bind" ]; then
-    export "${listener}_BIND=0.0.0.0:$port" "${listener}_ADVERTISED=${advertised:-$name:$port}"
-  fi
-done
+# Runs the broker in a container. GQ_CONTAINER_HOST selects the container defaults: data in /var/lib/gq, and listeners that bind every
+# address and advertise this name. A settings file, variables and flags all override them.
+export GQ_CONTAINER_HOST="${GQ_CONTAINER_HOST:-$(hostname -f 2> /dev/null || hostname)}"
+# A volume that already holds a broker's data outranks the file's data_dir, or the broker would start empty beside its records.
+if [ -z "${GQ_DATA_DIR:-}" ] && [ -e /var/lib/gq/gq.meta ]; then
+  echo "Using the existing data in /var/lib/gq. Set GQ_DATA_DIR to use another directory." >&2
+  export GQ_DATA_DIR=/var/lib/gq
+fi
 exec "$(dirname "$(readlink -f "$0")")/../bin/gq-broker" "$@"

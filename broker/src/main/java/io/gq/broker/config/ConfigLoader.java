@@ -27,8 +27,15 @@ public final class ConfigLoader {
     private static final String PREFIX = "GQ_";
 
     /** Variables of that prefix which are no settings: those of the launcher, the tools and the scripts. */
-    private static final Set<String> NOT_SETTINGS =
-            Set.of("GQ_CONFIG", "GQ_HEAP", "GQ_JAVA_OPTS", "GQ_BOOTSTRAP", "GQ_TLS_CA", "GQ_TLS_CERT", "GQ_TLS_KEY");
+    private static final Set<String> NOT_SETTINGS = Set.of(
+            ContainerDefaults.HOST_VARIABLE,
+            "GQ_CONFIG",
+            "GQ_HEAP",
+            "GQ_JAVA_OPTS",
+            "GQ_BOOTSTRAP",
+            "GQ_TLS_CA",
+            "GQ_TLS_CERT",
+            "GQ_TLS_KEY");
 
     /** What Kubernetes tells every pod of a service whose name begins with gq: {@code GQ_SERVICE_HOST}, {@code GQ_PORT_9092_TCP_ADDR}. */
     private static final Pattern SERVICE_LINK = Pattern.compile(
@@ -94,6 +101,7 @@ public final class ConfigLoader {
         file.ifPresent(f -> given.putAll(YamlSettings.read(f)));
         given.putAll(fromEnvironment(environment));
         given.putAll(fromFlags(flags));
+        ContainerDefaults.fill(given, environment);
 
         Settings settings = new Settings(given);
         BrokerConfig config = Options.bind(settings);

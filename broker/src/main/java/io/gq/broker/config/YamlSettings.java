@@ -1,10 +1,10 @@
 package io.gq.broker.config;
 
-import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
+import com.fasterxml.jackson.dataformat.yaml.YAMLParser;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import java.io.IOException;
@@ -35,7 +35,7 @@ final class YamlSettings {
     /** @throws BrokerException with INVALID_CONFIG where the file cannot be read or is not a map of settings */
     static Map<String, RawValue> read(Path file) {
         YamlSettings settings = new YamlSettings(file);
-        try (JsonParser parser = YAML.createParser(SettingsText.of(file))) {
+        try (YAMLParser parser = YAML.createParser(SettingsText.of(file))) {
             JsonToken first = parser.nextToken();
             if (first != null && first != JsonToken.START_OBJECT) {
                 throw settings.refuse(parser, "the document", "a map of settings");
@@ -43,6 +43,7 @@ final class YamlSettings {
             if (first != null) {
                 settings.map(parser, "");
             }
+            settings.rejectFurtherDocuments(parser);
             return settings.values;
         } catch (JsonProcessingException e) {
             int line = e.getLocation() == null ? 0 : e.getLocation().getLineNr();
@@ -57,7 +58,7 @@ final class YamlSettings {
         }
     }
 
-    private void map(JsonParser parser, String prefix) throws IOException {
+    private void map(YAMLParser parser, String prefix) throws IOException {
         while (parser.nextToken() == JsonToken.FIELD_NAME) {
             String key = prefix + parser.currentName();
             String origin = origin(parser);
@@ -72,7 +73,7 @@ final class YamlSettings {
         }
     }
 
-    private void list(JsonParser parser, String key, String origin) throws IOException {
+    private void list(YAMLParser parser, String key, String origin) throws IOException {
         List<String> items = new ArrayList<>();
         boolean ofMaps = false;
         for (JsonToken token = parser.nextToken(); token != JsonToken.END_ARRAY; token = parser.nextToken()) {
@@ -91,7 +92,7 @@ final class YamlSettings {
     }
 
     /** One item of {@code listeners}: its fields are known under its name only when the whole item was read. */
-    private void listener(JsonParser parser) throws IOException {
+    private void listener(YAMLParser parser) throws IOException {
         YamlSettings item = new YamlSettings(file);
         String at = origin(parser);
         item.map(parser, "");
@@ -105,21 +106,33 @@ final class YamlSettings {
         }
     }
 
-    private void put(JsonParser parser, String key, String value, String origin) {
+    private void put(YAMLParser parser, String key, String value, String origin) {
         if (values.putIfAbsent(key, new RawValue(value, origin)) != null) {
             throw refuse(parser, key, "each setting once");
         }
     }
 
-    private static String scalar(JsonParser parser) throws IOException {
+    /** A closing {@code ---} starts an empty document, which is harmless. */
+    private void rejectFurtherDocuments(YAMLParser parser) throws IOException {
+        for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
+            if (!token.isScalarValue() || !scalar(parser).isEmpty()) {
+                throw refuse(parser, "a second YAML document", "all settings in one document; remove the '---'");
+            }
+        }
+    }
+
+    private String scalar(YAMLParser parser) throws IOException {
+        if (parser.isCurrentAlias()) { // the parser would return the anchor's name instead of its value
+            throw refuse(parser, "*" + parser.getText(), "the value itself; YAML aliases are not supported");
+        }
         return parser.currentToken() == JsonToken.VALUE_NULL ? "" : parser.getText();
     }
 
-    private String origin(JsonParser parser) {
+    private String origin(YAMLParser parser) {
         return file + ":" + parser.currentTokenLocation().getLineNr();
     }
 
-    private BrokerException refuse(JsonParser parser, String what, String expected) {
+    private BrokerException refuse(YAMLParser parser, String what, String expected) {
         return new BrokerException(
                 ErrorCode.INVALID_CONFIG, "config: " + what + " (expected: " + expected + ") [" + origin(parser) + "]");
     }

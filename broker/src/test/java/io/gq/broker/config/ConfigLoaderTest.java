@@ -35,6 +35,45 @@ class ConfigLoaderTest {
     }
 
     @Test
+    void shouldRejectAliasesAndFurtherDocuments() throws IOException {
+        assertRefusedFile("rack: &base /srv/gq\ndata_dir: *base\n", "aliases are not supported");
+        assertRefusedFile("rack: &a b\npeer_identities: [*a]\n", "aliases are not supported");
+        assertRefusedFile("listeners:\n  grpc: &a {insecure: true}\n  http: {<<: *a}\n", "aliases are not supported");
+        assertRefusedFile("rack: a\n---\nnode_id: 2\n", "a second YAML document");
+        assertRefusedFile("rack: a\n---\n---\nnode_id: 2\n", "a second YAML document");
+
+        assertThat(YamlSettings.read(file("---\nrack: '*a'\n---\n# end\n"))
+                        .get("rack")
+                        .text())
+                .isEqualTo("*a");
+    }
+
+    @Test
+    void shouldRankContainerDefaultsBelowTheFile() throws IOException {
+        Path file = file("""
+                insecure: true
+                data_dir: /srv/gq
+                listeners:
+                  grpc: {advertised: "127.0.0.5:19092"}
+                  raft: {bind: "0.0.0.0:7001"}
+                  http: {bind: "127.0.0.1:7081"}
+                """);
+
+        ConfigLoader.Loaded loaded =
+                ConfigLoader.load(flags("--config", file.toString()), Map.of("GQ_CONTAINER_HOST", "127.0.0.9"));
+
+        assertThat(loaded.warnings()).isEmpty();
+        assertThat(loaded.config().dataDir()).isEqualTo(Path.of("/srv/gq"));
+        assertThat(loaded.config().listeners())
+                .extracting(l -> l.name() + " " + l.bind() + " " + l.advertised())
+                .contains(
+                        "grpc 0.0.0.0:9092 127.0.0.5:19092",
+                        "raft 0.0.0.0:7001 127.0.0.9:7001",
+                        "controller 0.0.0.0:8101 127.0.0.9:8101",
+                        "http 127.0.0.1:7081 127.0.0.1:7081");
+    }
+
+    @Test
     void shouldLetFlagBeatEnvironmentBeatFileBeatDefault() throws IOException {
         Path file = file("""
                 storage:
