@@ -3,6 +3,7 @@ package io.gq.broker.metrics;
 import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.grpc.FrontDoorMetrics;
 import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
@@ -95,6 +96,15 @@ public final class BrokerMetrics implements AutoCloseable {
         Counter counter =
                 Counter.builder(name).description(help).tags(tags(labels)).register(registry);
         return counter::increment;
+    }
+
+    /** A counter that its component keeps itself. It is read at each scrape and must not block. */
+    public void counter(String name, String help, Map<String, String> labels, DoubleSupplier total) {
+        // The library holds the observed object weakly, so observe the registry and let the function hold the supplier.
+        FunctionCounter.builder(name, registry, unused -> total.getAsDouble())
+                .description(help)
+                .tags(tags(labels))
+                .register(registry);
     }
 
     /** A value that is asked for when somebody looks. It must not wait. */

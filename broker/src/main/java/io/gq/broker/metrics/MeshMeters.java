@@ -72,14 +72,18 @@ public final class MeshMeters implements MeshMetrics {
                 "Longest interval between another broker's liveness beacons in the last 10 to 20 seconds",
                 Map.of(),
                 () -> peers(mesh).mapToLong(MeshPeer::gapMaxMs).max().orElse(0) / 1000.0);
-        metrics.gauge(
-                "gq_mesh_pauses",
-                "Times this broker detected that its own process had been paused or starved of CPU",
+        metrics.counter(
+                "gq_mesh_local_pauses",
+                "Times this broker detected that it had been paused or starved of CPU",
                 Map.of(),
-                () -> {
-                    Mesh present = mesh.get();
-                    return present == null ? 0 : present.pauses();
-                });
+                () -> pauses(mesh));
+        // A released name. A counter cannot share its base name with a gauge.
+        metrics.gauge("gq_mesh_pauses", "Deprecated: use gq_mesh_local_pauses_total", Map.of(), () -> pauses(mesh));
+    }
+
+    private static long pauses(Supplier<@Nullable Mesh> mesh) {
+        Mesh present = mesh.get();
+        return present == null ? 0 : present.pauses();
     }
 
     private static Stream<MeshPeer> peers(Supplier<@Nullable Mesh> mesh) {

@@ -13,6 +13,16 @@ import org.junit.jupiter.api.Test;
 class BrokerMetricsTest {
 
     @Test
+    void shouldExportPausesAsACounterAndUnderTheReleasedName() {
+        try (BrokerMetrics node = new BrokerMetrics("", 1)) {
+            var unused = new MeshMeters(node, () -> null);
+
+            assertThat(node.scrape())
+                    .contains("# TYPE gq_mesh_local_pauses_total counter", "gq_mesh_pauses{node=\"1\"} 0");
+        }
+    }
+
+    @Test
     void shouldShowWhatTheFrontDoorCounted() {
         try (BrokerMetrics metrics = new BrokerMetrics("prod", 2)) {
             FrontDoorMetrics door = metrics.frontDoor();
