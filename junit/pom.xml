@@ -9,10 +9,12 @@
   </parent>
   <artifactId>gq-junit</artifactId>
   <name>gq-junit</name>
-  <description>A broker inside of a test's JVM, for JUnit. The broker's libraries lie in this jar and meet none of the test's</description>
+  <description>An embedded broker for JUnit tests. Its libraries are bundled and isolated from the test's class path</description>
   <properties>
     <jacoco.skip>true</jacoco.skip> <!-- it would count the broker's libraries inside -->
     <rocksdb.jar>${project.build.outputDirectory}/META-INF/gq-junit/rocksdbjni-${rocksdb.version}.jar</rocksdb.jar>
+    <!-- This artifact has no classifier, so it must run on every supported platform. -->
+    <rocksdb.library>librocksdbjni-linux64.so librocksdbjni-linux-aarch64.so librocksdbjni-osx-*</rocksdb.library>
   </properties>
   <dependencies>
     <!-- provided: the test's project has a JUnit of its own, and the broker is inside -->
@@ -22,6 +24,18 @@
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>
+    <resources>
+      <resource>
+        <directory>..</directory>
+        <includes><include>LICENSE</include></includes>
+        <targetPath>META-INF</targetPath>
+      </resource>
+      <resource>
+        <directory>../dist/src</directory>
+        <includes><include>NOTICE</include><include>licenses/*</include></includes>
+        <targetPath>META-INF</targetPath>
+      </resource>
+    </resources>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -43,6 +57,12 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
+          <execution>
+            <id>delete-older-jars</id>
+            <phase>process-classes</phase>
+            <goals><goal>run</goal></goals>
+            <configuration><target><delete dir="${project.build.outputDirectory}/META-INF/gq-junit"/></target></configuration>
+          </execution>
           <execution>
             <id>rocksdb</id>
             <phase>process-test-classes</phase>

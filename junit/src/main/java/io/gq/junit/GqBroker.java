@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
-/** A running broker in this JVM, alone in its cluster. Its data is in a folder of its own, which is gone when it is closed. */
+/** A single-node cluster that runs in this JVM. It stores its data in a temporary directory. */
 public final class GqBroker implements AutoCloseable {
 
     private final Path home;
@@ -20,10 +20,10 @@ public final class GqBroker implements AutoCloseable {
     }
 
     /**
-     * Returns when the broker is ready. The first one of a JVM takes a few seconds, later ones less than one.
+     * Starts a broker and waits until it is ready. The first start in a JVM takes a few seconds; later ones take less than a second.
      *
-     * @param settings {@code key=value} each, as in the broker's configuration
-     * @throws IllegalStateException if it does not start: why, and what to do
+     * @param settings broker settings, each in the form {@code key=value}
+     * @throws IllegalStateException if a setting is invalid or the broker fails to start
      */
     public static GqBroker start(List<String> settings) {
         Path home;
@@ -40,7 +40,7 @@ public final class GqBroker implements AutoCloseable {
         }
     }
 
-    /** Where clients reach it: {@code host:port}. */
+    /** Returns the address that clients connect to, as {@code host:port}. */
     public String bootstrap() {
         return broker.bootstrap();
     }
@@ -49,19 +49,20 @@ public final class GqBroker implements AutoCloseable {
         return home;
     }
 
-    /** What time it is for the broker. */
+    /** Returns the broker's current time, including all calls to {@link #advance}. */
     public Instant now() {
         return broker.now();
     }
 
     /**
-     * Moves the broker's clock forward: retention, delays and sessions see the time pass, without a wait. What falls due begins before this
-     * returns, and may end later.
+     * Advances the broker's clock, so that retention periods, delays and session timeouts expire without waiting. Work that becomes due
+     * starts before this method returns, but may complete later.
      */
     public void advance(Duration by) {
         broker.advance(by);
     }
 
+    /** Stops the broker and deletes its data. {@link GqExtension} does this for the brokers that it injects. */
     @Override
     public void close() {
         broker.close();

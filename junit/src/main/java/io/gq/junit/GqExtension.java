@@ -6,8 +6,8 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
- * Gives a {@link GqBroker} to tests that have a parameter for one. Each test gets its own, empty; where a method with {@code @BeforeAll} asks
- * for it, all tests of the class share it.
+ * Injects a {@link GqBroker} into parameters of test methods, lifecycle methods and test constructors. Each test gets its own empty broker,
+ * which is stopped after the test.
  *
  * <pre>
  * &#64;ExtendWith(GqExtension.class)
@@ -17,7 +17,13 @@ import org.junit.jupiter.api.extension.ParameterResolver;
  *         GqClient client = GqClient.connect(broker.bootstrap());
  * </pre>
  *
- * <p>For a broker with other settings, register one: <code>&#64;RegisterExtension static GqExtension gq = GqExtension.with("topics.partitions=3");</code>
+ * <p>All tests of a class share one broker if a {@code @BeforeAll} method takes it. They also share a broker that the constructor takes if
+ * the class uses {@code @TestInstance(PER_CLASS)} or JUnit is older than 5.12.
+ *
+ * <p>On JDK 26 and later, run the tests with {@code --enable-final-field-mutation=ALL-UNNAMED}.
+ *
+ * <p>To change broker settings, register the extension in a field:
+ * <code>&#64;RegisterExtension static GqExtension gq = GqExtension.with("topics.partitions=3");</code>
  */
 public final class GqExtension implements ParameterResolver {
 
@@ -25,7 +31,7 @@ public final class GqExtension implements ParameterResolver {
 
     private final List<String> settings;
 
-    /** With the settings of a broker that is alone. */
+    /** Creates an extension whose brokers use the default settings of a single-node cluster. */
     public GqExtension() {
         this(List.of());
     }
@@ -34,9 +40,18 @@ public final class GqExtension implements ParameterResolver {
         this.settings = settings;
     }
 
-    /** @param settings {@code key=value} each, as in the broker's configuration */
+    /**
+     * Returns an extension whose brokers use the given settings.
+     *
+     * @param settings broker settings, each in the form {@code key=value}
+     */
     public static GqExtension with(String... settings) {
         return new GqExtension(List.of(settings));
+    }
+
+    @Override
+    public ExtensionContextScope getTestInstantiationExtensionContextScope(ExtensionContext rootContext) {
+        return ExtensionContextScope.TEST_METHOD;
     }
 
     @Override
@@ -54,7 +69,7 @@ public final class GqExtension implements ParameterResolver {
 
     /** JUnit closes it with the context that it was made for. */
     @SuppressWarnings("deprecation") // JUnit before 5.13 closes nothing else
-    private record Running(GqBroker broker) implements ExtensionContext.Store.CloseableResource {
+    private record Running(GqBroker broker) implements ExtensionContext.Store.CloseableResource, AutoCloseable {
         @Override
         public void close() {
             Closings.begin(broker);

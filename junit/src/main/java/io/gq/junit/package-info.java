@@ -1,4 +1,4 @@
-/** A broker for tests: {@link io.gq.junit.GqExtension} hands one to each test that asks for it. */
+/** An embedded broker for JUnit tests: {@link io.gq.junit.GqExtension} injects one into each test that declares the parameter. */
 @NullMarked
 package io.gq.junit;
 
