@@ -9,7 +9,7 @@
   </parent>
   <artifactId>gq-client</artifactId>
   <name>gq-client</name>
-  <description>Java SDK: producer, consumer, admin. Its protobuf, gRPC and guava lie inside under names of their own</description>
+  <description>Java SDK: producer, consumer, admin. Protobuf, gRPC and Guava are shaded</description>
   <dependencies>
     <dependency><groupId>io.gq</groupId><artifactId>gq-client-unshaded</artifactId></dependency>
     <!-- What stays outside of the jar: interfaces that a program shares with its libraries, and code in C that cannot be renamed. -->
@@ -24,6 +24,11 @@
       <resource>
         <directory>..</directory>
         <includes><include>LICENSE</include></includes>
+        <targetPath>META-INF</targetPath>
+      </resource>
+      <resource>
+        <directory>../dist/src</directory>
+        <includes><include>licenses/BSD-3-Clause.txt</include></includes>
         <targetPath>META-INF</targetPath>
       </resource>
     </resources>

@@ -9,7 +9,10 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reaches what Ratis (3.3.0) keeps to itself. Each use says what it is for and goes on without where a later version has no such place. */
+/**
+ * Reflective access to private members of Ratis 3.3.0. If a member is missing, some callers log a warning and keep Ratis' own behaviour.
+ * The shared pool ({@code PooledDivision}, {@code PooledLeader}) has no fallback: without its members no group can run.
+ */
 public final class RatisInternals {
 
     private static final Logger LOG = LoggerFactory.getLogger(RatisInternals.class);
