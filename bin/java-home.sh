@@ -39,7 +39,7 @@ gq_find_java() {
     done
   fi
   if [ -z "$JAVA" ] || [ "${JAVA_MAJOR:-0}" -lt "$GQ_JAVA_MIN" ]; then
-    echo "java: ${JAVA:-none found} ${JAVA_MAJOR:-} (expected: a JDK from $GQ_JAVA_MIN on; set JAVA_HOME)" >&2
+    echo "java: ${JAVA:-none found} ${JAVA_MAJOR:-} (expected: Java $GQ_JAVA_MIN or newer; set JAVA_HOME)" >&2
     return 1
   fi
 }

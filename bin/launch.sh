@@ -1,9 +1,9 @@
 # shellcheck shell=dash disable=SC2154 # home and main are set by who sources this
-# To be sourced by the launchers, which set "home" (the installation) and "main" (the class) and pass their arguments on: runs the program.
-#   JAVA_HOME      the JDK to use (else the newest one found)
-#   GQ_JAVA_OPTS   further options for the JVM, parted by blanks; they win over those given here
-#   GQ_HEAP        the broker's heap: a size (1g) or a range (default 512m..1g, or half of a container's memory where that is less than 1g)
-#   JVM_RECORDING  one option that makes the JVM write down what it learned, taken whole: for the scripts that prepare archives
+# Starts the JVM. The launchers set "home" (the installation) and "main" (the class), then source this file. Environment variables:
+#   JAVA_HOME      the JDK to use (default: the newest one found)
+#   GQ_JAVA_OPTS   additional JVM options, separated by spaces; they override those set here
+#   GQ_HEAP        the broker's heap, as a size (1g) or a range (default: 512m..1g, or half of a container's memory limit below 2 GB)
+#   JVM_RECORDING  a single JVM option that records a class archive; used by the scripts
 #
 # The command line grows from its end to its begin, in front of the arguments: each option stays whole, whatever the path in it holds.
 
@@ -41,12 +41,12 @@ for found in "$built/$program"-*.jar; do
   esac
 done
 if [ -z "$jar" ] || [ ! -d "$built/lib" ]; then
-  echo "${0##*/}: not built (expected: $program in $built; run mvn -q -DskipTests package in $home)" >&2
+  echo "${0##*/}: $program was not found in $built. Build it with 'mvn -q -DskipTests package' in $home." >&2
   exit 1
 fi
 case $home in
   *:*)
-    echo "${0##*/}: installed in $home (expected: a path without ':', which ends a name in Java's class path)" >&2
+    echo "${0##*/}: cannot run from $home, because ':' separates entries in Java's class path. Move gq to a path without it." >&2
     exit 1
     ;;
 esac
@@ -94,10 +94,17 @@ case $main in
     if [ "$(gq_processors /sys/fs/cgroup)" -le 2 ]; then set -- -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=0.2 "$@"; fi
     # Priorities need a right that only root has for sure; without it the JVM warns at each start, and there is no other way to silence it.
     if [ "$(id -u)" != 0 ]; then set -- -XX:+UnlockDiagnosticVMOptions -XX:-PrintWarnings "$@"; fi
-    if [ "$(nice -n -5 nice 2> /dev/null)" = "$(nice 2> /dev/null)" ]; then
-      echo "note: threads may not have a higher priority (expected: the right to, as from ulimit -e 25 or CAP_SYS_NICE); all works," \
-        "but partitions of a broker that died may take twice as long to come back" >&2
+    if [ "$(uname -s)" = Linux ]; then
+      # The kernel closes a killed process's connections only after freeing its memory, which is faster with huge pages.
+      # The JVMs of other systems reject this option.
+      set -- -XX:+UseTransparentHugePages "$@"
+      if [ "$(nice -n -5 nice 2> /dev/null)" = "$(nice 2> /dev/null)" ]; then
+        echo "note: the broker cannot raise thread priorities, so failover may take twice as long on a busy machine." \
+          "To allow it, use ulimit -e 25 or CAP_SYS_NICE." >&2
+      fi
     fi
+    # The broker replaces final fields of Ratis (JEP 500).
+    if [ "$JAVA_MAJOR" -ge 26 ]; then set -- --enable-final-field-mutation=ALL-UNNAMED "$@"; fi
     heap=${GQ_HEAP:-}
     if [ -z "$heap" ]; then
       . "$home/bin/memory.sh"
@@ -106,11 +113,10 @@ case $main in
       if [ "${memory:-2048}" -lt 2048 ]; then heap=$((memory / 2))m; fi # the other half is for buffers, tables and the JVM itself
     fi
     # ThreadPriorityPolicy: a broker that starts compiles for a minute, not before what its cluster waits for, beacons and elections least of all.
-    # UseTransparentHugePages: the kernel closes the connections of a killed process after it gave back its memory, page by page.
     collector=-XX:+UseG1GC
     if [ "${0##*/}" = gq ]; then collector=-XX:+UseSerialGC; fi # gq dev: quick to start
     set -- "-Xms${heap%%..*}" "-Xmx${heap##*..}" "$collector" -XX:+ExitOnOutOfMemoryError \
-      -XX:ThreadPriorityPolicy=1 -XX:CompilerThreadPriority=10 -XX:+UseTransparentHugePages \
+      -XX:ThreadPriorityPolicy=1 -XX:CompilerThreadPriority=10 \
       -Djava.net.preferIPv4Stack=false -Dsun.net.httpserver.maxReqTime=10 -Dsun.net.httpserver.maxRspTime=30 "$@"
     ;;
   io.gq.broker.*) set -- -Xmx1g -XX:+UseSerialGC "$@" ;;
@@ -130,6 +136,9 @@ if [ "$main" != io.gq.broker.Main ]; then
   if [ -t 2 ]; then set -- -Dgq.stderr.tty=true "$@"; fi
   if [ -t 0 ]; then set -- -Dgq.stdin.tty=true "$@"; fi
 fi
+
+# A restarted container has a new address, and by default the JDK (first property) and gRPC (second) cache look-ups for 30 s.
+set -- -Dsun.net.inetaddr.ttl=1 -Dnetworkaddress.cache.ttl=1 "$@"
 
 # Netty, RocksDB's and Ratis' libraries use what JDKs from 24 on warn of. As a property, because a JDK that no longer knows the option would not start.
 exec "$JAVA" -Dsun.misc.unsafe.memory.access=allow "$@"

@@ -61,8 +61,8 @@ say "load of large batches, ${SECONDS_EACH} s ..."
 "$GQ_ROOT/bin/gq" bench produce --warm-up 1s --time "${SECONDS_EACH}s" > /dev/null 2>&1
 
 say "death of a broker, and its return ..."
-declare -A first
-for node in 1 2 3; do first[$node]=$(pid_of "$node"); done
+first=()
+for node in 1 2 3; do first[node]=$(pid_of "$node"); done
 "$GQ_ROOT/scripts/failover-drill.sh" --dir "$DIR" --trials 1 --partitions 30 --rate 200 --settle-seconds 5 > "$work/drill.log" 2>&1 ||
   { tail -n "$GQ_LINES" "$work/drill.log" >&2; fail "the drill failed (above)"; }
 
@@ -74,7 +74,7 @@ kill -TERM "${first[$survivor]}"
 made="$work/pid${first[$survivor]}.aot"
 for _ in $(seq 1 120); do
   # written by a process that the broker started at its end: whole when its size no longer changes
-  if [ -s "$made" ] && [ ! -e "$made.config" ] && [ -z "$(find "$made" -newermt '-2 seconds')" ]; then
+  if [ -s "$made" ] && [ ! -e "$made.config" ] && [ -z "$(find "$made" -newermt '2 seconds ago')" ]; then
     mv "$made" "$cache"
     say "made $cache ($(du -m "$cache" | cut -f1) MB)"
     exit 0

@@ -6,16 +6,16 @@ spec:
   serviceName: gq
   replicas: 3
   ordinals: {start: 1} # gq-1 is node 1
-  podManagementPolicy: Parallel # none is ready before a majority runs
+  podManagementPolicy: Parallel # no pod becomes ready until a majority is running
   selector: {matchLabels: {app.kubernetes.io/name: gq}}
   template:
     metadata:
       labels: {app.kubernetes.io/name: gq}
       annotations: {prometheus.io/scrape: "true", prometheus.io/port: "8081"}
     spec:
-      # For a service named gq Kubernetes would set GQ_PORT, GQ_SERVICE_HOST and the like, in the place of gq's own settings.
+      # Service links (GQ_PORT, GQ_SERVICE_HOST) would share the prefix of gq's own settings.
       enableServiceLinks: false
-      terminationGracePeriodSeconds: 45 # handing leaders over takes up to 30 s
+      terminationGracePeriodSeconds: 45 # leadership transfer takes up to 30 s
       securityContext: {runAsNonRoot: true, runAsUser: 10001, runAsGroup: 10001, fsGroup: 10001, seccompProfile: {type: RuntimeDefault}}
       topologySpreadConstraints:
         - maxSkew: 1
@@ -25,19 +25,23 @@ spec:
       containers:
         - name: broker
           image: gq
+          imagePullPolicy: IfNotPresent
           env:
             - {name: GQ_NODE_ID, valueFrom: {fieldRef: {fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']"}}}
-            - {name: GQ_CONTROLLERS, value: "1@gq-1.gq:9092,2@gq-2.gq:9092,3@gq-3.gq:9092"}
-            # Everyone in the cluster's network may read and write; docs/tls.md has the settings for certificates.
+            - {name: NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
+            # Use full names: .gq is a public top-level domain, so a short name could resolve outside the cluster.
+            - name: GQ_CONTROLLERS
+              value: "1@gq-1.gq.$(NAMESPACE).svc.cluster.local:9092,2@gq-2.gq.$(NAMESPACE).svc.cluster.local:9092,3@gq-3.gq.$(NAMESPACE).svc.cluster.local:9092"
+            # Anyone on the cluster network can read and write. See docs/tls.md to enable TLS.
             - {name: GQ_INSECURE, value: "true"}
           ports:
             - {name: grpc, containerPort: 9092}
             - {name: http, containerPort: 8081}
           readinessProbe: {httpGet: {path: /health/ready, port: http}, periodSeconds: 5, timeoutSeconds: 5}
-          # Long enough for a start that reads what a killed broker left behind.
+          # Allows five minutes for log recovery after a crash.
           startupProbe: {httpGet: {path: /health/live, port: http}, periodSeconds: 5, timeoutSeconds: 5, failureThreshold: 60}
           livenessProbe: {httpGet: {path: /health/live, port: http}, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6}
-          resources: # the heap takes up to half of the memory, and no more than 1 GB unless GQ_HEAP says so
+          resources: # unless GQ_HEAP is set, the heap is half of the memory limit and at most 1 GB
             requests: {cpu: "1", memory: 2Gi}
             limits: {memory: 2Gi}
           securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}

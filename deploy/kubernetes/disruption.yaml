@@ -1,4 +1,4 @@
-# Two of three brokers are a majority: machines are emptied one at a time.
+# Drains evict one broker at a time, so that a majority stays available.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

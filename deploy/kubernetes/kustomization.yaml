@@ -1,7 +1,7 @@
-# Three brokers, each with a volume of its own:   kubectl apply -k deploy/kubernetes
-# The image is the one of docker/Dockerfile, in a registry that the cluster's machines reach.
+# Three brokers, each with its own volume:   kubectl apply -k deploy/kubernetes
+# Build the image from docker/Dockerfile. Load it into the cluster, or push it to a registry and set newName.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources: [brokers.yaml, service.yaml, disruption.yaml]
 images:
-  - {name: gq, newName: gq, newTag: latest}
+  - {name: gq, newName: gq, newTag: 0.3.0}

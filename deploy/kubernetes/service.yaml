@@ -1,5 +1,5 @@
-# Gives each broker its name, gq-1.gq to gq-3.gq, by which brokers and clients call it: clients start with any of them. Also before it is
-# ready, because a first start needs all of them.
+# Gives each broker a DNS name, gq-<n>.gq.<namespace>.svc.cluster.local. Clients can bootstrap from any of them.
+# Names are published before the pods are ready, because a new cluster needs all brokers to find each other.
 apiVersion: v1
 kind: Service
 metadata:
