@@ -84,7 +84,7 @@
     <test.jvm.args/>
     <!-- Test classes that run at once, each in a JVM of its own: for modules whose tests wait more than they compute. -->
     <test.forks>1</test.forks>
-    <!-- RocksDB's jar holds a library of 17 MB for each of 15 platforms: what is made for others to install has the one of its own. -->
+    <!-- RocksDB's jar holds a library of 17 MB for each of 15 platforms. An archive keeps its own, and on macOS also Linux's, for the container image. -->
     <gq.platform>linux-x86_64</gq.platform>
     <rocksdb.library>librocksdbjni-linux64.so</rocksdb.library>
     <rocksdb.jar>${project.build.directory}/rocksdbjni-${rocksdb.version}.jar</rocksdb.jar>
@@ -334,7 +334,7 @@
       <activation><os><family>mac</family><arch>aarch64</arch></os></activation>
       <properties>
         <gq.platform>osx-aarch_64</gq.platform>
-        <rocksdb.library>librocksdbjni-osx-arm64.jnilib</rocksdb.library>
+        <rocksdb.library>librocksdbjni-osx-arm64.jnilib librocksdbjni-linux-aarch64.so</rocksdb.library>
       </properties>
     </profile>
     <profile>
@@ -342,7 +342,7 @@
       <activation><os><family>mac</family><arch>x86_64</arch></os></activation>
       <properties>
         <gq.platform>osx-x86_64</gq.platform>
-        <rocksdb.library>librocksdbjni-osx-x86_64.jnilib</rocksdb.library>
+        <rocksdb.library>librocksdbjni-osx-x86_64.jnilib librocksdbjni-linux64.so</rocksdb.library>
       </properties>
     </profile>
   </profiles>

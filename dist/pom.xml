@@ -28,6 +28,8 @@
             <goals><goal>run</goal></goals>
             <configuration>
               <target>
+                <!-- scripts/package.sh and docker/Dockerfile expect exactly one package here, without jars of older builds. -->
+                <delete includeemptydirs="true" quiet="true"><fileset dir="${project.build.directory}" includes="gq-*/** gq_*.deb"/></delete>
                 <exec executable="git" dir="${project.basedir}" outputproperty="commit" errorproperty="trouble" failifexecutionfails="false">
                   <arg line="describe --always --exclude=* --dirty=-changed"/>
                 </exec>

@@ -1,28 +1,29 @@
-# Three brokers on this machine. In the unpacked package (docs/install.md):
+# Three brokers on this machine. Run this in an unpacked archive, or in a clone after scripts/package.sh (see docs/install.md):
 #
 #   docker compose -f docker/compose.yaml up --build --detach --wait
-#   docker compose -f docker/compose.yaml --profile metrics up --detach     # and Prometheus and Grafana
+#   docker compose -f docker/compose.yaml --profile metrics up --detach     # adds Prometheus and Grafana
 #   docker compose -f docker/compose.yaml down                              # keeps the records; --volumes deletes them
 #
-# bin/gq and bin/gq-admin reach them without further ado. Ports are open to this machine only, because nothing is encrypted.
+# bin/gq and bin/gq-admin connect to them by default. Ports are published on loopback only, because traffic is not encrypted.
 name: gq
 
 x-broker: &broker
   image: gq
-  build: {context: .., dockerfile: docker/Dockerfile}
-  stop_grace_period: 45s # handing leaders over takes up to 30 s
+  pull_policy: never # broker1 builds the image; parallel builds of one tag would conflict
+  stop_grace_period: 45s # leadership transfer takes up to 30 s
   restart: unless-stopped
   mem_limit: 2g
-  ulimits: {nofile: 1048576, nice: 25} # nice: heartbeats go before all else
+  ulimits: {nofile: 1048576, nice: 25} # nice lets heartbeat threads run at a higher priority
 
 x-settings: &settings
   GQ_CONTROLLERS: 1@broker1:9092,2@broker2:9092,3@broker3:9092
-  GQ_INSECURE: "true" # no TLS within the network of these containers
-  GQ_LISTENERS_MACHINE_BIND: 0.0.0.0:19092 # for clients outside of it, who are told of the published ports
+  GQ_INSECURE: "true" # no TLS inside the Compose network
+  GQ_LISTENERS_MACHINE_BIND: 0.0.0.0:19092 # for clients on the host; advertises the published port
 
 services:
   broker1:
     <<: *broker
+    build: {context: .., dockerfile: docker/Dockerfile}
     hostname: broker1
     environment: {<<: *settings, GQ_NODE_ID: 1, GQ_LISTENERS_MACHINE_ADVERTISED: "127.0.0.1:9092"}
     ports: ["127.0.0.1:9092:19092", "127.0.0.1:8081:8081"]

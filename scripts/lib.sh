@@ -17,6 +17,7 @@ if [ ! -w "$GQ_DATA" ] && { [ -e "$GQ_DATA" ] || [ ! -w "$GQ_ROOT" ]; }; then GQ
 GQ_LINES=40
 ARCHIVING_OFFSET=900
 # The last release: what a running cluster is upgraded from.
+# shellcheck disable=SC2034  # used by upgrade-test.sh
 GQ_RELEASED=93deac045a934a410b0922add6c065cc2a8d77db
 
 say() { printf '%s\n' "$*" >&2; }

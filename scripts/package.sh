@@ -7,13 +7,15 @@ usage() {
   cat <<'U'
 usage: package.sh [--check [--short]] [--keep]
 
-  --check   runs what was built as its users do, in namespaces of its own: no port and no file of this machine is touched
-  --short   only the archives and the Debian package, about a minute; else the container image and examples/own-project as well
-  --keep    leave behind what the checks unpacked
+Builds gq-<version>-<platform>.tar.gz and .zip in dist/target and, on Linux with dpkg-deb, gq_<version>_<architecture>.deb.
+Maven runs only if a source file has changed.
 
-Ends with 3 where this machine does not let some of them be run.
-Makes in dist/target: gq-<version>-<platform>.tar.gz and .zip, and where dpkg-deb is installed gq_<version>_<architecture>.deb.
-Maven is asked only where something changed since.
+  --check   Test the archives, the Debian package, the container image and the example projects. Needs Linux; the image also needs
+            root, Buildah and runc. The packages run in private namespaces, so nothing is installed on this machine.
+  --short   Skip the example projects.
+  --keep    Keep the files that the checks unpacked.
+
+Exit codes: 0 success; 1 failure; 2 usage error; 3 some checks cannot run on this machine.
 U
 }
 
@@ -27,7 +29,7 @@ while [ $# -gt 0 ]; do
     *) usage_error "$1: unknown option" ;;
   esac
 done
-if $SHORT && ! $CHECK; then usage_error "--short: without --check"; fi
+if $SHORT && ! $CHECK; then usage_error "--short requires --check"; fi
 
 cd "$GQ_ROOT"
 target=$GQ_ROOT/dist/target
@@ -37,7 +39,7 @@ step() { say "[$((SECONDS - begin)) s] $*"; }
 changed() {
   local archive
   for archive in "$target"/gq-*.tar.gz; do
-    [ -n "$(find pom.xml LICENSE ./*.md ./*/pom.xml ./*/src/main bench/load/{pom.xml,src} bin scripts configs docs dist/{pom.xml,src} \
+    [ -n "$(find pom.xml LICENSE ./*.md ./*/pom.xml ./*/src/main bench/load/{pom.xml,src} bin scripts configs deploy docker docs dist/{pom.xml,src} \
       -type f -newer "$archive" 2>&1 | head -n 1)" ]
     return
   done
@@ -77,16 +79,26 @@ if changed; then
   # shellcheck disable=SC2086  # options
   mvn -q -B -DskipTests -Dquick -Djacoco.skip ${GQ_MVN_OPTS:-} -pl dist -am package || fail "the build failed"
 fi
-if command -v dpkg-deb > /dev/null; then build_deb; else say "note: no Debian package (expected: dpkg-deb)"; fi
-ls -sh "$target"/gq-*.tar.gz "$target"/gq-*.zip "$target"/gq_*.deb
+packages=("$target"/gq-*.tar.gz "$target"/gq-*.zip)
+if [ "$(uname -s)" = Linux ] && command -v dpkg-deb > /dev/null; then
+  build_deb
+  packages+=("$target"/gq_*.deb)
+else
+  say "note: skipping the Debian package, which needs Linux and dpkg-deb"
+fi
+ls -sh "${packages[@]}"
 $CHECK || exit 0
+if [ "$(uname -s)" != Linux ]; then
+  say "skipping all checks: they need Linux"
+  exit 3
+fi
 
 WORK=$(mktemp -d "${TMPDIR:-/tmp}/gq-package.XXXXXX")
 export WORK
 # shellcheck disable=SC2317  # called by the trap
 cleanup() {
   local status=$?
-  if [ "$status" -ne 0 ] && [ "$status" -ne 3 ]; then say "FAILED; what was unpacked is left in $WORK"; elif $KEEP; then say "left in $WORK"; else rm -rf "$WORK"; fi
+  if [ "$status" -ne 0 ] && [ "$status" -ne 3 ]; then say "FAILED; the unpacked files are in $WORK"; elif $KEEP; then say "files kept in $WORK"; else rm -rf "$WORK"; fi
   exit "$status"
 }
 trap cleanup EXIT
@@ -120,7 +132,7 @@ tour() {
   bin/gq-admin create-topic logs --partitions 3 --replicas 3 >&2
   seq 10000 | bin/gq produce logs
   bin/gq consume logs --from-beginning --exit-at-end | sort -n > "$WORK/consumed"
-  cmp "$WORK/consumed" <(seq 10000) || fail "consume: not what was produced"
+  cmp "$WORK/consumed" <(seq 10000) || fail "consume: the output differs from the produced records"
   scripts/stop-cluster.sh >&2
   [ -s "$HOME/.local/state/gq/logs/broker1.log" ] || fail "$HOME/.local/state/gq: no log (expected: data and logs of the cluster)"
 }
@@ -165,34 +177,38 @@ deb() {
   [ "$(ps -o user:20= -p $!)" != root ] || fail "the broker runs as root (expected: gq)"
   chroot "$root" gq-admin create-topic logs --replicas 1 > /dev/null
   echo hello | chroot "$root" gq produce logs
-  [ "$(chroot "$root" gq consume logs --from-beginning --exit-at-end)" = hello ] || fail "consume: not what was produced"
+  [ "$(chroot "$root" gq consume logs --from-beginning --exit-at-end)" = hello ] || fail "consume: the output differs from the produced records"
   kill -TERM $!
   wait $! || status=$?
-  [ "$status" = 143 ] || { tail -n 40 "$WORK/gq.log" >&2; fail "the broker ended with $status after SIGTERM (expected: 143)"; }
+  [ "$status" = 143 ] || { tail -n 40 "$WORK/gq.log" >&2; fail "the broker exited with $status after SIGTERM (expected: 143)"; }
 
   chroot "$root" dpkg --remove gq >> "$WORK/dpkg" 2>&1
-  [ -e "$root/etc/gq/broker.yaml" ] || fail "dpkg --remove took /etc/gq/broker.yaml (expected: only dpkg --purge does)"
+  [ -e "$root/etc/gq/broker.yaml" ] || fail "dpkg --remove deleted /etc/gq/broker.yaml"
   chroot "$root" dpkg --purge gq >> "$WORK/dpkg" 2>&1
-  [ -e "$root/var/lib/gq/gq.meta" ] || fail "dpkg --purge took the records (expected: they stay)"
+  [ -e "$root/var/lib/gq/gq.meta" ] || fail "dpkg --purge deleted the data in /var/lib/gq"
   left=$(traces | grep -v '^/var/lib/gq')
   [ "$left" = "user gq" ] || fail "dpkg --purge left: $left (expected: /var/lib/gq and its user)"
 }
 export -f say fail http_get overlay tour ready_within traces deb
 
-step "unpacking the archives in a folder with a blank in its name"
+step "unpacking the archives in a directory with a space in its name"
 mkdir "$WORK/my folder" "$WORK/zip"
 tar -xzf "$target"/gq-*.tar.gz -C "$WORK/my folder"
 unzip -q "$target"/gq-*.zip -d "$WORK/zip"
 files() { (cd "$1" && find . -type f -printf '%m %P ' -exec md5sum {} + | sort); }
 cmp <(files "$WORK/my folder") <(files "$WORK/zip") || fail "the zip differs from the tar.gz"
+step "checking that every bundled library has a license entry"
+licensed=$(sed -n 's/^|.*| \(.*\) |$/\1/p' "$(tree)/licenses/README.md" | tr ',;' '\n' | awk '{ print "^" $1 "-" }')
+unlisted=$(find "$(tree)/lib" -name '*.jar' ! -name 'gq-*' -printf '%f\n' | grep -v -e "$licensed" || true)
+[ -z "$unlisted" ] || fail "dist/src/licenses/README.md does not list: $unlisted"
 if ! alone true; then
-  say "nothing was run (expected: to be allowed namespaces, as root or with subordinate ids)"
+  say "skipping the remaining checks: creating namespaces needs root or subordinate user IDs"
   exit 3
 fi
-step "the tour, with three brokers"
+step "running the tour with three brokers"
 alone tour "$(basename "$(tree)")"
 if ! alone overlay; then
-  say "neither the Debian package nor the container was run (expected: to be allowed to mount an overlay of /)"
+  say "skipping the remaining checks: cannot mount an overlay of /"
   exit 3
 fi
 if command -v dpkg > /dev/null; then
@@ -200,14 +216,25 @@ if command -v dpkg > /dev/null; then
   alone deb "$(echo "$target"/gq_*.deb)"
 fi
 if ! $SHORT; then
-  step "running docker/Dockerfile without a container engine"
-  mkdir "$WORK/container"
-  alone "$GQ_ROOT/dist/check/container.sh" "$(tree)" "$WORK/container"
-  step "examples/own-project, with gq-client and gq-junit from a repository of its own"
+  step "building examples/own-project against a temporary Maven repository"
   cp -rs "$HOME/.m2/repository" "$WORK/repository" # its libraries are there already
+  rm -rf "$WORK/repository/io/gq" # installing must not write through these links
   mvn="mvn -q -B -Dmaven.repo.local=$WORK/repository ${GQ_MVN_OPTS:-}"
   $mvn -Dquick -DskipTests -Djacoco.skip -pl sdk,bom,junit -am install || fail "the SDK cannot be installed"
   cp -R examples/own-project "$WORK/own-project"
   (cd "$WORK/own-project" && $mvn verify) || fail "examples/own-project failed"
+  step "building the project shown in docs/install.md"
+  mkdir -p "$WORK/documented/src/test/java"
+  code_block() { awk -v start='```'"$1" '/^```/ { inside = ($0 == start); next } inside' docs/install.md; }
+  code_block xml > "$WORK/documented/pom.xml"
+  code_block java > "$WORK/documented/src/test/java/OrdersTest.java"
+  (cd "$WORK/documented" && $mvn test && grep -q '^Tests run: 1,' target/surefire-reports/OrdersTest.txt) || fail "the test in docs/install.md failed or did not run"
 fi
+if [ "$(id -u)" != 0 ] || ! command -v buildah > /dev/null || ! command -v runc > /dev/null; then
+  say "skipping the container image: the check needs root, Buildah and runc"
+  exit 3
+fi
+step "building and running the container image"
+mkdir "$WORK/container"
+alone "$GQ_ROOT/dist/check/container.sh" "$(tree)" "$WORK/container"
 step "passed"

@@ -1,112 +1,105 @@
 #!/usr/bin/env bash
-# Runs the container image without a container engine: does in a copy of this machine's files what docker/Dockerfile says after its FROM, and starts
-# three brokers there, each as a container would: with a network, a name and a memory limit of its own, as the image's user, without rights. Called
-# by scripts/package.sh in namespaces of its own, with the unpacked package and an empty folder.
+# usage: container.sh UNPACKED_ARCHIVE EMPTY_DIRECTORY
+# Builds docker/Dockerfile with Buildah and runs three brokers from the image, each with its own network, host name and memory limit.
+# scripts/package.sh calls this in private mount, network and process namespaces.
 set -euo pipefail
+. "$(dirname "${BASH_SOURCE[0]}")/../../scripts/lib.sh"
 tree=$1 work=$2
-. "$tree/scripts/lib.sh"
-root=$work/root
-MEMORY_MB=1024
+BASE=localhost/gq-base IMAGE=localhost/gq
 
-# The instructions, one a line.
-instructions() { sed -e '/^ *#/d' -e ':join' -e '/\\$/{N;s/\\\n */ /;b join' -e '}' "$tree/docker/Dockerfile"; }
+# with_log <file> <message>: prints the end of the log and fails.
+with_log() { tail -n "$GQ_LINES" "$1" >&2; fail "$2"; }
 
-# words <JSON array>: its strings, one a line
-words() { printf '%s\n' "$1" | sed -e 's/^ *\["//' -e 's/"\] *$//' -e 's/", *"/\n/g'; }
-
+# build <context> <option>...
 build() {
-  local instruction arguments
-  while read -r instruction arguments; do
-    case $instruction in
-      RUN) chroot "$root" env -i PATH="$PATH" HOME=/root sh -c "$arguments" > "$work/build.log" 2>&1 || { tail -n 30 "$work/build.log" >&2; fail "RUN $arguments"; } ;;
-      COPY)
-        read -r -a paths <<< "$arguments"
-        target=$root${paths[-1]}
-        unset 'paths[-1]'
-        for path in "${paths[@]}"; do
-          mkdir -p "${target%/*}"
-          if [ -d "$tree/$path" ]; then cp -R "$tree/$path" "$target"; else cp "$tree/$path" "$target"; fi
-        done
-        ;;
-      ENV) environment+=" $arguments" ;;
-      USER) user=$arguments ;;
-      WORKDIR) folder=$arguments ;;
-      ENTRYPOINT) mapfile -t entry < <(words "$arguments") ;;
-      CMD) mapfile -t check < <(words "$arguments") ;; # the end of HEALTHCHECK
-      ARG | FROM | EXPOSE | VOLUME | "") ;;
-      HEALTHCHECK) mapfile -t check < <(words "${arguments#*CMD }") ;;
-      *) fail "docker/Dockerfile: $instruction is not known here" ;;
-    esac
-  done < <(instructions)
+  buildah build --pull-never --network host --format docker --build-arg "BASE=$BASE" --file "$1/docker/Dockerfile" "${@:2}" "$1" > "$work/build.log" 2>&1
 }
 
-# inside <node> <command>...: in the network and the files of its container, with nothing but the image's environment and its own settings
+# image_list <field>: prints a list from the image's configuration, one item per line.
+image_list() { buildah inspect --type image --format "{{range .Docker.Config.$1}}{{println .}}{{end}}" "$IMAGE"; }
+
+# inside <node> <command>...: runs the command in that broker's container.
 inside() {
-  local node=$1 variables
-  shift
-  eval "variables=($environment)" # as Docker does: a variable may stand in another
-  ip netns exec "broker$node" chroot --userspec "$user" "$root" env -i --chdir="$folder" "${variables[@]}" GQ_NODE_ID="$node" GQ_DATA_DIR="$folder/$node" \
-    GQ_CONTROLLERS=1@broker1:9092,2@broker2:9092,3@broker3:9092 GQ_INSECURE=true "$@"
+  buildah run --network "/run/netns/broker$1" --hostname "broker$1" --cap-drop all \
+    --volume "$work/data$1:/var/lib/gq" --volume "$work/broker.yaml:/etc/gq.yaml:ro" \
+    --env "GQ_NODE_ID=$1" --env GQ_INSECURE=true "broker$1" -- \
+    env GQ_CONTROLLERS=1@broker1:9092,2@broker2:9092,3@broker3:9092 "${@:2}" < /dev/null
 }
 
-start() {
-  local node=$1 limit=/sys/fs/cgroup/memory/gq-check-$$-$1
+create() {
+  local node=$1
   ip netns add "broker$node"
   ip link add "v$node" type veth peer name eth0 netns "broker$node"
   ip link set "v$node" master bridge up
   ip -n "broker$node" address add "10.9.9.$node/24" dev eth0
   ip -n "broker$node" link set eth0 up
   ip -n "broker$node" link set lo up
-  (
-    if mkdir "$limit" 2> /dev/null; then
-      echo "${MEMORY_MB}M" > "$limit/memory.limit_in_bytes"
-      echo "$BASHPID" > "$limit/tasks"
-    else
-      say "note: broker $node runs without a memory limit (expected: to make $limit)"
-    fi
-    export -f inside
-    export environment user folder root
-    # shellcheck disable=SC2016
-    exec unshare --uts bash -c 'hostname "broker$1"; inside "$@"' start "$node" "${entry[@]}"
-  ) > "$work/broker$node.log" 2>&1 &
-  pids[node]=$!
+  buildah from --quiet --pull-never --memory 1g --name "broker$node" "$IMAGE" > /dev/null
+  cp -a "$(buildah mount "broker$node")/var/lib/gq" "$work/data$node" # a new volume inherits its owner from the image
 }
 
-healthy() { inside "$1" "${check[@]}" > /dev/null 2>&1; }
+# expect_settings <pattern>...: checks the settings that broker 1 derives from the mounted file.
+expect_settings() {
+  local pattern
+  inside 1 "${entrypoint[@]}" --config /etc/gq.yaml --print-config > "$work/settings"
+  for pattern; do grep -q -E "^$pattern " "$work/settings" || fail "no setting matches '$pattern' in $work/settings"; done
+}
 
-mount -t tmpfs gq "$work"
-mkdir "$work/upper" "$work/work" "$root"
-mount -t overlay gq -o "lowerdir=/,upperdir=$work/upper,workdir=$work/work" "$root"
-for folder in proc sys dev; do mount --rbind "/$folder" "$root/$folder"; done
-environment="PATH=$PATH" user=0:0 folder=/ entry=() check=() pids=()
-build
+mkdir "$work/storage"
+for folder in "$work/storage" /run; do mount -t tmpfs gq "$folder"; done
+export CONTAINERS_STORAGE_CONF=$work/storage.conf TMPDIR=$work/storage
+printf '[storage]\ndriver = "overlay"\ngraphroot = "%s/images"\nrunroot = "/run/containers"\n' "$work/storage" > "$CONTAINERS_STORAGE_CONF"
+{ echo "127.0.0.1 localhost $(hostname)"; for node in 1 2 3; do echo "10.9.9.$node broker$node"; done; } > "$work/hosts"
+mount --bind "$work/hosts" /etc/hosts # Buildah copies it into each container
 
-for node in 1 2 3; do echo "10.9.9.$node broker$node"; done >> "$root/etc/hosts"
-mkdir -p /run/netns
-mount -t tmpfs gq /run/netns
+"$GQ_ROOT/dist/check/base-image.sh" "$BASE"
+mkdir "$work/unbuilt"
+cp -R "$GQ_ROOT/docker" "$work/unbuilt"
+if build "$work/unbuilt" || ! grep -q '^No package found' "$work/build.log"; then with_log "$work/build.log" "an unbuilt clone was not rejected"; fi
+build "$tree" --tag "$IMAGE-archive" || with_log "$work/build.log" "the image does not build from the archive"
+build "$GQ_ROOT" --tag "$IMAGE" || with_log "$work/build.log" "the image does not build from the clone"
+say "the image builds from the archive and from the clone ($SECONDS s)"
+mapfile -t entrypoint < <(image_list Entrypoint)
+mapfile -t -s 1 healthcheck < <(image_list Healthcheck.Test) # the first item is "CMD"
+
 ip link add bridge type bridge
 ip address add 10.9.9.9/24 dev bridge
 ip link set bridge up
-for node in 1 2 3; do start "$node"; done
+for node in 1 2 3; do create "$node"; done
+printf '%s\n' 'data_dir: /srv/gq' 'listeners: {grpc: {advertised: "10.9.9.1:19092"}}' > "$work/broker.yaml"
+expect_settings 'data_dir +/srv/gq' 'listeners.grpc.advertised +10.9.9.1:19092' 'listeners.raft.advertised +broker1:8001'
+
+pids=() deadline=$((SECONDS + 90))
 for node in 1 2 3; do
-  until healthy "$node"; do
-    if [ "$SECONDS" -ge 90 ] || ! kill -0 "${pids[node]}"; then tail -n 30 "$work/broker$node.log" >&2; fail "broker $node: not healthy after $SECONDS s"; fi
-    sleep 0.3
+  inside "$node" "${entrypoint[@]}" > "$work/broker$node.log" 2>&1 &
+  pids[node]=$!
+done
+for node in 1 2 3; do
+  until inside "$node" "${healthcheck[@]}" > /dev/null 2>&1; do
+    if [ "$SECONDS" -ge "$deadline" ] || ! kill -0 "${pids[node]}"; then with_log "$work/broker$node.log" "broker $node did not become healthy"; fi
+    sleep 1
   done
 done
 say "three containers are healthy"
 
-export GQ_BOOTSTRAP=10.9.9.1:9092,10.9.9.2:9092,10.9.9.3:9092
-cp "$root/etc/hosts" "$work/hosts"
-mount --bind "$work/hosts" /etc/hosts
-"$tree/bin/gq" bench produce --rate 500 --warm-up 2s --time 15s -o json > "$work/load" 2> "$work/load.log" &
+# stop <node>: sends SIGTERM to the container's only process.
+stop() {
+  local broker status=0
+  broker=$(ip netns pids "broker$1")
+  grep -q '^Uid:[[:space:]]*10001' "/proc/$broker/status" || fail "broker $1 does not run as user 10001"
+  grep -q '^CapEff:[[:space:]]*0*$' "/proc/$broker/status" || fail "broker $1 has capabilities"
+  grep -q -z -x -e -Xmx512m "/proc/$broker/cmdline" || fail "the heap of broker $1 is not half of its memory limit"
+  kill -TERM "$broker"
+  wait "${pids[$1]}" || status=$?
+  [ "$status" = 143 ] || with_log "$work/broker$1.log" "broker $1 exited with $status after SIGTERM (expected: 143)"
+}
+
+"$tree/bin/gq" bench produce --bootstrap broker1:9092,broker2:9092,broker3:9092 --rate 500 --warm-up 2s --time 15s > "$work/load.log" 2>&1 &
 load=$!
 sleep 8
-broker=$(pgrep -f 'gq-broker.*jar' | while read -r pid; do if grep -qz '^GQ_NODE_ID=2$' "/proc/$pid/environ"; then echo "$pid"; fi; done)
-grep -q '^CapEff:[[:space:]]*0*$' "/proc/$broker/status" || fail "broker 2 has rights: $(grep CapEff "/proc/$broker/status") (expected: none)"
-kill -TERM "$broker"
-status=0
-wait "${pids[2]}" || status=$?
-[ "$status" = 143 ] || { tail -n 30 "$work/broker2.log" >&2; fail "broker 2 ended with $status after SIGTERM (expected: 143)"; }
-wait "$load" || { cat "$work/load.log" >&2; fail "the load failed while broker 2 stopped"; }
-say "broker 2 was stopped under load, and no call failed"
+stop 2
+wait "$load" || with_log "$work/load.log" "the producer failed while broker 2 stopped"
+say "broker 2 stopped under load, and no request failed"
+stop 1
+stop 3
+expect_settings 'data_dir +/var/lib/gq' # the volume now holds data
