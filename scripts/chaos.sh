@@ -10,14 +10,16 @@ usage: chaos.sh [--duration S] [--faults KIND,...] [--once] [--seed N] [--dir DI
        chaos.sh --matrix short|long --out DIR [--only CELL,...] [--cell-seconds S] [...]
        chaos.sh --list
 
-Starts three brokers in network namespaces with a small file system each (as root; else on loopback, and says so), writes and reads
-all the time, injects the faults, heals everything, reads every replica and judges. --matrix runs cell by cell, leaves out cells that
-have a file in DIR, and prints a table. -o json: a last line
-{seed, faults, ok, failed, unknown, lost, duplicated, reordered, divergent, longest_gap_ms, ...}. --dir defaults to target/chaos in the
-project. chaos.sh --help-all says all of it.
+Starts three brokers and injects faults while clients produce and consume. It then removes the faults and checks every replica against
+the responses that the clients received. As root, each broker gets its own network namespace and a small file system; otherwise the
+brokers run on loopback.
 
-Exit code: 0 nothing lost, duplicated, reordered or told in two ways; 1 something was; 2 usage; 3 the run proves nothing; 4 the
-program itself failed.
+  --matrix     Run each cell of a fault matrix and print a table. Cells that already have a result in the --out directory are skipped.
+  --dir DIR    Working directory (default: target/chaos in the project).
+  -o json      Print a final line {seed, faults, ok, failed, unknown, lost, duplicated, reordered, divergent, longest_gap_ms, ...}.
+  --help-all   Describe all options.
+
+Exit codes: 0 passed; 1 records were lost, duplicated, reordered or divergent; 2 usage error; 3 inconclusive run; 4 the tool failed.
 U
 }
 
@@ -26,7 +28,7 @@ while [ $# -gt 0 ]; do
   case $1 in
     -h | --help) usage; exit 0 ;;
     --help-all) arguments+=(--help); shift ;;
-    --dir) [ $# -ge 2 ] || usage_error "$1: no value"; dir=$2; shift 2 ;;
+    --dir) [ $# -ge 2 ] || usage_error "$1 needs a value"; dir=$2; shift 2 ;;
     *) arguments+=("$1"); shift ;;
   esac
 done
@@ -35,7 +37,7 @@ built=$GQ_ROOT/tests/chaos/target
 newest() { find "$GQ_ROOT"/*/src/main "$GQ_ROOT"/tests/chaos/src/main "$GQ_ROOT"/tests/cluster/src/main -type f -newer "$1" 2> /dev/null | head -n 1; }
 mark=$built/built
 if [ ! -d "$built/lib" ] || [ ! -e "$mark" ] || [ -n "$(newest "$mark")" ]; then
-  command -v mvn > /dev/null || fail "mvn: not found (expected: Maven on the PATH, to build tests/chaos)"
+  command -v mvn > /dev/null || fail "Maven is needed to build tests/chaos, but mvn is not on the PATH"
   say "building tests/chaos ..."
   # shellcheck disable=SC2086  # meant to be split
   (cd "$GQ_ROOT" && mvn -q -B -DskipTests -Dquick -Djacoco.skip ${GQ_MVN_OPTS:-} -pl tests/chaos -am package) >&2 || { say "the build failed"; exit 4; }

@@ -8,29 +8,31 @@ usage() {
 usage: failover-drill.sh [--mode kill|stop|pause] [--trials N] [--dir DIR] [--partitions P] [--rate R] [--replicas N]
                          [--pause-seconds S] [--settle-seconds S] [--keep] [-o table|json]
 
-  --mode MODE      kill: SIGKILL (default); stop: SIGTERM; pause: SIGSTOP, then SIGCONT
-  --trials N       how often (default 3)
-  --dir DIR        the directory given to start-cluster.sh (default ./data beside bin/, or ~/.local/state/gq where that is read-only)
-  --partitions P   partitions of the drill's topic (default 3)
-  --rate R         records a second, over all partitions (default 1000)
-  --replicas N     replicas of each partition (default 3, or one a broker where there are fewer)
-  --pause-seconds S  how long a paused broker stands still (default 10)
-  --settle-seconds S  how long the load runs on a healthy cluster before each trial (default 20)
-  --keep           keep the drill's topic
-  -o json          a last line {mode, trials, gap_ms_p50, gap_ms_max, acked, lost, duplicated, reordered}
+Measures failover under load on a cluster from start-cluster.sh. Each trial signals a broker that leads a partition, restarts or resumes
+it, and waits until the cluster is healthy. Finally, all records are read back and checked for loss, duplication and reordering.
 
-Each trial kills, stops or pauses the broker that leads a partition, measures for each partition it led the longest time without an
-acknowledgement (GAP; ALL BACK: from the signal until all of them had acknowledged something under their next leaders), starts the
-broker anew where it ended, and waits until the cluster is healthy. The verdict (lost, duplicated, reordered) comes from reading
-everything back. Needs a cluster that start-cluster.sh started. Exit code: 0 nothing lost, duplicated or
-reordered; 1 something was, or the drill failed; 2 usage.
+  --mode MODE         kill sends SIGKILL (default), stop sends SIGTERM, pause sends SIGSTOP and later SIGCONT.
+  --trials N          Number of trials (default: 3).
+  --dir DIR           The directory passed to start-cluster.sh (default: data/ next to bin/, or ~/.local/state/gq if that is read-only).
+  --partitions P      Partitions of the test topic (default: 3).
+  --rate R            Records per second across all partitions (default: 1000).
+  --replicas N        Replicas per partition (default: 3, or the number of brokers if that is lower).
+  --pause-seconds S   Duration of a pause (default: 10).
+  --settle-seconds S  Duration of the load on a healthy cluster before each trial (default: 20).
+  --keep              Keep the test topic.
+  -o json             Print a final line {mode, trials, gap_ms_p50, gap_ms_max, acked, lost, duplicated, reordered}.
+
+GAP is the longest time without an acknowledgement on a partition that the broker led. ALL BACK is the time from the signal until all
+of those partitions had acknowledged a record under a new leader.
+
+Exit codes: 0 passed; 1 records were lost, duplicated or reordered, or the drill failed; 2 usage error.
 U
 }
 
 DIR=$GQ_DATA options=()
 while [ $# -gt 0 ]; do
   case $1 in
-    --mode | --pause-seconds | --settle-seconds | --trials | --dir | --partitions | --rate | --replicas | -o | --output) [ $# -ge 2 ] || usage_error "$1: no value" ;;
+    --mode | --pause-seconds | --settle-seconds | --trials | --dir | --partitions | --rate | --replicas | -o | --output) [ $# -ge 2 ] || usage_error "$1 needs a value" ;;
   esac
   case $1 in
     --dir) DIR=$2; shift 2 ;;

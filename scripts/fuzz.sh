@@ -9,11 +9,11 @@ usage() {
 usage: fuzz.sh TARGET|all [--duration S]
        fuzz.sh --list
 
-Runs a fuzz target of tests/fuzz, or one after the other, for S seconds each (default 60). TARGET is Class#method as --list prints it.
-What it learns is kept in tests/fuzz/.cifuzz-corpus for the next time. An input that fails is stored among the inputs of its target in
-tests/fuzz/src/test/resources, where `mvn test` replays it from then on.
+Runs one fuzz target of tests/fuzz, or all in turn, for S seconds each (default: 60). TARGET is Class#method, as printed by --list.
+The corpus is kept in tests/fuzz/.cifuzz-corpus for later runs. A failing input is saved in tests/fuzz/src/test/resources, where
+`mvn test` replays it as a regression test.
 
-Exit code: 0 nothing found; 1 something was, or the build failed; 2 usage.
+Exit codes: 0 no findings; 1 an input or the build failed; 2 usage error.
 U
 }
 
@@ -31,18 +31,18 @@ while [ $# -gt 0 ]; do
   case $1 in
     -h | --help) usage; exit 0 ;;
     --list) targets | sed 's/.*\.//'; exit 0 ;;
-    --duration) [ $# -ge 2 ] || usage_error "$1: no value"; whole_number "$1" "$2" 1 86400; seconds=$2; shift 2 ;;
-    -*) usage_error "$1: unknown" ;;
-    *) [ -z "$wanted" ] || usage_error "$1: one target is enough"; wanted=$1; shift ;;
+    --duration) [ $# -ge 2 ] || usage_error "$1 needs a value"; whole_number "$1" "$2" 1 86400; seconds=$2; shift 2 ;;
+    -*) usage_error "$1: unknown option" ;;
+    *) [ -z "$wanted" ] || usage_error "$1: only one target is allowed"; wanted=$1; shift ;;
   esac
 done
-[ -n "$wanted" ] || usage_error "TARGET: missing (expected: one of --list, or all)"
+[ -n "$wanted" ] || usage_error "specify a target from --list, or 'all'"
 chosen=$(targets)
 if [ "$wanted" != all ]; then
   chosen=$(grep -E "(^|\.)$wanted\$" <<< "$chosen") || usage_error "$wanted: unknown (expected: one of --list, or all)"
 fi
 
-command -v mvn > /dev/null || fail "mvn: not found (expected: Maven on the PATH, to build tests/fuzz)"
+command -v mvn > /dev/null || fail "Maven is needed to build tests/fuzz, but mvn is not on the PATH"
 say "building tests/fuzz ..."
 paths=$GQ_ROOT/tests/fuzz/target/fuzz.classpath
 # shellcheck disable=SC2086  # meant to be split
@@ -59,6 +59,6 @@ for target in $chosen; do
   say "== $target, $seconds s"
   "$JAVA" "${options[@]}" -cp "target/test-classes:target/classes:$(cat "$paths")" com.code_intelligence.jazzer.Jazzer \
     --target_class="${target%#*}" --target_method="${target#*#}" --instrumentation_includes='io.gq.**' \
-    -max_total_time="$seconds" -print_final_stats=1 >&2 || { say "FOUND something: $target"; status=1; }
+    -max_total_time="$seconds" -print_final_stats=1 >&2 || { say "FOUND a failing input: $target"; status=1; }
 done
 exit "$status"

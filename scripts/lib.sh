@@ -113,7 +113,7 @@ pid_of() {
 # attach: to the cluster at $DIR; sets NODES and OFFSET, makes DIR absolute, exports GQ_BOOTSTRAP.
 attach() {
   local node
-  [ -r "$DIR/run/cluster" ] || fail "$DIR: no cluster (expected: one started by start-cluster.sh --dir $DIR)"
+  [ -r "$DIR/run/cluster" ] || fail "there is no cluster in $DIR; start one with start-cluster.sh --dir $DIR"
   DIR=$(absolute "$DIR")
   read -r NODES OFFSET < "$DIR/run/cluster"
   GQ_BOOTSTRAP=""
@@ -127,7 +127,7 @@ attach() {
 all_running() {
   local node
   for node in $(seq 1 "$NODES"); do
-    pid_of "$node" > /dev/null || fail "broker$node: not running (expected: all $NODES brokers; see start-cluster.sh)"
+    pid_of "$node" > /dev/null || fail "broker$node is not running; start all $NODES brokers with start-cluster.sh"
   done
 }
 
@@ -163,7 +163,7 @@ ready() {
     return 0
   fi
   if [ -z "$body" ]; then
-    echo "does not answer on port $(http_port "$1") yet"
+    echo "is not responding on port $(http_port "$1") yet"
   else
     printf '%s\n' "$body" | sed -e 's/.*"reasons":\[\(.*\)\].*/\1/' -e 's/","/ /g' -e 's/"//g' -e 's/^\(.\{200\}\).*/\1 .../'
   fi
@@ -194,7 +194,7 @@ build_missing() {
   local path newer
   for path in "${outputs[@]}"; do
     if [ ! -e "$path" ]; then
-      command -v mvn > /dev/null || fail "mvn: not found (expected: Maven on the PATH, to build ${path#"$GQ_ROOT"/})"
+      command -v mvn > /dev/null || fail "Maven is needed to build ${path#"$GQ_ROOT"/}, but mvn is not on the PATH"
       say "building (${path#"$GQ_ROOT"/} is missing) ..."
       (cd "$GQ_ROOT" && mvn -q -B -DskipTests -Dquick -pl broker,cli,bench/load -am package) || fail "the build failed"
       return
@@ -202,7 +202,7 @@ build_missing() {
   done
   newer=$(find "$GQ_ROOT"/*/src/main -type f -newer "${outputs[0]}" -newer "$GQ_ROOT/broker/target/lib" 2>/dev/null | head -n 1 || true)
   if [ -n "$newer" ]; then
-    say "note: ${newer#"$GQ_ROOT"/} is newer than the build; mvn -q -DskipTests package builds anew"
+    say "note: ${newer#"$GQ_ROOT"/} is newer than the build; rebuild with mvn -q -DskipTests package"
   fi
 }
 
@@ -212,7 +212,7 @@ build_of() {
   local commit project
   commit=$(git -C "$GQ_ROOT" rev-parse -q --verify "$1^{commit}") || {
     git -C "$GQ_ROOT" fetch -q --depth 1 origin "$1" ||
-      fail "commit: $1 (expected: one of this clone, or one that origin gives away by that name)"
+      fail "commit $1 is not in this clone and could not be fetched from origin"
     commit=$(git -C "$GQ_ROOT" rev-parse FETCH_HEAD)
   }
   project=$(absolute "$2")/$commit
@@ -259,8 +259,8 @@ archive_broker() {
     { [ "$JAVA_MAJOR" -ge 25 ] && gq_of_this_build "$target/gq-broker.aot" "$target"; }; then
     return 0
   fi
-  say "preparing the brokers' classes, once for this build (some seconds) ..."
-  (archive_to "$archive") || { say "note: that failed; brokers start without"; touch "$archive.failed" 2> /dev/null || true; }
+  say "creating a class archive for faster starts (once per build) ..."
+  (archive_to "$archive") || { say "note: the class archive could not be created; brokers will start without it"; touch "$archive.failed" 2> /dev/null || true; }
 }
 
 # In a shell of its own, whose end ends the broker too.
@@ -298,7 +298,7 @@ stop_nodes() {
     if [ "$waited" -ge $((patience * 5)) ]; then
       for node in $left; do
         if pid=$(pid_of "$node"); then
-          say "broker$node (pid $pid) did not stop within $patience s: killed"
+          say "broker$node (pid $pid) did not stop within $patience s and was killed"
           kill -KILL "$pid" 2>/dev/null || true
         fi
       done

@@ -5,7 +5,7 @@ set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 case ${1:-} in
   '') ;;
-  -h | --help) echo "usage: long-tests.sh"; exit 0 ;;
+  -h | --help) printf 'usage: long-tests.sh\n\nRuns the long integration tests, which mvn verify skips.\n'; exit 0 ;;
   *) usage_error "$1: unknown option" ;;
 esac
 cd "$GQ_ROOT"

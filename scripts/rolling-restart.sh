@@ -7,19 +7,19 @@ usage() {
   cat <<'U'
 usage: rolling-restart.sh [--dir DIR] [--timeout S]
 
-  --dir DIR     the directory given to start-cluster.sh (default ./data beside bin/, or ~/.local/state/gq where that is read-only)
-  --timeout S   seconds for each step of each broker: its graceful stop, its start, the health of the cluster (default 90)
+Restarts the brokers one at a time while the cluster stays available. Each broker transfers its leaderships before it stops. The next
+restart waits until the cluster is healthy and leaders are balanced. The script aborts if a broker fails to rejoin.
+It needs a cluster of at least three brokers from start-cluster.sh, all of them running.
 
-Each broker hands its leaders over, stops, and starts anew; the next one follows when the cluster is healthy and the leaders are back
-where they belong. Stops at the first broker that does not come back. Needs a cluster of three brokers or more that
-start-cluster.sh started, all running.
+  --dir DIR     The directory passed to start-cluster.sh (default: data/ next to bin/, or ~/.local/state/gq if that is read-only).
+  --timeout S   Seconds to wait for each shutdown, start and health check (default: 90).
 U
 }
 
 DIR=$GQ_DATA TIMEOUT=90
 while [ $# -gt 0 ]; do
   case $1 in
-    --dir | --timeout) [ $# -ge 2 ] || usage_error "$1: no value" ;;
+    --dir | --timeout) [ $# -ge 2 ] || usage_error "$1 needs a value" ;;
   esac
   case $1 in
     --dir) DIR=$2; shift 2 ;;
@@ -30,7 +30,7 @@ while [ $# -gt 0 ]; do
 done
 whole_number --timeout "$TIMEOUT" 1 86400
 attach
-[ "$NODES" -ge 3 ] || fail "brokers: $NODES (expected: at least 3; with fewer no majority is left while one restarts)"
+[ "$NODES" -ge 3 ] || fail "a rolling restart needs at least 3 brokers to keep a majority, but this cluster has $NODES"
 
 all_running
 
@@ -39,7 +39,7 @@ await_ok() {
   local what=$1 begin=$SECONDS output
   shift
   until output=$("$@" 2>&1); do
-    [ $((SECONDS - begin)) -lt "$TIMEOUT" ] || { say "$output"; fail "$what: not within $TIMEOUT s"; }
+    [ $((SECONDS - begin)) -lt "$TIMEOUT" ] || { say "$output"; fail "timed out after $TIMEOUT s waiting for: $what"; }
     sleep 0.5
   done
 }
@@ -60,9 +60,9 @@ for node in $(seq 1 "$NODES"); do
   stop_nodes "$TIMEOUT" "$node"
   stopped=$((SECONDS - begin))
   "$GQ_ROOT/scripts/start-cluster.sh" --nodes "$NODES" --port-offset "$OFFSET" --dir "$DIR" --timeout "$TIMEOUT" > /dev/null 2>&1 ||
-    fail "broker$node: did not come back (expected: ready within $TIMEOUT s; see $DIR/logs/broker$node.log)"
+    fail "broker$node was not ready within $TIMEOUT s of its restart; see $DIR/logs/broker$node.log"
   await_ok "cluster healthy after broker$node" "$GQ_ROOT/bin/gq-admin" describe-cluster
   await_ok "replicas caught up after broker$node" caught_up
   await_ok "leaders balanced after broker$node" "$GQ_ROOT/bin/gq-admin" balance-leaders
-  echo "broker$node restarted: stopped after $stopped s, back in balance after $((SECONDS - begin)) s"
+  echo "broker$node restarted: stopped after $stopped s, leaders balanced after $((SECONDS - begin)) s"
 done

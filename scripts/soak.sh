@@ -7,18 +7,20 @@ usage() {
   cat <<'U'
 usage: soak.sh [--dir DIR] [--minutes M] [--mb-per-s R] [--idle-clients N] [--partitions P] [-o text|json]
 
-  --dir DIR          the directory given to start-cluster.sh (default ./data beside bin/, or ~/.local/state/gq where that is read-only)
-  --minutes M        how long the load lasts (default 30)
-  --mb-per-s R       bytes written a second, in records of 1 KB (default 50; 0: as much as goes)
-  --idle-clients N   clients that are connected all the time and do nothing (default 1000; 0: none)
-  --partitions P     of the topic that is written (default 6); each keeps 256 MB
-  -o json            a last line {minutes, mb_per_s, idle_clients, cpu_busy_percent, elections, brokers: [{node, live_heap_mb_first, live_heap_mb_last,
-                     rss_mb_first, rss_mb_last, threads_last, disk_mb_max}], verdict}
+Keeps a running cluster under load and checks the brokers for memory growth.
 
-Looks at each broker every 10 s: the live heap as the last full look of its garbage collector found it, the memory of the process, its
-threads, its data on disk. The first tenth of the time does not count; then the means of the first and the last quarter are compared.
+  --dir DIR          The directory passed to start-cluster.sh (default: data/ next to bin/, or ~/.local/state/gq if that is read-only).
+  --minutes M        Duration of the load (default: 30).
+  --mb-per-s R       Produce rate in MB/s, in records of 1 KB (default: 50; 0 means unlimited).
+  --idle-clients N   Number of clients that stay connected but idle (default: 1000).
+  --partitions P     Partitions of the test topic, each retaining 256 MB (default: 6).
+  -o json            Print a final line {minutes, mb_per_s, idle_clients, cpu_busy_percent, elections, brokers: [{node,
+                     live_heap_mb_first, live_heap_mb_last, rss_mb_first, rss_mb_last, threads_last, disk_mb_max}], verdict}.
 
-Exit code: 0 the load went through and no broker's live heap grew by more than a quarter and 32 MB; 1 it grew or could not be told, or a client failed; 2 usage.
+Every 10 s it samples each broker's live heap (as of the last old-generation collection), resident memory, threads and disk usage.
+The first tenth of the run is warm-up. The means of the first and last quarters of the rest are compared.
+
+Exit codes: 0 passed; 1 a live heap grew by more than 25% plus 32 MB or could not be measured, or a client failed; 2 usage error.
 U
 }
 
@@ -26,7 +28,7 @@ DIR=$GQ_DATA MINUTES=30 RATE=50 IDLE=1000 PARTITIONS=6 OUTPUT=text
 while [ $# -gt 0 ]; do
   case $1 in
     -h | --help) usage; exit 0 ;;
-    --dir | --minutes | --mb-per-s | --idle-clients | --partitions | -o) [ $# -ge 2 ] || usage_error "$1: no value" ;;
+    --dir | --minutes | --mb-per-s | --idle-clients | --partitions | -o) [ $# -ge 2 ] || usage_error "$1 needs a value" ;;
     *) usage_error "$1: unknown option" ;;
   esac
   case $1 in
@@ -73,7 +75,7 @@ metric() { awk -v name="$2" 'index($1, name) == 1 { sum += $2 } END { printf "%.
 look() {
   local node pid
   for node in $(seq 1 "$NODES"); do
-    pid=$(pid_of "$node") || fail "broker$node: died (see $DIR/logs/broker$node.log)"
+    pid=$(pid_of "$node") || fail "broker$node exited (see $DIR/logs/broker$node.log)"
     http_get "$(http_port "$node")" /metrics > "$WORK/metrics" || continue
     echo "$1 $node $(($(metric "$WORK/metrics" jvm_gc_live_data_size_bytes) / 1000000)) $(($(awk '/VmRSS/ { print $2 }' "/proc/$pid/status") / 1000))" \
       "$(metric "$WORK/metrics" jvm_threads_live_threads) $(du -sm "$DIR/broker$node" 2> /dev/null | cut -f 1)" \
@@ -98,10 +100,10 @@ while kill -0 "${clients[0]}" 2> /dev/null; do
 done
 
 if [ "$IDLE" -gt 0 ] && kill -0 "${clients[1]}" 2> /dev/null; then
-  say "the writer is done; waiting for the $IDLE idle clients, whose time began when all were connected"
+  say "the producer has finished; waiting for the $IDLE idle clients, which started their timer after connecting"
 fi
 failed=""
-wait "${clients[0]}" || failed="the writer failed: $(tail -n 2 "$WORK/produce.err")"
+wait "${clients[0]}" || failed="the producer failed: $(tail -n 2 "$WORK/produce.err")"
 if [ "$IDLE" -gt 0 ] && ! wait "${clients[1]}"; then
   failed="${failed:+$failed; }the idle clients failed: $(tail -n 2 "$WORK/idle.err")"
 fi
@@ -126,7 +128,7 @@ awk -v minutes="$MINUTES" -v written="${written:-0}" -v idle="$IDLE" -v failed="
     for (i = 1; i <= count; i++) {
       b = order[i]; stood += elections[b] - elections0[b]
       # 0 until a collection has looked through the old generation
-      if (!m1[b] || !m2[b]) failed = failed (failed == "" ? "" : "; ") "broker" b ": live heap not known in the first and the last quarter (expected: a longer run)"
+      if (!m1[b] || !m2[b]) failed = failed (failed == "" ? "" : "; ") "broker" b ": live heap was not measured in both the first and the last quarter; increase --minutes"
       a1 = m1[b] ? live1[b] / m1[b] : 0; a2 = m2[b] ? live2[b] / m2[b] : 0
       r1 = n1[b] ? rss1[b] / n1[b] : 0; r2 = n2[b] ? rss2[b] / n2[b] : 0
       if (m1[b] && m2[b] && a2 > a1 * 1.25 + 32) failed = failed (failed == "" ? "" : "; ") "broker" b ": live heap grew"

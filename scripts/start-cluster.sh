@@ -7,23 +7,23 @@ usage() {
   cat <<'U'
 usage: start-cluster.sh [--nodes N] [--dir DIR] [--clean] [--port-offset P] [--timeout S]
 
-  --nodes N         brokers, 1 to 9 (default 3)
-  --dir DIR         where data, logs and pid files go (default ./data beside bin/, or ~/.local/state/gq where that is read-only)
-  --clean           delete what an earlier cluster stored in DIR
-  --port-offset P   added to every port: node n listens on 9091+n (gRPC), 8000+n, 8100+n and 8200+n (Raft),
-                    8080+n (HTTP)
-  --timeout S       seconds until it gives up (default 90)
+Starts a cluster on this machine and waits until every broker is ready. Brokers that are already running are left alone.
 
-Brokers that run already are left as they are. What is not built is built. The first start after a build prepares the brokers' classes,
-which takes some seconds once. Settings: GQ_... variables (see configs/broker.yaml),
-GQ_HEAP for the heap, JAVA_HOME for the JDK.
+  --nodes N         Number of brokers, 1 to 9 (default: 3).
+  --dir DIR         Directory for data, logs and PID files (default: data/ next to bin/, or ~/.local/state/gq if that is read-only).
+  --clean           Delete the data and logs of a previous cluster in DIR.
+  --port-offset P   Add P to every port. Broker n listens on 9091+n (gRPC), 8080+n (HTTP), and 8000+n, 8100+n and 8200+n (Raft).
+  --timeout S       Seconds to wait for the brokers (default: 90).
+
+In a clone, gq is built if necessary. The first start after a build takes a few seconds longer to create a class archive.
+Environment: GQ_* variables change broker settings (see configs/broker.yaml), GQ_HEAP sets the heap, JAVA_HOME selects the JDK.
 U
 }
 
 NODES=3 DIR=$GQ_DATA CLEAN=false OFFSET=0 TIMEOUT=90
 while [ $# -gt 0 ]; do
   case $1 in
-    --nodes | --dir | --port-offset | --timeout) [ $# -ge 2 ] || usage_error "$1: no value" ;;
+    --nodes | --dir | --port-offset | --timeout) [ $# -ge 2 ] || usage_error "$1 needs a value" ;;
   esac
   case $1 in
     --nodes) NODES=$2; shift 2 ;;
@@ -46,15 +46,15 @@ for node in $(known_nodes); do
   if pid_of "$node" > /dev/null; then running="$running $node"; fi
 done
 if [ -n "$running" ] && [ -r "$DIR/run/cluster" ] && [ "$(cat "$DIR/run/cluster")" != "$NODES $OFFSET" ]; then
-  fail "running in $DIR: brokers$running, started with nodes and port offset $(cat "$DIR/run/cluster") (expected: $NODES $OFFSET, or stop-cluster.sh first)"
+  fail "brokers$running are running in $DIR with a different node count or port offset ($(cat "$DIR/run/cluster"), not $NODES $OFFSET); run stop-cluster.sh first"
 fi
 
 if $CLEAN; then
-  [ -z "$running" ] || fail "--clean: brokers$running are running in $DIR (expected: stopped; see stop-cluster.sh)"
+  [ -z "$running" ] || fail "--clean: brokers$running are running in $DIR; run stop-cluster.sh first"
   for path in "$DIR"/broker[1-9] "$DIR"/logs/broker[1-9].log "$DIR"/run/broker[1-9].pid; do
     [ -e "$path" ] || continue
     if [ -d "$path" ] && [ ! -e "$path/gq.meta" ] && [ -n "$(ls -A "$path")" ]; then
-      fail "--clean: $path (expected: a data directory of gq, with gq.meta)"
+      fail "--clean: not deleting $path, which has no gq.meta and so is not a gq data directory"
     fi
     rm -rf "$path"
   done
@@ -100,7 +100,7 @@ start_node() {
 for node in $(seq 1 "$NODES"); do
   if pid_of "$node" > /dev/null; then continue; fi
   for port in "$(grpc_port "$node")" "$(raft_port "$node")" "$(replicated_port "$node")" "$(controller_port "$node")" "$(http_port "$node")"; do
-    port_free "$port" || fail "port $port of broker$node: taken by another process (expected: free; see --port-offset)"
+    port_free "$port" || fail "port $port of broker$node is in use by another process; choose other ports with --port-offset"
   done
 done
 
@@ -109,7 +109,7 @@ echo "$NODES $OFFSET" > "$DIR/run/cluster"
 mine=""
 for node in $(seq 1 "$NODES"); do
   if pid=$(pid_of "$node"); then
-    say "broker$node runs already (pid $pid)"
+    say "broker$node is already running (pid $pid)"
     pids[node]=$pid
     continue
   fi
@@ -137,7 +137,7 @@ while :; do
   for node in $unready; do
     if ! kill -0 "${pids[$node]}" 2> /dev/null; then
       show_log "$node"
-      give_up "broker$node ended while it was starting (expected: running); its log is above"
+      give_up "broker$node exited during startup; its log is above"
     fi
     http_get "$(http_port "$node")" /health/ready > /dev/null 2>&1 || waiting="$waiting $node"
   done
@@ -156,7 +156,7 @@ while :; do
   fi
   if [ $((SECONDS - told)) -ge 10 ]; then
     told=$SECONDS
-    say "waiting for ($((SECONDS - begin)) s):"
+    say "still waiting after $((SECONDS - begin)) s:"
     tell_waiting
   fi
   sleep 0.25

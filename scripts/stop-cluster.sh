@@ -7,15 +7,17 @@ usage() {
   cat <<'U'
 usage: stop-cluster.sh [--dir DIR] [--timeout S]
 
-  --dir DIR     the directory given to start-cluster.sh (default ./data beside bin/, or ~/.local/state/gq where that is read-only)
-  --timeout S   seconds for a graceful stop before what is left is killed (default 45)
+Stops the brokers that start-cluster.sh started. Their data is kept.
+
+  --dir DIR     The directory passed to start-cluster.sh (default: data/ next to bin/, or ~/.local/state/gq if that is read-only).
+  --timeout S   Seconds to wait for a graceful shutdown before killing a broker (default: 45).
 U
 }
 
 DIR=$GQ_DATA TIMEOUT=45
 while [ $# -gt 0 ]; do
   case $1 in
-    --dir | --timeout) [ $# -ge 2 ] || usage_error "$1: no value" ;;
+    --dir | --timeout) [ $# -ge 2 ] || usage_error "$1 needs a value" ;;
   esac
   case $1 in
     --dir) DIR=$2; shift 2 ;;
@@ -26,7 +28,7 @@ while [ $# -gt 0 ]; do
 done
 whole_number --timeout "$TIMEOUT" 0 86400
 if [ ! -d "$DIR/run" ]; then
-  say "nothing runs in $DIR"
+  say "no brokers are running in $DIR"
   exit 0
 fi
 DIR=$(absolute "$DIR")
@@ -41,5 +43,5 @@ stop_nodes "$TIMEOUT" $nodes
 if [ -n "$running" ]; then
   echo "stopped brokers$running in $DIR"
 else
-  say "nothing runs in $DIR"
+  say "no brokers are running in $DIR"
 fi

@@ -9,10 +9,13 @@ usage() {
   cat <<'U'
 usage: test-cluster.sh [--nodes N] [--short] [--keep] [FILE ...]
 
-  --nodes N   brokers (default 3)
-  --short     only the tour, about a minute
-  --keep      leave the cluster's directory behind
-  FILE        text files to send, a record a line (default: the sample logs beside the project where they are, and generated ones)
+Runs the README's tour on a temporary cluster. It then checks that files are consumed exactly as produced with every compression
+codec, before and after a restart.
+
+  --nodes N   Number of brokers (default: 3).
+  --short     Run only the tour (about a minute).
+  --keep      Keep the cluster's directory.
+  FILE        Text files to produce, one record per line (default: generated files, and sample logs next to the project if present).
 U
 }
 
@@ -20,7 +23,7 @@ START_MS_MAX=30000 CREATE_TOPIC_MS_MAX=3000
 NODES=3 KEEP=false SHORT=false files=()
 while [ $# -gt 0 ]; do
   case $1 in
-    --nodes) [ $# -ge 2 ] || usage_error "$1: no value"; NODES=$2; shift 2 ;;
+    --nodes) [ $# -ge 2 ] || usage_error "$1 needs a value"; NODES=$2; shift 2 ;;
     --short) SHORT=true; shift ;;
     --keep) KEEP=true; shift ;;
     -h | --help) usage; exit 0 ;;
@@ -45,7 +48,7 @@ free_offset() {
     done
     return
   done
-  fail "ports: none free in $try tries"
+  fail "found no free ports in $try attempts"
 }
 
 # shellcheck disable=SC2317  # called by the trap
@@ -55,7 +58,7 @@ cleanup() {
   if [ "$status" -ne 0 ]; then
     say "FAILED; logs and data are left in $WORK"
   elif $KEEP; then
-    say "left in $WORK"
+    say "files kept in $WORK"
   else
     rm -rf "$WORK"
   fi
@@ -216,7 +219,7 @@ say "restarting"
 "$GQ_ROOT/scripts/stop-cluster.sh" --dir "$DIR" > /dev/null
 for node in $(seq 1 "$NODES"); do
   for port in "$(grpc_port "$node")" "$(http_port "$node")"; do
-    port_free "$port" || fail "port $port: still taken after stop-cluster.sh (expected: free)"
+    port_free "$port" || fail "port $port is still in use after stop-cluster.sh"
   done
 done
 start

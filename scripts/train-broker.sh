@@ -8,19 +8,19 @@ usage() {
   cat <<'U'
 usage: train-broker.sh [--seconds S] [--port-offset P]
 
-  --seconds S       how long each of the two loads runs (default 12)
-  --port-offset P   added to every port of the brokers it starts (default 700)
+Creates an ahead-of-time cache of loaded classes and method profiles (JEP 514 and 515), which shortens a broker's warm-up. It runs a
+temporary cluster through two workloads and a failover, and saves the cache as gq-broker.aot (about 90 MB) next to the broker's jar,
+where bin/gq-broker finds it. It needs JDK 25 or newer and takes about 2 * S + 90 seconds. Run it again after each build.
 
-Starts three brokers of its own, with data in a temporary directory, puts a load on them, kills one of them, and keeps what another
-learned in broker/target/gq-broker.aot (about 90 MB; JEP 514 and 515: loaded classes, and the profiles of methods).
-bin/gq-broker uses that file where it is there. Needs a JDK from 25 on; takes about S * 2 + 90 seconds. To be run anew after a build.
+  --seconds S       Duration of each workload (default: 12).
+  --port-offset P   Add P to every port of the temporary cluster (default: 700).
 U
 }
 
 SECONDS_EACH=12 OFFSET=700
 while [ $# -gt 0 ]; do
   case $1 in
-    --seconds | --port-offset) [ $# -ge 2 ] || usage_error "$1: no value" ;;
+    --seconds | --port-offset) [ $# -ge 2 ] || usage_error "$1 needs a value" ;;
   esac
   case $1 in
     --seconds) SECONDS_EACH=$2; shift 2 ;;
@@ -33,7 +33,7 @@ whole_number --seconds "$SECONDS_EACH" 1 3600
 whole_number --port-offset "$OFFSET" 0 56000
 gq_find_java
 if [ "$JAVA_MAJOR" -lt 25 ]; then
-  fail "java: $JAVA, version $JAVA_MAJOR (expected: a JDK from 25 on; set JAVA_HOME)"
+  fail "java: $JAVA, version $JAVA_MAJOR (expected: JDK 25 or newer; set JAVA_HOME)"
 fi
 build_missing
 
@@ -55,30 +55,30 @@ rm -f "$cache"
 say "starting three brokers (port offset $OFFSET) ..."
 JVM_RECORDING="-XX:AOTCacheOutput=$work/%p.aot" \
   "$GQ_ROOT/scripts/start-cluster.sh" --dir "$DIR" --port-offset "$OFFSET" > /dev/null
-say "load of many small records, ${SECONDS_EACH} s ..."
+say "producing small records for ${SECONDS_EACH} s ..."
 "$GQ_ROOT/bin/gq" bench e2e --rate 1000 --warm-up 1s --time "${SECONDS_EACH}s" > /dev/null 2>&1
-say "load of large batches, ${SECONDS_EACH} s ..."
+say "producing large batches for ${SECONDS_EACH} s ..."
 "$GQ_ROOT/bin/gq" bench produce --warm-up 1s --time "${SECONDS_EACH}s" > /dev/null 2>&1
 
-say "death of a broker, and its return ..."
+say "killing and restarting a broker ..."
 first=()
 for node in 1 2 3; do first[node]=$(pid_of "$node"); done
 "$GQ_ROOT/scripts/failover-drill.sh" --dir "$DIR" --trials 1 --partitions 30 --rate 200 --settle-seconds 5 > "$work/drill.log" 2>&1 ||
-  { tail -n "$GQ_LINES" "$work/drill.log" >&2; fail "the drill failed (above)"; }
+  { tail -n "$GQ_LINES" "$work/drill.log" >&2; fail "the drill failed; its output is above"; }
 
 survivor=""
 for node in 1 2 3; do [ "$(pid_of "$node" || true)" != "${first[$node]}" ] || survivor=$node; done
-[ -n "$survivor" ] || fail "no broker lived through the load (expected: one that was not killed)"
-say "stopping broker $survivor, and waiting for the file ..."
+[ -n "$survivor" ] || fail "no broker survived the drill"
+say "stopping broker $survivor and waiting for its cache ..."
 kill -TERM "${first[$survivor]}"
 made="$work/pid${first[$survivor]}.aot"
 for _ in $(seq 1 120); do
   # written by a process that the broker started at its end: whole when its size no longer changes
   if [ -s "$made" ] && [ ! -e "$made.config" ] && [ -z "$(find "$made" -newermt '2 seconds ago')" ]; then
     mv "$made" "$cache"
-    say "made $cache ($(du -m "$cache" | cut -f1) MB)"
+    say "created $cache ($(du -m "$cache" | cut -f1) MB)"
     exit 0
   fi
   sleep 1
 done
-fail "no file was made (expected: one within 120 s of the brokers' end); was the JVM given other options with GQ_JAVA_OPTS?"
+fail "the JVM wrote no cache within 120 s; check GQ_JAVA_OPTS for conflicting options"

@@ -25,7 +25,7 @@ for folder in bin sbin lib lib64; do
   mkdir -p "$root/usr/$folder"
   ln -s "usr/$folder" "$root/$folder"
 done
-files | grep -v -F "$jdk/" | xargs realpath --no-symlinks | sort -u | xargs cp --dereference --parents --target-directory "$root"
+files | grep -v -F "$jdk/" | sed -E 's,^(/usr)?/,/usr/,' | sort -u | xargs cp --dereference --parents --target-directory "$root"
 cp -R --parents /usr/lib/locale/C.* /etc/login.defs "$root"
 cp /usr/share/base-passwd/passwd.master "$root/etc/passwd"
 cp /usr/share/base-passwd/group.master "$root/etc/group"

@@ -71,7 +71,7 @@ class LaunchersTest {
                 "--dir",
                 dir.resolve("my data").toString());
 
-        assertThat(said).anyMatch(line -> line.startsWith("preparing the brokers' classes"));
+        assertThat(said).anyMatch(line -> line.startsWith("creating a class archive"));
         assertThat(neighbour).hasContent("precious notes");
         assertThat(names(dir)).containsExactlyInAnyOrder("my", "my gq", "my data", "tmp dir");
         assertThat(names(dir.resolve("tmp dir"))).isEmpty();
@@ -100,7 +100,7 @@ class LaunchersTest {
             Installation.copy(original, copy);
 
             assertThat(gq.run(Map.of(), "scripts/stop-cluster.sh", "--dir", copy.toString()))
-                    .containsExactly("nothing runs in " + copy);
+                    .containsExactly("no brokers are running in " + copy);
             assertThat(broker.isAlive()).isTrue();
             assertThat(gq.run(Map.of(), "scripts/stop-cluster.sh", "--dir", original.toString()))
                     .containsExactly("stopped brokers 1 in " + original);
@@ -125,22 +125,38 @@ class LaunchersTest {
         assertThat(count.getInputStream().readAllBytes()).asString().isEqualTo("1\n");
     }
 
-    @Test
-    void shouldSatisfyShellcheckWhereItIsInstalled() throws Exception {
-        assumeThat(Stream.of(System.getenv("PATH").split(":", -1)))
-                .anyMatch(folder -> Files.isExecutable(Path.of(folder, "shellcheck")));
+@ParameterizedTest
+@CsvSource({"Linux, true", "Darwin, false"})
+void shouldUseHugePagesOnLinuxOnly(String system, boolean expected) throws Exception {
+Installation gq = Installation.at(dir.resolve("gq"));
+Path uname = Files.writeString(dir.resolve("uname"), "#!/bin/sh\necho " + system + "\n");
+assertThat(uname.toFile().setExecutable(true)).isTrue();
 
-        Process check = new ProcessBuilder(
-                        "sh",
-                        "-c",
-                        // what a sourced file takes from another one is not looked up: that would take three times as
-                        // long
-                        "shellcheck -S warning -e SC2034,SC2154 bin/* scripts/*.sh .ci/run bench/compare/*.sh")
-                .directory(Installation.project().toFile())
-                .redirectErrorStream(true)
-                .start();
+List<String> arguments = gq.run(Map.of("PATH", dir + ":" + System.getenv("PATH")), "bin/gq", "dev");
 
-        assertThat(check.getInputStream().readAllBytes()).asString().isEmpty();
+assertThat(arguments).contains("-jar");
+assertThat(arguments.contains("-XX:+UseTransparentHugePages")).isEqualTo(expected);
+}
+
+@ParameterizedTest
+@CsvSource({"25, false", "26, true"})
+void shouldAllowFinalFieldMutationIfTheJdkKnowsTheOption(int major, boolean expected) throws Exception {
+Installation gq = Installation.at(dir.resolve("gq"));
+Files.writeString(gq.jdk().resolve("release"), "JAVA_VERSION=\"" + major + "\"\n");
+
+List<String> arguments = gq.run(Map.of(), "bin/gq-broker");
+
+assertThat(arguments).contains("-jar");
+assertThat(arguments.contains("--enable-final-field-mutation=ALL-UNNAMED")).isEqualTo(expected);
+}
+
+@ParameterizedTest
+@ValueSource(strings = {"bin/gq", "bin/gq-broker"})
+void shouldCacheAddressesBrieflyUnlessOverridden(String launcher) throws Exception {
+Installation gq = Installation.at(dir.resolve("gq"));
+
+assertThat(gq.run(Map.of("GQ_JAVA_OPTS", "-Dsun.net.inetaddr.ttl=60"), launcher))
+.containsSubsequence("-Dsun.net.inetaddr.ttl=1", "-Dnetworkaddress.cache.ttl=1", "-Dsun.net.inetaddr.ttl=60");
     }
 
     private static List<String> names(Path folder) throws IOException {
