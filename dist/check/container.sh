@@ -35,6 +35,7 @@ create() {
   ip -n "broker$node" link set eth0 up
   ip -n "broker$node" link set lo up
   buildah from --quiet --pull-never --memory 1g --name "broker$node" "$IMAGE" > /dev/null
+  buildah config --volume /var/lib/gq- "broker$node" # Buildah's anonymous volume would hide the mounted one
   cp -a "$(buildah mount "broker$node")/var/lib/gq" "$work/data$node" # a new volume inherits its owner from the image
 }
 
@@ -56,7 +57,8 @@ mount --bind "$work/hosts" /etc/hosts # Buildah copies it into each container
 mkdir "$work/unbuilt"
 cp -R "$GQ_ROOT/docker" "$work/unbuilt"
 if build "$work/unbuilt" || ! grep -q '^No package found' "$work/build.log"; then with_log "$work/build.log" "an unbuilt clone was not rejected"; fi
-build "$tree" --tag "$IMAGE-archive" || with_log "$work/build.log" "the image does not build from the archive"
+# Only the first stage reads the context.
+build "$tree" --target package || with_log "$work/build.log" "the image does not build from the archive"
 build "$GQ_ROOT" --tag "$IMAGE" || with_log "$work/build.log" "the image does not build from the clone"
 say "the image builds from the archive and from the clone ($SECONDS s)"
 mapfile -t entrypoint < <(image_list Entrypoint)
