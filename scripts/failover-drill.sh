@@ -25,6 +25,8 @@ it, and waits until the cluster is healthy. Finally, all records are read back a
 GAP is the longest time without an acknowledgement on a partition that the broker led. ALL BACK is the time from the signal until all
 of those partitions had acknowledged a record under a new leader.
 
+Example: scripts/failover-drill.sh --mode pause --trials 5 --partitions 30
+
 Exit codes: 0 passed; 1 records were lost, duplicated or reordered, or the drill failed; 2 usage error.
 U
 }

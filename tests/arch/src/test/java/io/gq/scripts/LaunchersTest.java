@@ -1,7 +1,6 @@
 package io.gq.scripts;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -125,38 +124,40 @@ class LaunchersTest {
         assertThat(count.getInputStream().readAllBytes()).asString().isEqualTo("1\n");
     }
 
-@ParameterizedTest
-@CsvSource({"Linux, true", "Darwin, false"})
-void shouldUseHugePagesOnLinuxOnly(String system, boolean expected) throws Exception {
-Installation gq = Installation.at(dir.resolve("gq"));
-Path uname = Files.writeString(dir.resolve("uname"), "#!/bin/sh\necho " + system + "\n");
-assertThat(uname.toFile().setExecutable(true)).isTrue();
+    @ParameterizedTest
+    @CsvSource({"Linux, true", "Darwin, false"})
+    void shouldUseHugePagesOnLinuxOnly(String system, boolean expected) throws Exception {
+        Installation gq = Installation.at(dir.resolve("gq"));
+        Path uname = Files.writeString(dir.resolve("uname"), "#!/bin/sh\necho " + system + "\n");
+        assertThat(uname.toFile().setExecutable(true)).isTrue();
 
-List<String> arguments = gq.run(Map.of("PATH", dir + ":" + System.getenv("PATH")), "bin/gq", "dev");
+        List<String> arguments = gq.run(Map.of("PATH", dir + ":" + System.getenv("PATH")), "bin/gq", "dev");
 
-assertThat(arguments).contains("-jar");
-assertThat(arguments.contains("-XX:+UseTransparentHugePages")).isEqualTo(expected);
-}
+        assertThat(arguments).contains("-jar");
+        assertThat(arguments.contains("-XX:+UseTransparentHugePages")).isEqualTo(expected);
+    }
 
-@ParameterizedTest
-@CsvSource({"25, false", "26, true"})
-void shouldAllowFinalFieldMutationIfTheJdkKnowsTheOption(int major, boolean expected) throws Exception {
-Installation gq = Installation.at(dir.resolve("gq"));
-Files.writeString(gq.jdk().resolve("release"), "JAVA_VERSION=\"" + major + "\"\n");
+    @ParameterizedTest
+    @CsvSource({"25, false", "26, true"})
+    void shouldAllowFinalFieldMutationIfTheJdkKnowsTheOption(int major, boolean expected) throws Exception {
+        Installation gq = Installation.at(dir.resolve("gq"));
+        Files.writeString(gq.jdk().resolve("release"), "JAVA_VERSION=\"" + major + "\"\n");
 
-List<String> arguments = gq.run(Map.of(), "bin/gq-broker");
+        List<String> arguments = gq.run(Map.of(), "bin/gq-broker");
 
-assertThat(arguments).contains("-jar");
-assertThat(arguments.contains("--enable-final-field-mutation=ALL-UNNAMED")).isEqualTo(expected);
-}
+        assertThat(arguments).contains("-jar");
+        assertThat(arguments.contains("--enable-final-field-mutation=ALL-UNNAMED"))
+                .isEqualTo(expected);
+    }
 
-@ParameterizedTest
-@ValueSource(strings = {"bin/gq", "bin/gq-broker"})
-void shouldCacheAddressesBrieflyUnlessOverridden(String launcher) throws Exception {
-Installation gq = Installation.at(dir.resolve("gq"));
+    @ParameterizedTest
+    @ValueSource(strings = {"bin/gq", "bin/gq-broker"})
+    void shouldCacheAddressesBrieflyUnlessOverridden(String launcher) throws Exception {
+        Installation gq = Installation.at(dir.resolve("gq"));
 
-assertThat(gq.run(Map.of("GQ_JAVA_OPTS", "-Dsun.net.inetaddr.ttl=60"), launcher))
-.containsSubsequence("-Dsun.net.inetaddr.ttl=1", "-Dnetworkaddress.cache.ttl=1", "-Dsun.net.inetaddr.ttl=60");
+        assertThat(gq.run(Map.of("GQ_JAVA_OPTS", "-Dsun.net.inetaddr.ttl=60"), launcher))
+                .containsSubsequence(
+                        "-Dsun.net.inetaddr.ttl=1", "-Dnetworkaddress.cache.ttl=1", "-Dsun.net.inetaddr.ttl=60");
     }
 
     private static List<String> names(Path folder) throws IOException {
