@@ -181,10 +181,13 @@ storage:
   # Number of threads that delete and sync files in the background, shared by all partitions. The syncs that
   # acknowledgements wait for do not use them.
   flusher_threads: 4
-  # Memory for unflushed writes to the state store (RocksDB), which holds tables such as producer state and checkpoints.
+  # Memory budget for the tables of all partitions (queues, job ids, results, delays). Tables of any size work within it; a larger budget
+  # saves disk reads. Half is heap, limited to a quarter of the maximum heap size. The other half is native memory of the state store (RocksDB).
+  table_memory_bytes: 192MB
+  # The part of the state store's memory that holds changes until they are flushed.
   write_cache_bytes: 16MB
-  # Total cache memory of the state store, including write_cache_bytes.
-  read_cache_bytes: 24MB
+  # Total memory of the state store, including write_cache_bytes. 0 means half of table_memory_bytes, but at least write_cache_bytes.
+  read_cache_bytes: 0
   # Interval between retention checks.
   cleanup_interval: 1m
   # Quota for the record batches of all replicas on this broker. It is treated like the size of the disk, so

@@ -1,6 +1,7 @@
 package io.gq.broker;
 
 import io.gq.broker.config.BrokerConfig;
+import io.gq.broker.config.StorageConfig;
 import io.gq.broker.data.DataDirectory;
 import io.gq.broker.data.DiskGuard;
 import io.gq.broker.data.QuotaDisk;
@@ -8,6 +9,7 @@ import io.gq.broker.host.NodeEvents;
 import io.gq.broker.host.NodeHost;
 import io.gq.broker.host.SyncedStop;
 import io.gq.broker.metrics.PartitionMeters;
+import io.gq.broker.metrics.TableMeters;
 import io.gq.broker.peer.PeerSnapshots;
 import io.gq.broker.service.CronCalendar;
 import io.gq.controller.ControllerProposals;
@@ -17,6 +19,7 @@ import io.gq.core.io.GatedFiles;
 import io.gq.core.io.NioStorageFiles;
 import io.gq.core.io.SyncGate;
 import io.gq.partition.delay.Deliveries;
+import io.gq.partition.table.TableMemory;
 import io.gq.raft.RaftHost;
 import java.io.IOException;
 import java.util.List;
@@ -91,6 +94,9 @@ final class NodeStorage {
             throws IOException {
         SyncGate syncs = new SyncGate(runtime.config().storage().syncsMax());
         RaftHost.gateSyncs(syncs);
+        StorageConfig storage = runtime.config().storage();
+        long heapBytes = storage.tableHeapBytes(Runtime.getRuntime().maxMemory());
+        TableMemory tableMemory = new TableMemory(heapBytes, TableMeters.cacheMisses(runtime.metrics()));
         NodeHost opened = NodeHost.start(
                 runtime.config(),
                 directory.path(),
@@ -104,6 +110,7 @@ final class NodeStorage {
                         runtime.threads().calls(),
                         runtime.threads().disk(),
                         runtime.threads().raftIo(),
+                        tableMemory,
                         new PartitionMeters(runtime.metrics()),
                         new Deliveries.Outside(
                                 state.member()::steadyMs,
@@ -117,6 +124,8 @@ final class NodeStorage {
                 events.partitions(),
                 events::replica);
         host = opened;
+        TableMeters.register(
+                runtime.metrics(), heapBytes + storage.storeBytes().bytes(), tableMemory, opened::storeMemoryBytes);
         SyncedStop stop = SyncedStop.begin(directory, opened);
         syncedStop = stop;
         events.opened(opened, stop);

@@ -10,6 +10,7 @@ import io.gq.core.PeerId;
 import io.gq.core.io.NioStorageFiles;
 import io.gq.core.record.Compression;
 import io.gq.core.record.RecordBatchBuilder;
+import io.gq.partition.CheckpointScheduler;
 import io.gq.partition.PartitionConfig;
 import io.gq.partition.PartitionDigest;
 import io.gq.partition.PartitionMachineFactory;
@@ -229,6 +230,7 @@ final class PartitionGroupTest {
                             synced,
                             flusher,
                             stores.computeIfAbsent(host.id, id -> new MemoryStateStore()),
+                            CheckpointScheduler.standalone(),
                             PartitionMetrics.NONE)
                     .create(group, machineDirectory, partition, ReplicaListener.NONE);
         });

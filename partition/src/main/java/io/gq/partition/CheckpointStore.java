@@ -28,7 +28,7 @@ import java.util.TreeMap;
  *   other letters               {@link PartitionTables}
  * </pre>
  *
- * One thread.
+ * One thread at a time.
  */
 final class CheckpointStore {
 
@@ -46,6 +46,8 @@ final class CheckpointStore {
     private final PartitionTables tables;
     private final Map<SegmentName, SegmentMark> segments = new TreeMap<>();
     private final Map<SegmentName, SegmentMark> staged = new TreeMap<>();
+    /** After a failed commit, the stored segment rows may differ from {@link #segments}. */
+    private boolean segmentsUnknown;
 
     CheckpointStore(GroupId group, StateStore store, PartitionTables tables) {
         this.group = group;
@@ -92,22 +94,35 @@ final class CheckpointStore {
         return new Loaded(meta, log);
     }
 
-    /** Stores a whole checkpoint, durable when it returns; an incomplete copy is forgotten where {@code keepStaged} is false. */
-    void save(Meta meta, List<SegmentMark> marks, boolean keepStaged) throws IOException {
-        StateStore.Batch batch = store.batch(group);
+    /** As {@link #load}, for a replica that will build on the checkpoint, which must therefore be durable. */
+    Loaded open() throws IOException, DamagedReplicaException {
+        store.resolveFailedCommits(group);
+        return load();
+    }
+
+    StateStore.Batch batch() {
+        return store.batch(group);
+    }
+
+    /**
+     * Stores a whole checkpoint, durable when it returns; an incomplete copy is forgotten if {@code keepStaged} is false.
+     *
+     * @param batch holds the changes of the tables
+     */
+    void save(StateStore.Batch batch, Meta meta, List<SegmentMark> marks, boolean keepStaged) throws IOException {
+        if (segmentsUnknown) {
+            batch.deleteRange(new byte[] {SEGMENT}, new byte[] {SEGMENT + 1});
+            segments.clear();
+        }
         batch.put(new byte[] {META}, encode(meta));
         Map<SegmentName, SegmentMark> after = replace(batch, SEGMENT, segments, marks);
         if (!keepStaged) {
             batch.delete(new byte[] {STAGED_FROM});
             replace(batch, STAGED, staged, List.of());
         }
-        try {
-            tables.save(batch);
-            store.commit(batch);
-        } catch (IOException | RuntimeException e) {
-            tables.notSaved();
-            throw e;
-        }
+        segmentsUnknown = true;
+        store.commit(batch);
+        segmentsUnknown = false;
         segments.clear();
         segments.putAll(after);
         if (!keepStaged) {

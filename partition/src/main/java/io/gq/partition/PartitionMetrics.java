@@ -28,4 +28,7 @@ public interface PartitionMetrics {
 
     /** A checkpoint became durable. */
     default void checkpointed() {}
+
+    /** An entry waited for a checkpoint because the tables were at their memory limit. */
+    default void waitedForCheckpoint() {}
 }

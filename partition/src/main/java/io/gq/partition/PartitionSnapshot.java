@@ -3,10 +3,10 @@ package io.gq.partition;
 import io.gq.core.replication.LogPosition;
 import io.gq.core.replication.SnapshotReader;
 import io.gq.partition.log.CommittedEntries;
+import io.gq.partition.table.Frames;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
-import java.util.Iterator;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
@@ -14,13 +14,13 @@ import org.jspecify.annotations.Nullable;
 final class PartitionSnapshot implements SnapshotReader {
 
     private final LogPosition position;
-    private final Iterator<ByteBuffer> tables;
+    private final Frames tables;
     private final CommittedEntries entries;
     private final Queue<ByteBuffer> ready = new ArrayDeque<>();
     private long entriesSent;
     private boolean ended;
 
-    PartitionSnapshot(SnapshotFrames.Manifest manifest, Iterator<ByteBuffer> tables, CommittedEntries entries) {
+    PartitionSnapshot(SnapshotFrames.Manifest manifest, Frames tables, CommittedEntries entries) {
         this.position = manifest.position();
         this.tables = tables;
         this.entries = entries;
@@ -56,5 +56,7 @@ final class PartitionSnapshot implements SnapshotReader {
     }
 
     @Override
-    public void close() {}
+    public void close() {
+        tables.close();
+    }
 }

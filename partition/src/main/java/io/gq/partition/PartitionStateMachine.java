@@ -109,7 +109,7 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
         this.tables = tables;
         this.checkpoints = new CheckpointStore(group, store, tables);
         this.applied = new AppliedState(group, metrics, tables);
-        this.durable = new DurableState(group, checkpoints, applied, tables, metrics, listener);
+        this.durable = new DurableState(group, checkpoints, applied, tables, tables.scheduler(), metrics, listener);
         this.config = config;
     }
 
@@ -117,7 +117,16 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
 
     @Override
     public LogPosition open(LogTail tail) throws IOException, DamagedReplicaException {
-        CheckpointStore.Loaded loaded = checkpoints.load();
+        try {
+            return recover(tail);
+        } catch (IOException | DamagedReplicaException | RuntimeException e) {
+            durable.close(); // returns what the tables took from the memory budget
+            throw e;
+        }
+    }
+
+    private LogPosition recover(LogTail tail) throws IOException, DamagedReplicaException {
+        CheckpointStore.Loaded loaded = checkpoints.open();
         LogPosition position = loaded.meta().position();
         LoggedCommands.checkFollows(tail, position);
         SegmentedLog opened = SegmentedLog.open(
@@ -133,7 +142,7 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
             tables.appendTimes().guess(LastWrites.of(opened));
         }
         applied.load(loaded.meta());
-        durable.opened(position);
+        durable.opened(position, opened);
         log = opened;
         payloads = new PartitionPayloads(opened);
         LOG.info(
@@ -154,6 +163,7 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
     @Override
     public void close() throws IOException {
         follow();
+        durable.close();
         tables.appendTimes().close();
         SegmentedLog open = log;
         if (open != null) {
@@ -177,8 +187,7 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
         if (entry.index() <= applied.position().index()) {
             return Outcome.DONE;
         }
-        Outcome outcome = applied.apply(entry, log());
-        log().commit(entry.index(), applied.committedOffset());
+        Outcome outcome = durable.apply(entry, log());
         leadershipListeners.forEach(LeadershipListener::applied);
         return outcome;
     }
@@ -186,8 +195,7 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
     @Override
     public void skip(LogPosition position) {
         if (position.index() > applied.position().index()) {
-            applied.skip(position);
-            log().commit(position.index(), applied.committedOffset());
+            durable.skip(position, log());
             leadershipListeners.forEach(LeadershipListener::applied);
         }
     }
@@ -316,7 +324,7 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
 
     @Override
     public LogPosition checkpoint() throws IOException {
-        return durable.checkpoint(log());
+        return durable.checkpoint();
     }
 
     @Override
@@ -341,7 +349,7 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
 
     @Override
     public LogPosition install(SnapshotReader snapshot) throws IOException {
-        return durable.install(log(), snapshot);
+        return durable.install(snapshot);
     }
 
     // ---- the readers' view

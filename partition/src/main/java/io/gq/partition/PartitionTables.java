@@ -12,6 +12,7 @@ import io.gq.partition.level2.ContentTable;
 import io.gq.partition.producer.ProducerStateTable;
 import io.gq.partition.producer.StoredProducers;
 import io.gq.partition.queue.QueueTable;
+import io.gq.partition.table.Frames;
 import io.gq.partition.table.PartitionTable;
 import io.gq.partition.table.RowTable;
 import java.io.IOException;
@@ -34,6 +35,7 @@ final class PartitionTables {
     private static final byte[] LEVEL = {'L'};
 
     private final ProducerStateTable producers = new ProducerStateTable();
+    private final CheckpointScheduler scheduler;
     private final RowTable rows;
     private final AppendTimes appendTimes;
     private final QueueTable queues;
@@ -46,7 +48,12 @@ final class PartitionTables {
 
     /** @param more tables beside those that every partition has */
     PartitionTables(GroupId group, StateStore store, PartitionTable... more) {
-        rows = new RowTable(group, store);
+        this(group, store, CheckpointScheduler.standalone(), more);
+    }
+
+    PartitionTables(GroupId group, StateStore store, CheckpointScheduler scheduler, PartitionTable... more) {
+        this.scheduler = scheduler;
+        rows = new RowTable(group, store, scheduler.memory());
         add(rows);
         appendTimes = new AppendTimes(group, store);
         add(appendTimes);
@@ -75,6 +82,10 @@ final class PartitionTables {
 
     ProducerStateTable producers() {
         return producers;
+    }
+
+    CheckpointScheduler scheduler() {
+        return scheduler;
     }
 
     RowTable rows() {
@@ -148,10 +159,16 @@ final class PartitionTables {
     }
 
     /** The frames of all tables as they are now, each made when it is asked for. */
-    Iterator<ByteBuffer> snapshot() {
+    Frames snapshot() {
         Map<PartitionTable, Iterator<ByteBuffer>> bodies = new LinkedHashMap<>();
-        all.forEach(table -> bodies.put(table, table.snapshot()));
-        return new Iterator<>() {
+        Frames rowFrames = rows.snapshot();
+        all.forEach(table -> bodies.put(table, table.equals(rows) ? rowFrames : table.snapshot()));
+        return new Frames() {
+            @Override
+            public void close() {
+                rowFrames.close();
+            }
+
             @Override
             public boolean hasNext() {
                 bodies.values().removeIf(left -> !left.hasNext());

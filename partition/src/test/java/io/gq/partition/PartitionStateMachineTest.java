@@ -406,7 +406,11 @@ class PartitionStateMachineTest {
 
     private static PartitionStateMachine reopened(DirectGroup group) {
         return new PartitionMachineFactory(
-                        group.files, new DiskFlusher(Runnable::run), group.store, PartitionMetrics.NONE)
+                        group.files,
+                        new DiskFlusher(Runnable::run),
+                        group.store,
+                        CheckpointScheduler.standalone(),
+                        PartitionMetrics.NONE)
                 .create(group.id(), DirectGroup.DIRECTORY, group.config, ReplicaListener.NONE);
     }
 

@@ -1,5 +1,7 @@
 package io.gq.raft;
 
+import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
 import io.gq.core.UnsupportedVersionException;
 import org.jspecify.annotations.Nullable;
 
@@ -10,7 +12,7 @@ public record GroupFailure(
     public enum Kind {
         /** The disk does not hold what it should: the replica is distrusted, and to be rebuilt from its peers. */
         DAMAGED,
-        /** A write or sync failed: the replica stopped and comes back only by opening it again. */
+        /** A read, write or sync failed: the replica stopped and comes back only by opening it again. */
         STORAGE,
         /** A newer version wrote what is to be applied or read here: the files stay as they are until such a version is started. */
         UNSUPPORTED,
@@ -20,9 +22,12 @@ public record GroupFailure(
         DISMISSED
     }
 
-    /** A failure at what a newer version wrote is that, wherever it struck. */
+    /** A storage error, or data of a newer version, is reported as such wherever it occurred. */
     static GroupFailure of(Kind otherwise, String message, Throwable cause) {
         Throwable found = Replies.unwrap(cause);
+        if (found instanceof BrokerException failed && failed.code() == ErrorCode.STORAGE_ERROR) {
+            return new GroupFailure(Kind.STORAGE, message, cause);
+        }
         return found instanceof UnsupportedVersionException
                 ? new GroupFailure(Kind.UNSUPPORTED, message + ": " + found.getMessage(), found)
                 : new GroupFailure(otherwise, message, cause);

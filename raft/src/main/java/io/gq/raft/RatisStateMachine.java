@@ -138,7 +138,12 @@ final class RatisStateMachine extends BaseStateMachine {
     public void initialize(RaftServer server, RaftGroupId id, RaftStorage storage) throws IOException {
         super.initialize(server, id, storage);
         RaftServer.Division initialized = server.getDivision(id);
-        PooledDivision.install(initialized, members::isKept, environment.io().groups(), environment.scheduler());
+        PooledDivision.install(
+                initialized,
+                members::isKept,
+                this::adoptCheckpoint,
+                environment.io().groups(),
+                environment.scheduler());
         division = initialized;
         getLifeCycle().transition(LifeCycle.State.STARTING);
         getLifeCycle().transition(LifeCycle.State.RUNNING);
@@ -339,10 +344,25 @@ final class RatisStateMachine extends BaseStateMachine {
             position = machine.checkpoint();
         } catch (RuntimeException | Error e) {
             broken = true;
-            owner.failed(new GroupFailure(GroupFailure.Kind.DEFECT, "checkpoint", e));
+            owner.failed(GroupFailure.of(GroupFailure.Kind.DEFECT, "checkpoint", e));
             throw new IOException("the state machine has failed", e);
         } finally {
             lock.unlock();
+        }
+        checkpointed = position;
+        purge.upTo(position.index(), division());
+        return position.index();
+    }
+
+    /** Accepts a checkpoint that the machine took in the background, and returns its index; -1 if there is no new one. */
+    private long adoptCheckpoint() {
+        LogPosition position = machine.checkpointed();
+        // One beyond the applied index is an installed snapshot, which Ratis must load first.
+        if (position.index() <= checkpointed.index()
+                || position.index() > applied.index()
+                || broken
+                || copy.running()) {
+            return -1;
         }
         checkpointed = position;
         purge.upTo(position.index(), division());

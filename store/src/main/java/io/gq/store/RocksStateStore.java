@@ -11,26 +11,24 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.BlockBasedTableConfig;
-import org.rocksdb.BloomFilter;
-import org.rocksdb.CompressionType;
 import org.rocksdb.FlushOptions;
-import org.rocksdb.InfoLogLevel;
-import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
+import org.rocksdb.Snapshot;
 import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
-import org.rocksdb.WriteBufferManager;
 import org.rocksdb.WriteOptions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,6 +67,10 @@ public final class RocksStateStore implements StateStore {
     /** Calls hold the read lock, close and reopen the write lock: native memory must not be freed under a call. */
     private final ReentrantReadWriteLock lifetime = new ReentrantReadWriteLock();
 
+    private final Set<FrozenView> views = ConcurrentHashMap.newKeySet();
+    /** Groups with a failed commit, which may be readable without being durable. */
+    private final Set<GroupId> unresolved = ConcurrentHashMap.newKeySet();
+
     private RocksDB db;
     private boolean closed;
     private volatile boolean failed;
@@ -100,7 +102,7 @@ public final class RocksStateStore implements StateStore {
         List<AutoCloseable> natives = new ArrayList<>();
         try {
             Files.createDirectories(directory);
-            Options options = options(config, natives);
+            Options options = RocksOptions.create(config, natives);
             RocksDB db = keep(natives, RocksDB.open(options, directory.toString()));
             return new RocksStateStore(directory, config, nanoClock, db, natives);
         } catch (RocksDBException e) {
@@ -122,7 +124,7 @@ public final class RocksStateStore implements StateStore {
         List<AutoCloseable> natives = new ArrayList<>();
         try {
             RocksStateStoreConfig config = RocksStateStoreConfig.defaults();
-            Options options = options(config, natives).setCreateIfMissing(false);
+            Options options = RocksOptions.create(config, natives).setCreateIfMissing(false);
             RocksDB db = keep(natives, RocksDB.openReadOnly(options, directory.toString()));
             db.verifyChecksum();
             return new RocksStateStore(directory, config, () -> 0, db, natives); // it never fails in a write
@@ -142,34 +144,19 @@ public final class RocksStateStore implements StateStore {
                 : new BrokerException(ErrorCode.STORAGE_ERROR, "state store " + directory + ": " + reason, e);
     }
 
-    private static Options options(RocksStateStoreConfig config, List<AutoCloseable> natives) {
-        LRUCache cache = keep(natives, new LRUCache(config.blockCache().bytes()));
-        WriteBufferManager memory =
-                keep(natives, new WriteBufferManager(config.memtables().bytes(), cache));
-        BloomFilter filter = keep(natives, new BloomFilter(10));
-        BlockBasedTableConfig table = new BlockBasedTableConfig()
-                .setBlockCache(cache)
-                .setCacheIndexAndFilterBlocks(true)
-                .setFilterPolicy(filter);
-        return keep(natives, new Options())
-                .setCreateIfMissing(true)
-                .setTableFormatConfig(table)
-                .setWriteBufferManager(memory)
-                .setWriteBufferSize(config.memtables().bytes() / 4)
-                .setMaxWriteBufferNumber(3)
-                // one column family today; with more, a flush must still cut all of them at one point
-                .setAtomicFlush(true)
-                // closing must not make durable what nobody flushed
-                .setAvoidFlushDuringShutdown(true)
-                .setParanoidChecks(true)
-                .setCompressionType(CompressionType.NO_COMPRESSION)
-                .setMaxBackgroundJobs(2)
-                .setMaxOpenFiles(config.openFilesMax())
-                .setMaxManifestFileSize(4 << 20)
-                .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
-                .setMaxLogFileSize(1 << 20)
-                .setKeepLogFileNum(2)
-                .setStatsDumpPeriodSec(0);
+    /** Returns the native memory in use for blocks, indexes, filters and memtables; 0 while the store is closed or reopening. */
+    public long memoryBytes() {
+        Lock lock = lifetime.readLock();
+        if (!lock.tryLock()) {
+            return 0;
+        }
+        try {
+            return closed || failed ? 0 : db.getLongProperty("rocksdb.block-cache-usage");
+        } catch (RocksDBException e) {
+            throw readFailed(e);
+        } finally {
+            lock.unlock();
+        }
     }
 
     @Override
@@ -187,17 +174,42 @@ public final class RocksStateStore implements StateStore {
     @Override
     public void scan(GroupId group, byte[] prefix, BiConsumer<byte[], byte[]> consumer) {
         byte[] from = GroupKeys.stored(group, prefix);
-        byte[] to = GroupKeys.after(from);
+        iterate(null, from, GroupKeys.after(from), (key, value) -> {
+            consumer.accept(key, value);
+            return true;
+        });
+    }
+
+    @Override
+    public void scan(GroupId group, byte[] from, byte[] to, BiPredicate<byte[], byte[]> visitor) {
+        iterate(null, GroupKeys.stored(group, from), GroupKeys.stored(group, to), visitor);
+    }
+
+    private void iterate(
+            @Nullable FrozenView view, byte[] from, byte @Nullable [] to, BiPredicate<byte[], byte[]> visitor) {
         Lock lock = lockOpen();
         try (Slice end = to == null ? null : new Slice(to);
-                ReadOptions options = new ReadOptions();
+                ReadOptions options = view == null ? new ReadOptions() : view.readOptions();
                 RocksIterator rows = db.newIterator(end == null ? options : options.setIterateUpperBound(end))) {
-            for (rows.seek(from); rows.isValid(); rows.next()) {
-                consumer.accept(GroupKeys.own(rows.key()), rows.value());
+            rows.seek(from);
+            while (rows.isValid() && visitor.test(GroupKeys.own(rows.key()), rows.value())) {
+                rows.next();
             }
             rows.status();
         } catch (RocksDBException e) {
             throw readFailed(e);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    @Override
+    public View freeze() {
+        Lock lock = lockOpen();
+        try {
+            FrozenView view = new FrozenView(db.getSnapshot());
+            views.add(view);
+            return view;
         } finally {
             lock.unlock();
         }
@@ -235,8 +247,20 @@ public final class RocksStateStore implements StateStore {
         try {
             put(batch);
             makeDurable();
+            unresolved.remove(RowBatch.of(batch).group());
+        } catch (IOException e) {
+            unresolved.add(RowBatch.of(batch).group());
+            throw e;
         } finally {
             lock.unlock();
+        }
+    }
+
+    @Override
+    public void resolveFailedCommits(GroupId group) throws IOException {
+        if (unresolved.contains(group)) {
+            flush();
+            unresolved.remove(group);
         }
     }
 
@@ -259,24 +283,17 @@ public final class RocksStateStore implements StateStore {
             makeDurable();
         } catch (RocksDBException e) {
             throw writeFailed("delete", e);
+        } catch (IOException e) {
+            unresolved.add(group);
+            throw e;
         } finally {
             lock.unlock();
         }
     }
 
     private void put(Batch batch) throws IOException {
-        if (!(batch instanceof RowBatch rows)) {
-            throw new IllegalArgumentException(
-                    "batch: " + batch.getClass().getName() + " (expected: one of this store)");
-        }
         try (WriteBatch changes = new WriteBatch()) {
-            for (Row row : rows.rows) {
-                if (row.value == null) {
-                    changes.delete(row.key);
-                } else {
-                    changes.put(row.key, row.value);
-                }
-            }
+            RowBatch.of(batch).addTo(changes);
             db.write(unlogged, changes);
         } catch (RocksDBException e) {
             throw writeFailed("write", e);
@@ -299,6 +316,7 @@ public final class RocksStateStore implements StateStore {
         try {
             if (!closed) {
                 closed = true;
+                views.forEach(FrozenView::release);
                 free(natives);
                 unlogged.close();
                 waiting.close();
@@ -347,8 +365,9 @@ public final class RocksStateStore implements StateStore {
                 throw new BrokerException(notReopened.code(), notReopened.getMessage(), notReopened);
             }
             notReopenedAtNanos = now;
+            views.forEach(FrozenView::release);
             free(natives);
-            Options options = options(config, natives).setCreateIfMissing(false);
+            Options options = RocksOptions.create(config, natives).setCreateIfMissing(false);
             db = keep(natives, RocksDB.open(options, directory.toString()));
             failed = false;
             notReopened = new BrokerException(
@@ -395,35 +414,43 @@ public final class RocksStateStore implements StateStore {
         natives.clear();
     }
 
-    /** A change of one key; a null value deletes it. */
-    private static final class Row {
-        private final byte[] key;
-        private final byte @Nullable [] value;
+    /** Its monitor keeps {@link #close} from releasing the snapshot under a scan. */
+    private final class FrozenView implements View {
+        private final Snapshot snapshot;
 
-        Row(byte[] key, byte @Nullable [] value) {
-            this.key = key;
-            this.value = value;
-        }
-    }
-
-    private static final class RowBatch implements Batch {
-        private final GroupId group;
-        private final List<Row> rows = new ArrayList<>();
-
-        RowBatch(GroupId group) {
-            this.group = group;
+        FrozenView(Snapshot snapshot) {
+            this.snapshot = snapshot;
         }
 
         @Override
-        public Batch put(byte[] key, byte[] value) {
-            rows.add(new Row(GroupKeys.stored(group, key), value.clone()));
-            return this;
+        public synchronized void scan(GroupId group, byte[] from, byte[] to, BiPredicate<byte[], byte[]> visitor) {
+            iterate(this, GroupKeys.stored(group, from), GroupKeys.stored(group, to), visitor);
+        }
+
+        ReadOptions readOptions() {
+            if (!views.contains(this)) {
+                throw new BrokerException(
+                        ErrorCode.STORAGE_ERROR,
+                        "state store " + directory + ": the view was closed, or the store was reopened");
+            }
+            return new ReadOptions().setSnapshot(snapshot).setFillCache(false);
         }
 
         @Override
-        public Batch delete(byte[] key) {
-            rows.add(new Row(GroupKeys.stored(group, key), null));
-            return this;
+        public synchronized void close() {
+            Lock lock = lifetime.readLock();
+            lock.lock();
+            try {
+                release();
+            } finally {
+                lock.unlock();
+            }
+        }
+
+        void release() {
+            if (views.remove(this)) {
+                db.releaseSnapshot(snapshot);
+            }
         }
     }
 }

@@ -3,7 +3,7 @@ package io.gq.store;
 import io.gq.core.ByteSize;
 
 /**
- * How much memory the store may take; the tables are small, and the broker's memory belongs to the page cache.
+ * How much memory the store may take.
  *
  * @param blockCache blocks read from disk, and the memtables' reservation
  * @param memtables changes not yet flushed; when they reach it RocksDB flushes by itself
@@ -21,7 +21,7 @@ public record RocksStateStoreConfig(ByteSize blockCache, ByteSize memtables, int
 
     /** 24 MB in total. */
     public static RocksStateStoreConfig defaults() {
-        return new RocksStateStoreConfig(new ByteSize(24 << 20), new ByteSize(16 << 20), 256);
+        return new RocksStateStoreConfig(new ByteSize(24 << 20), new ByteSize(16 << 20), 512);
     }
 
     private static void requireAtLeast(String name, ByteSize size, long min) {

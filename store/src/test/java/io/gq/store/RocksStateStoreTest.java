@@ -186,6 +186,7 @@ class RocksStateStoreTest {
         try (RocksStateStore store = RocksStateStore.open(home, RocksStateStoreConfig.defaults(), clock::get)) {
             store.commit(batch(store, "a", "1"));
             put(store, "b", "unflushed");
+            StateStore.View view = store.freeze();
             Files.move(home, away);
             assertThatThrownBy(() -> store.commit(batch(store, "c", "1")))
                     .isInstanceOf(IOException.class)
@@ -207,6 +208,9 @@ class RocksStateStoreTest {
 
             assertThat(get(store, "a")).isEqualTo("1");
             assertThat(get(store, "b")).as("nobody flushed it").isNull();
+            assertRefused(
+                    () -> view.scan(GROUP, bytes("a"), bytes("z"), (key, value) -> true), ErrorCode.STORAGE_ERROR);
+            view.close();
             store.commit(batch(store, "c", "3"));
             store.deleteGroup(new GroupId(new UUID(-1, -1)));
             assertThat(get(store, "c")).isEqualTo("3");
@@ -262,6 +266,11 @@ class RocksStateStoreTest {
     @Test
     void shouldRefuseABatchOfAnotherStore() throws IOException {
         StateStore.Batch foreign = new StateStore.Batch() {
+            @Override
+            public StateStore.Batch deleteRange(byte[] from, byte[] to) {
+                return this;
+            }
+
             @Override
             public StateStore.Batch put(byte[] key, byte[] value) {
                 return this;

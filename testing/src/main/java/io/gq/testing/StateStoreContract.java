@@ -3,6 +3,7 @@ package io.gq.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gq.core.GroupId;
+import io.gq.core.store.RangeReader;
 import io.gq.core.store.StateStore;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -53,6 +54,59 @@ public abstract class StateStoreContract {
 
         assertThat(store.get(GROUP, bytes("a"))).isEqualTo(bytes("1"));
         assertThat(store.get(GROUP, bytes("b"))).isEmpty();
+    }
+
+    @Test
+    void shouldScanAHalfOpenRangeUntilTheVisitorStops() throws IOException {
+        commitKeys(GROUP, "a", "b", "c", "d");
+        commitKeys(OTHER, "bb");
+
+        assertThat(range(store, GROUP, "b", "d", 9)).containsExactly("b", "c");
+        assertThat(range(store, GROUP, "a", "z", 2)).containsExactly("a", "b");
+        assertThat(range(store, GROUP, "d", "b", 9)).isEmpty();
+    }
+
+    @Test
+    void shouldDeleteARangeInTheOrderOfTheBatch() throws IOException {
+        commitKeys(GROUP, "a", "b", "c", "d");
+        commitKeys(OTHER, "b");
+        store.commit(store.batch(GROUP)
+                .put(bytes("bb"), bytes(""))
+                .deleteRange(bytes("b"), bytes("d"))
+                .put(bytes("cc"), bytes(""))
+                .deleteRange(bytes("z"), bytes("a")));
+        store = reopen(store);
+
+        assertThat(range(store, GROUP, "a", "z", 9)).containsExactly("a", "cc", "d");
+        assertThat(range(store, OTHER, "a", "z", 9)).containsExactly("b");
+    }
+
+    @Test
+    void shouldHideLaterChangesFromAFrozenView() throws IOException {
+        commitKeys(GROUP, "a", "b");
+        try (StateStore.View view = store.freeze()) {
+            store.deleteGroup(GROUP);
+            commitKeys(GROUP, "c");
+
+            assertThat(range(view, GROUP, "a", "z", 9)).containsExactly("a", "b");
+        }
+    }
+
+    private void commitKeys(GroupId group, String... keys) throws IOException {
+        StateStore.Batch batch = store.batch(group);
+        for (String key : keys) {
+            batch.put(bytes(key), bytes(key));
+        }
+        store.commit(batch);
+    }
+
+    private static List<String> range(RangeReader reader, GroupId group, String from, String to, int max) {
+        List<String> keys = new ArrayList<>();
+        reader.scan(group, bytes(from), bytes(to), (key, value) -> {
+            keys.add(new String(key, StandardCharsets.UTF_8));
+            return keys.size() < max;
+        });
+        return keys;
     }
 
     @Test

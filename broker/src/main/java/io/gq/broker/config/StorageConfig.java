@@ -9,8 +9,9 @@ import java.time.Duration;
  * @param preallocateBytes segments grow on disk in steps of at most this
  * @param syncsMax of files, under way at a time
  * @param flusherThreads that delete files, and sync those nobody waits for, for all partitions
- * @param writeCacheBytes changes of the small tables that are not written out yet
- * @param readCacheBytes what is kept in memory of the small tables; holds the write cache too
+ * @param tableMemoryBytes the budget for all tables, half on the heap and half in the state store
+ * @param writeCacheBytes the part of the state store's memory for changes that are not flushed yet
+ * @param readCacheBytes replaces the state store's half of the budget, unless it is 0
  * @param cleanupInterval how often retention is looked at
  * @param storedBytesMax what record batches may take on this node, of which the reserve stays free too; 0: no limit
  * @param diskReserveBytes produce is refused with DISK_FULL while less than this is free
@@ -20,6 +21,7 @@ public record StorageConfig(
         ByteSize preallocateBytes,
         int syncsMax,
         int flusherThreads,
+        ByteSize tableMemoryBytes,
         ByteSize writeCacheBytes,
         ByteSize readCacheBytes,
         Duration cleanupInterval,
@@ -32,13 +34,14 @@ public record StorageConfig(
                 .range("preallocate_bytes", preallocateBytes, "4KB", "1GB")
                 .range("syncs_max", syncsMax, 1, 4096)
                 .range("flusher_threads", flusherThreads, 1, 256)
+                .range("table_memory_bytes", tableMemoryBytes, "2MB", "128GB")
                 .range("write_cache_bytes", writeCacheBytes, "1MB", "64GB")
-                .range("read_cache_bytes", readCacheBytes, "1MB", "64GB")
+                .range("read_cache_bytes", readCacheBytes, "0", "64GB")
                 .that(
-                        readCacheBytes.bytes() >= writeCacheBytes.bytes(),
+                        readCacheBytes.bytes() == 0 || readCacheBytes.bytes() >= writeCacheBytes.bytes(),
                         "read_cache_bytes",
                         readCacheBytes,
-                        "at least storage.write_cache_bytes: " + writeCacheBytes)
+                        "0, or at least storage.write_cache_bytes: " + writeCacheBytes)
                 .range("cleanup_interval", cleanupInterval, "100ms", "1d")
                 .range("stored_bytes_max", storedBytesMax, "0", "1024TB")
                 .that(
@@ -49,5 +52,17 @@ public record StorageConfig(
                 .range("disk_reserve_bytes", diskReserveBytes, "0", "1024TB")
                 .range("disk_check_interval", diskCheckInterval, "50ms", "10m")
                 .done();
+    }
+
+    /** The tables' share of a heap of the given size. */
+    public long tableHeapBytes(long heapBytesMax) {
+        return Math.min(tableMemoryBytes.bytes() / 2, heapBytesMax / 4);
+    }
+
+    /** The state store's native memory, including the write cache. */
+    public ByteSize storeBytes() {
+        return readCacheBytes.bytes() > 0
+                ? readCacheBytes
+                : new ByteSize(Math.max(tableMemoryBytes.bytes() / 2, writeCacheBytes.bytes()));
     }
 }

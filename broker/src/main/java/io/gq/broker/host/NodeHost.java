@@ -16,14 +16,15 @@ import io.gq.core.ByteSize;
 import io.gq.core.GroupId;
 import io.gq.core.PeerId;
 import io.gq.core.io.StorageFiles;
-import io.gq.core.store.StateStore;
 import io.gq.core.time.Scheduler;
+import io.gq.partition.CheckpointScheduler;
 import io.gq.partition.PartitionMachineFactory;
 import io.gq.partition.PartitionMetrics;
 import io.gq.partition.ReplicaListener;
 import io.gq.partition.append.AppenderConfig;
 import io.gq.partition.delay.Deliveries;
 import io.gq.partition.log.DiskFlusher;
+import io.gq.partition.table.TableMemory;
 import io.gq.raft.AddressBook;
 import io.gq.raft.Distrust;
 import io.gq.raft.GroupListener;
@@ -65,7 +66,7 @@ import org.slf4j.LoggerFactory;
  *   data_dir/raft/              Raft server of the partitions: votes and entry headers
  *   data_dir/raft_replicated/   the same of partitions with durability=replicated
  *   data_dir/partitions/        segments, a directory a group
- *   data_dir/state/             small tables
+ *   data_dir/state/             tables and checkpoints
  * </pre>
  */
 public final class NodeHost implements AutoCloseable {
@@ -98,17 +99,18 @@ public final class NodeHost implements AutoCloseable {
             Executor background,
             Executor disk,
             IoThreads io,
+            TableMemory tableMemory,
             PartitionMetrics metrics,
             Deliveries.Outside deliveries) {}
 
-    private final StateStore store;
+    private final RocksStateStore store;
     private final RaftHost controllerRaft;
     private final Map<Durability, RaftHost> partitionRafts;
     private final ControllerMachines controllerMachines;
     private final Map<Durability, PartitionMachines> partitionMachines;
 
     private NodeHost(
-            StateStore store,
+            RocksStateStore store,
             RaftHost controllerRaft,
             Map<Durability, RaftHost> partitionRafts,
             ControllerMachines controllerMachines,
@@ -144,7 +146,9 @@ public final class NodeHost implements AutoCloseable {
                 a.listener(),
                 kind -> book.put(
                         kind, a.node(), a.endpoint().getHost(), a.endpoint().getPort())));
-        StateStore store = RocksStateStore.open(dataDir.resolve("state"), tables(config.storage()), env.nanoClock());
+        CheckpointScheduler checkpoints = new CheckpointScheduler(env.tableMemory(), env.background());
+        RocksStateStore store =
+                RocksStateStore.open(dataDir.resolve("state"), tables(config.storage()), env.nanoClock());
         ControllerMachines controllerMachines =
                 new ControllerMachines(dataDir.resolve("controller/machine"), env.files(), images::publish);
         Map<Durability, PartitionMachines> partitionMachines = new EnumMap<>(Durability.class);
@@ -155,7 +159,8 @@ public final class NodeHost implements AutoCloseable {
                             dataDir.resolve("partitions"),
                             env.files(),
                             store,
-                            new PartitionMachineFactory(env.files(), flusher(durability, env), store, env.metrics()),
+                            new PartitionMachineFactory(
+                                    env.files(), flusher(durability, env), store, checkpoints, env.metrics()),
                             images,
                             configInForce,
                             settings(config),
@@ -311,6 +316,11 @@ public final class NodeHost implements AutoCloseable {
         }
     }
 
+    /** The native memory that the state store uses. */
+    public long storeMemoryBytes() {
+        return store.memoryBytes();
+    }
+
     ControllerMachines controllerMachines() {
         return controllerMachines;
     }
@@ -324,11 +334,7 @@ public final class NodeHost implements AutoCloseable {
     public void close() {
         partitionRafts.values().forEach(RaftHost::close);
         controllerRaft.close();
-        try {
-            store.close();
-        } catch (IOException e) {
-            LOG.warn("state store did not close cause={}", e.toString());
-        }
+        store.close();
     }
 
     private static void raftKind(String listener, java.util.function.Consumer<RaftHostKind> found) {
@@ -405,7 +411,7 @@ public final class NodeHost implements AutoCloseable {
 
     private static RocksStateStoreConfig tables(StorageConfig s) {
         return new RocksStateStoreConfig(
-                s.readCacheBytes(),
+                s.storeBytes(),
                 s.writeCacheBytes(),
                 RocksStateStoreConfig.defaults().openFilesMax());
     }

@@ -24,6 +24,7 @@ public final class PartitionMeters implements PartitionMetrics {
     private final LongConsumer entries;
     private final LongConsumer entryBytes;
     private final LongConsumer checkpoints;
+    private final LongConsumer checkpointWaits;
     private final LongConsumer deliveries;
     private final LongConsumer lateness;
     private final Map<ErrorCode, LongConsumer> refusals = new EnumMap<>(ErrorCode.class);
@@ -49,6 +50,8 @@ public final class PartitionMeters implements PartitionMetrics {
                 Map.of());
         entryBytes = metrics.counter(
                 "gq_partition_proposed_bytes", "Payload bytes of the Raft entries proposed by this broker", Map.of());
+        checkpointWaits = metrics.counter(
+                "gq_table_checkpoint_waits", "Entries that waited for a checkpoint to free table memory", Map.of());
         checkpoints = metrics.counter("gq_partition_checkpoints", "Partition checkpoints written durably", Map.of());
         deliveries =
                 metrics.counter("gq_delayed_delivered", "Delayed records that became visible to consumers", Map.of());
@@ -105,6 +108,11 @@ public final class PartitionMeters implements PartitionMetrics {
     public void delivered(int recordCount, long lateMs) {
         deliveries.accept(recordCount);
         lateness.accept(TimeUnit.MILLISECONDS.toNanos(Math.max(0, lateMs)));
+    }
+
+    @Override
+    public void waitedForCheckpoint() {
+        checkpointWaits.accept(1);
     }
 
     @Override

@@ -4,8 +4,9 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One replica of one replicated machine, as its host drives it. Applying is deterministic: no clock, no randomness, no waiting, no
- * I/O whose failure changes the result, no exception for bad input.
+ * One replica of one replicated machine, as its host drives it. Applying is deterministic: no clock, no randomness, no
+ * I/O whose failure changes the result, no exception for bad input. If its storage fails, {@code apply} throws, and the replica is
+ * closed and opened again.
  *
  * <p>Threads: {@code open} comes first and once. {@code apply}, {@code skip}, {@code checkpoint} and {@code install} come from one
  * thread at a time, in index order. {@code verify} and the calls of {@link PayloadStore} come from other threads, each in log order.
@@ -41,7 +42,7 @@ public interface StateMachine extends AutoCloseable {
      */
     LogPosition checkpoint() throws IOException;
 
-    /** The position {@link #open} or the last {@link #checkpoint} or {@link #install} returned. Any thread. */
+    /** The position of the last durable state. A machine may also advance it by checkpoints of its own. Any thread. */
     LogPosition checkpointed();
 
     /**

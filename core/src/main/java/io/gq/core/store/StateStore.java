@@ -6,11 +6,11 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Small tables of many groups: ordered byte keys within a group. A {@link Batch} is atomic: after a crash all of it is there or
+ * Tables of many groups: ordered byte keys within a group. A {@link Batch} is atomic: after a crash all of it is there or
  * none. Not durable until {@link #flush}. Safe for use by many threads; each row has one
  * writer.
  */
-public interface StateStore extends AutoCloseable {
+public interface StateStore extends RangeReader, AutoCloseable {
 
     byte @Nullable [] get(GroupId group, byte[] key);
 
@@ -29,6 +29,21 @@ public interface StateStore extends AutoCloseable {
         flush();
     }
 
+    /**
+     * Makes the group's failed commits durable as far as they can be read. Without this, a reader could build on a batch that the store loses
+     * later. Does nothing if no commit failed.
+     */
+    void resolveFailedCommits(GroupId group) throws IOException;
+
+    /** Returns a view of the store as it is now. */
+    View freeze();
+
+    /** Holds disk space until it is closed. Reads fail after that, and after the store has recovered from a failure. Thread-safe. */
+    interface View extends RangeReader, AutoCloseable {
+        @Override
+        void close();
+    }
+
     /** Deletes every key of the group, durably when it returns. */
     void deleteGroup(GroupId group) throws IOException;
 
@@ -40,6 +55,9 @@ public interface StateStore extends AutoCloseable {
         Batch put(byte[] key, byte[] value);
 
         Batch delete(byte[] key);
+
+        /** Deletes the keys from {@code from} (inclusive) to {@code to} (exclusive), including those put earlier in this batch. */
+        Batch deleteRange(byte[] from, byte[] to);
     }
 
     Batch batch(GroupId group);

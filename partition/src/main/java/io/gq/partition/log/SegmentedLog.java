@@ -290,10 +290,24 @@ public final class SegmentedLog implements Closeable {
 
     /** Makes everything up to the committed index durable, and says what that is. */
     public List<SegmentMark> sync() throws IOException {
-        long index;
+        return prepareSync().sync();
+    }
+
+    /** A {@link #sync} of what was committed when it was prepared. */
+    public interface PendingSync {
+        List<SegmentMark> sync() throws IOException;
+    }
+
+    /** Does not wait for the disk. */
+    public PendingSync prepareSync() {
         synchronized (lock) {
-            index = state.committedIndex();
+            long index = state.committedIndex();
+            Map<LogSegment, SegmentMark> marks = state.committedParts();
+            return () -> syncUpTo(index, marks);
         }
+    }
+
+    private List<SegmentMark> syncUpTo(long index, Map<LogSegment, SegmentMark> marks) throws IOException {
         queue.drain();
         try {
             lastPending(write -> write.row().index() <= index && !write.isCut()).join();
@@ -301,10 +315,6 @@ public final class SegmentedLog implements Closeable {
             throw new IOException("log: " + e.getCause().getMessage(), e.getCause());
         }
         checkWritable();
-        Map<LogSegment, SegmentMark> marks;
-        synchronized (lock) {
-            marks = state.committedParts();
-        }
         try {
             for (LogSegment segment : marks.keySet()) {
                 segment.syncIndex();

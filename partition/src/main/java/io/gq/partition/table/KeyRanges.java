@@ -1,6 +1,7 @@
 package io.gq.partition.table;
 
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,12 @@ final class KeyRanges {
 
     boolean contains(byte[] key) {
         return endOf(key) != null;
+    }
+
+    /** Returns the next key at which a range starts or ends. */
+    byte[] boundaryAfter(byte[] key) {
+        byte[] end = endOf(key);
+        return end != null ? end : Objects.requireNonNullElse(ends.higherKey(key), Keys.END);
     }
 
     void add(byte[] from, byte[] to) {

@@ -8,6 +8,11 @@ final class Keys {
 
     static final Comparator<byte[]> ORDER = Arrays::compareUnsigned;
 
+    /** The range of all valid keys. */
+    static final byte[] START = {};
+
+    static final byte[] END = {(byte) 0xff};
+
     private Keys() {}
 
     static boolean below(byte[] key, byte[] bound) {

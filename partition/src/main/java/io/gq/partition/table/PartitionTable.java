@@ -6,11 +6,11 @@ import java.nio.ByteBuffer;
 import java.util.Iterator;
 
 /**
- * A small table that a partition keeps beside its records. It is stored with the partition's checkpoints, travels in snapshots and counts in
+ * A table that a partition keeps beside its records. It is stored with the partition's checkpoints, travels in snapshots and counts in
  * the digest that replicas are compared by. Replay brings back what was applied after the last checkpoint.
  *
- * <p>{@link #load} comes first and once. {@link #load}, {@link #save}, {@link #notSaved} and {@link Incoming#adopt} come from the thread that
- * applies entries; {@link #snapshot} and {@link #digest} from any thread, while no entry is being applied.
+ * <p>{@link #load} comes first and once. {@link #save}, {@link #notSaved}, {@link #snapshot}, {@link #digest} and {@link Incoming#adopt} come
+ * from any thread, while no entry is being applied. Entries may be applied between {@link #save} and {@link #notSaved}.
  */
 public interface PartitionTable {
 
@@ -39,7 +39,7 @@ public interface PartitionTable {
     /**
      * All rows as they are now, whatever changes while they are read.
      *
-     * @return the bodies of the snapshot's frames, each at most about 1 MiB; none if there is nothing to tell
+     * @return the bodies of the snapshot's frames, each at most about 1 MiB; none if the table is empty
      */
     Iterator<ByteBuffer> snapshot();
 

@@ -23,7 +23,7 @@ public interface Rows {
 
     void delete(byte[] key);
 
-    /** Deletes the rows from {@code from} (inclusive) to {@code to} (exclusive), without reading those on disk. */
+    /** Deletes the rows from {@code from} (inclusive) to {@code to} (exclusive), reading at most a few of those on disk. */
     void deleteRange(byte[] from, byte[] to);
 
     /** Returns the first {@code max} rows whose keys start with the prefix. */

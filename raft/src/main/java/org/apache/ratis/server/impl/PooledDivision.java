@@ -4,6 +4,7 @@ import io.gq.core.time.Scheduler;
 import io.gq.raft.internals.RatisInternals;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.server.RaftServer;
@@ -20,14 +21,19 @@ public final class PooledDivision {
      * To be called when the group's machine is initialized: nothing of the group runs before that.
      *
      * @param kept whether members are stored already
+     * @param backgroundCheckpoint returns the index of a new checkpoint that the machine took on its own, or -1
      * @param pool grows with need
      */
     public static void install(
-            RaftServer.Division division, Predicate<RaftConfigurationProto> kept, Executor pool, Scheduler scheduler) {
+            RaftServer.Division division,
+            Predicate<RaftConfigurationProto> kept,
+            LongSupplier backgroundCheckpoint,
+            Executor pool,
+            Scheduler scheduler) {
         RaftServerImpl server = (RaftServerImpl) division;
         GroupRuntime runtime = new GroupRuntime(pool, scheduler);
         MemoizedSupplier<StateMachineUpdater> updater =
-                JavaUtils.memoize(() -> new PooledUpdater(server, kept, runtime));
+                JavaUtils.memoize(() -> new PooledUpdater(server, kept, backgroundCheckpoint, runtime));
         try {
             ((ExecutorService) RatisInternals.value(server, "serverExecutor")).shutdown();
             RatisInternals.set(server, "serverExecutor", new GroupTasks(runtime));

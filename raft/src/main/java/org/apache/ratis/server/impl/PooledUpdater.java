@@ -5,6 +5,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -36,6 +37,7 @@ final class PooledUpdater extends StateMachineUpdater {
     private final RaftServerImpl server;
     private final StateMachine machine;
     private final Predicate<RaftConfigurationProto> kept;
+    private final LongSupplier backgroundCheckpoint;
     private final RaftLog log;
     private final long checkpointEntries;
     private final Turn turn;
@@ -48,7 +50,11 @@ final class PooledUpdater extends StateMachineUpdater {
     private long checkpointed;
 
     /** @param kept whether the members are stored already */
-    PooledUpdater(RaftServerImpl server, Predicate<RaftConfigurationProto> kept, GroupRuntime runtime) {
+    PooledUpdater(
+            RaftServerImpl server,
+            Predicate<RaftConfigurationProto> kept,
+            LongSupplier backgroundCheckpoint,
+            GroupRuntime runtime) {
         super(
                 server.getStateMachine(),
                 server,
@@ -59,6 +65,7 @@ final class PooledUpdater extends StateMachineUpdater {
         this.server = server;
         this.machine = server.getStateMachine();
         this.kept = kept;
+        this.backgroundCheckpoint = backgroundCheckpoint;
         this.log = server.getState().getLog();
         this.checkpointEntries = RaftServerConfigKeys.Snapshot.autoTriggerThreshold(
                 server.getRaftServer().getProperties());
@@ -120,6 +127,9 @@ final class PooledUpdater extends StateMachineUpdater {
             }
             if (state == State.RUNNING) {
                 apply();
+                if (state == State.RUNNING && !stopping.get()) {
+                    purge(backgroundCheckpoint.getAsLong());
+                }
                 if (isCheckpointDue()) {
                     checkpoint();
                 }
@@ -183,6 +193,10 @@ final class PooledUpdater extends StateMachineUpdater {
             return;
         }
         server.getSnapshotRequestHandler().completeTakingSnapshot(index);
+        purge(index);
+    }
+
+    private void purge(long index) {
         Preconditions.assertTrue(index <= applied, () -> "checkpoint " + index + " > applied " + applied);
         if (index >= 0) {
             checkpointed = Math.max(checkpointed, index);
