@@ -96,7 +96,7 @@ class OlderCopyTest {
         copy(dir.resolve("copy"), restored.data);
 
         restored.start();
-        restored.awaitSaying("controller group: no leader known"); // its groups are open: nobody was there to ask
+        restored.awaitSaying("The controller has no leader."); // its groups are open: nobody was there to ask
         behind.start();
 
         restored.awaitSaying("older copy");
