@@ -71,7 +71,7 @@ class PartitionStateMachineTest {
         Outcome outcome = source.machine.apply(entry(0, "0102"));
         assertThat(outcome.error()).isEqualTo(ErrorCode.INVALID_REQUEST);
         assertThat(source.machine.applied().index()).isZero();
-        assertThat(source.machine.verify(1, ByteBuffer.wrap(new byte[] {1, 2}))).contains("truncated");
+        assertThat(source.machine.verify(1, ByteBuffer.wrap(new byte[] {1, 2}))).contains("cut short");
     }
 
     @Test

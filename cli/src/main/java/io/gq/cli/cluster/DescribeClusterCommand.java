@@ -18,8 +18,9 @@ import picocli.CommandLine.Command;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Brokers, controller, and whether all is well.",
-            "Exits with 10 where a broker is down or none answers, no controller leads, or a partition has no leader."
+            "Show the brokers, the controller and cluster health.",
+            "Exits with 10 if the cluster is unreachable, a broker is down or its disk is full, or the controller"
+                    + " or a partition has no leader."
         })
 @CommandHelp(subject = Subject.CLUSTER, examples = "gq-admin describe-cluster")
 public final class DescribeClusterCommand extends AdminCommand {

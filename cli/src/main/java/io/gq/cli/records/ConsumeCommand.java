@@ -127,8 +127,8 @@ public final class ConsumeCommand implements ClusterCommand, Callable<Integer> {
     @Option(
             names = "--format",
             paramLabel = "FORMAT",
-            description = "Output template. Fields: %%p partition, %%o offset, %%k key, %%v"
-                    + " value, %%t timestamp, %%h headers, %%{topic},"
+            description = "Output template. Fields: %%p partition, %%o offset,%n%%k key, %%v"
+                    + " value, %%t timestamp, %%h headers,%n%%{topic},"
                     + " %%{header.NAME}. Escapes: \\n \\t \\r \\0 \\\\. Default: '%%v\\n'.")
     String format = RecordFormat.DEFAULT;
 

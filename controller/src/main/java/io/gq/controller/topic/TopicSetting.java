@@ -52,12 +52,12 @@ public enum TopicSetting {
             "deduplication_enabled",
             "false",
             new SettingValues.OneOf(List.of("false", "true")),
-            "a batch whose records were appended within deduplication_window_ms is not appended again: its producer is told where they stand"),
+            "Discard duplicates of records appended within deduplication_window_ms. The producer receives the original offsets."),
     DEDUPLICATION_WINDOW_MS(
             "deduplication_window_ms",
             "600000",
             new SettingValues.Millis(1, Long.MAX_VALUE, false),
-            "how long records are compared with those that come, if deduplication_enabled says so"),
+            "How long duplicates are detected if deduplication_enabled is true."),
     DURABILITY(
             "durability",
             "fsync",

@@ -6,13 +6,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** The files of the project that people read. */
-final class Words {
+public final class Words {
 
-    static final Path ROOT = root();
+    public static final Path ROOT = root();
 
     private Words() {}
 
-    static String read(String path) {
+    public static String read(String path) {
         try {
             return Files.readString(ROOT.resolve(path));
         } catch (IOException e) {

@@ -1,0 +1,93 @@
+package io.gq.docs.reference;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.gq.broker.EmbeddedBroker;
+import io.gq.client.GqClient;
+import io.gq.client.admin.Admin;
+import io.gq.client.admin.NewTopic;
+import io.gq.client.consumer.Consumer;
+import io.gq.client.producer.Producer;
+import io.gq.client.producer.ProducerRecord;
+import io.gq.client.queue.NewQueue;
+import io.gq.docs.Words;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Scrapes a real broker, so that names, types and labels are exactly what Prometheus receives. */
+final class MetricsSample {
+
+    private static final Pattern REGISTERED = Pattern.compile("\"(gq_[a-z0-9_]+)\"");
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration POLL = Duration.ofMillis(100);
+
+    private MetricsSample() {}
+
+    /** Some metrics exist only while a feature is in use. Fails if any metric named in the source stays absent. */
+    static String scrape(Path home) throws IOException, InterruptedException {
+        List<String> registered = registered();
+        String address = "127.0.0.1:" + freePort();
+        URI metrics = URI.create("http://" + address + "/metrics");
+        List<String> settings = List.of("http.enabled=true", "listeners.http.bind=" + address, "groups.shards=1");
+        try (EmbeddedBroker broker = EmbeddedBroker.start(home, settings);
+                GqClient client = GqClient.connect(broker.bootstrap());
+                Admin admin = client.admin();
+                Producer producer = client.producer().build();
+                Consumer consumer = client.consumer().build()) {
+            admin.createTopic(NewTopic.of("sample", 1, 1));
+            client.queues().create(NewQueue.over("sample", "sample"));
+            producer.sendAndWait(ProducerRecord.ofText("sample", "now"));
+            producer.sendAndWait(ProducerRecord.ofText("sample", "later").deliverAfter(Duration.ofDays(1)));
+            consumer.subscribe("sample", List.of("sample"));
+            await().pollInSameThread()
+                    .atMost(TIMEOUT)
+                    .until(() -> !consumer.poll(POLL).isEmpty());
+            consumer.commit();
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(absent(registered, get(metrics)))
+                            .as("metrics missing from the scrape; use their feature in MetricsSample")
+                            .isEmpty());
+            return get(metrics);
+        }
+    }
+
+    private static List<String> absent(List<String> names, String scrape) {
+        return names.stream()
+                .filter(name -> Stream.of(" ", "_total ", "_seconds ")
+                        .noneMatch(suffix -> scrape.contains("# TYPE " + name + suffix)))
+                .toList();
+    }
+
+    private static List<String> registered() throws IOException {
+        try (Stream<Path> files = Files.walk(Words.ROOT.resolve("broker/src/main/java"))) {
+            return files.filter(file -> file.toString().endsWith(".java"))
+                    .flatMap(file ->
+                            REGISTERED.matcher(Words.read(file.toString())).results())
+                    .map(match -> match.group(1))
+                    .toList();
+        }
+    }
+
+    private static String get(URI uri) throws IOException {
+        try (InputStream in = uri.toURL().openStream()) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    private static int freePort() throws IOException {
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return socket.getLocalPort();
+        }
+    }
+}
