@@ -7,7 +7,7 @@ set -euo pipefail
 gq_find_java
 jdk=$(dirname "$(dirname "$(readlink -f "$JAVA")")")
 
-programs() { dpkg --listfiles bash coreutils dash findutils grep hostname libc-bin passwd sed util-linux | grep -E '^(/usr)?/s?bin/.'; }
+programs() { dpkg --listfiles bash coreutils dash findutils grep hostname libc-bin mawk passwd sed util-linux | grep -E '^(/usr)?/s?bin/.'; }
 
 # The programs, what RocksDB and the JVM load at run time, and the libraries that all of these link to.
 files() {
@@ -26,6 +26,7 @@ for folder in bin sbin lib lib64; do
   ln -s "usr/$folder" "$root/$folder"
 done
 files | grep -v -F "$jdk/" | sed -E 's,^(/usr)?/,/usr/,' | sort -u | xargs cp --dereference --parents --target-directory "$root"
+ln -s mawk "$root/usr/bin/awk"
 cp -R --parents /usr/lib/locale/C.* /etc/login.defs "$root"
 cp /usr/share/base-passwd/passwd.master "$root/etc/passwd"
 cp /usr/share/base-passwd/group.master "$root/etc/group"
