@@ -1,76 +1,79 @@
 package io.gq.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
+import io.gq.bench.load.GqBench;
+import io.gq.cli.Gq;
+import io.gq.cli.GqAdmin;
+import io.gq.cli.support.Terminal;
 import io.gq.controller.topic.TopicSetting;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
 
-/**
- * Every command line in README and CONTRIBUTING uses commands and flags that the help of the command, or the usage of the script,
- * knows; every Maven line names modules and tests that exist.
- */
+/** The manual's command lines are accepted by the real parsers, and name scripts, modules and tests that exist. */
 class CommandDocsTest {
 
-    private static final Map<String, String> MAINS = Map.of(
-            "bin/gq", "io.gq.cli.Gq", "bin/gq-admin", "io.gq.cli.GqAdmin", "bin/gq bench", "io.gq.bench.load.GqBench");
-
+    private static final Pattern BLOCK = Pattern.compile("(?ms)^ *```\\w*$(.*?)^ *```");
+    private static final Pattern SHELL_WORD = Pattern.compile("(?:'[^']*'|\"[^\"]*\"|\\S)+");
+    private static final Set<String> SEPARATORS = Set.of("|", "||", "&", "&&", ">", ">>", "<");
     private static final Pattern MODULES = Pattern.compile("-pl ([^ ]+)");
     private static final Pattern TESTS = Pattern.compile("-Dtest=([^ ]+)");
 
-    /** Command (with its subcommand) and the flags the pages use with it. */
-    static Stream<Arguments> commandsOfPages() {
-        Map<List<String>, Set<String>> flags =
-                new TreeMap<>((a, b) -> a.toString().compareTo(b.toString()));
-        for (String line : linesOfPages()) {
-            List<String> words =
-                    Arrays.asList(line.replaceFirst("\\s+#.*", "").trim().split("\\s+"));
-            if (words.size() > 1 && words.get(1).equals("bench")) {
-                words = Stream.concat(Stream.of("bin/gq bench"), words.stream().skip(2))
-                        .toList();
-            }
-            boolean command = MAINS.containsKey(words.get(0));
-            if (command || words.get(0).startsWith("scripts/")) {
-                flags.computeIfAbsent(words.subList(0, command ? 2 : 1), key -> new TreeSet<>())
-                        .addAll(words.stream()
-                                .filter(word -> word.startsWith("-"))
-                                .toList());
-            }
-        }
-        return flags.entrySet().stream().map(entry -> Arguments.of(entry.getKey(), entry.getValue()));
+    static Stream<List<String>> toolCommands() {
+        return commands().filter(words -> words.get(0).matches("(bin/)?gq(-admin)?"));
+    }
+
+    static Stream<List<String>> scriptCommands() {
+        return commands().filter(words -> words.get(0).startsWith("scripts/"));
     }
 
     @ParameterizedTest
-    @MethodSource("commandsOfPages")
-    void shouldKnowWhatPagesUse(List<String> command, Set<String> flags) throws Exception {
-        String help = command.get(0).startsWith("scripts/")
-                ? Words.read(command.get(0))
-                : help(MAINS.get(command.get(0)), command.get(1));
+    @MethodSource("toolCommands")
+    void shouldParseDocumentedCommand(List<String> words) {
+        boolean bench = words.get(1).equals("bench");
+        CommandLine parser = bench
+                ? GqBench.commandLine(terminal())
+                : words.get(0).endsWith("gq-admin") ? GqAdmin.commandLine(terminal()) : Gq.commandLine(terminal());
+        String[] arguments = words.stream().skip(bench ? 2 : 1).toArray(String[]::new);
 
-        assertThat(flags).allSatisfy(flag -> assertThat(help).containsPattern("(^|[\\s\\[,])" + flag + "\\b"));
+        assertThatNoException().isThrownBy(() -> parser.parseArgs(arguments));
+    }
+
+    @ParameterizedTest
+    @MethodSource("scriptCommands")
+    void shouldUseFlagsThatTheScriptDocuments(List<String> words) {
+        String script = Words.read(words.get(0));
+
+        assertThat(words)
+                .filteredOn(word -> word.startsWith("-"))
+                .allSatisfy(flag -> assertThat(script).containsPattern("(^|[\\s\\[,])" + flag + "\\b"));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"create-topic", "alter-topic"})
-    void shouldListTopicSettingsInHelp(String command) throws Exception {
-        String help = help("io.gq.cli.GqAdmin", command).replaceAll("\\s+", " ");
+    void shouldListTopicSettingsInHelp(String command) {
+        String help = GqAdmin.commandLine(terminal())
+                .getSubcommands()
+                .get(command)
+                .getUsageMessage(CommandLine.Help.Ansi.OFF)
+                .replaceAll("\\s+", " ");
 
         assertThat(TopicSetting.all())
                 .allSatisfy(setting -> assertThat(help)
@@ -103,7 +106,7 @@ class CommandDocsTest {
 
     /** What follows the flag in the Maven lines, apart where there are commas. */
     private static List<String> namedInMaven(Pattern flag) {
-        return linesOfPages().stream()
+        return codeLines()
                 .filter(line -> line.startsWith("mvn "))
                 .flatMap(line -> flag.matcher(line).results())
                 .flatMap(match -> Arrays.stream(match.group(1).split(",", -1)))
@@ -111,40 +114,34 @@ class CommandDocsTest {
                 .toList();
     }
 
-    private static List<String> linesOfPages() {
-        List<String> lines = new ArrayList<>(codeLines(Words.read("README.md")));
-        lines.addAll(codeLines(Words.read("CONTRIBUTING.md")));
-        return lines;
+    /** Leaves out the generated reference, whose code blocks are usage synopses. */
+    private static Stream<String> codeLines() {
+        return NamesTest.pages()
+                .filter(page -> !page.startsWith("docs/reference/"))
+                .flatMap(page -> BLOCK.matcher(Words.read(page)).results())
+                .flatMap(block -> block.group(1).replace("\\\n", " ").lines());
     }
 
-    private static List<String> codeLines(String markdown) {
-        List<String> lines = new ArrayList<>();
-        boolean code = false;
-        for (String line : markdown.split("\n", -1)) {
-            if (line.startsWith("```")) {
-                code = !code;
-            } else if (code) {
-                lines.addAll(Arrays.asList(line.split(" \\| "))); // each command of a pipe has flags of its own
+    private static Stream<List<String>> commands() {
+        return codeLines().flatMap(CommandDocsTest::commandsOf).distinct();
+    }
+
+    /** Splits a shell line into its commands, without quotes and comments. */
+    private static Stream<List<String>> commandsOf(String line) {
+        List<List<String>> commands = new ArrayList<>();
+        commands.add(new ArrayList<>());
+        Matcher word = SHELL_WORD.matcher(line);
+        while (word.find() && !word.group().startsWith("#")) {
+            if (SEPARATORS.contains(word.group())) {
+                commands.add(new ArrayList<>());
+            } else {
+                commands.get(commands.size() - 1).add(word.group().replaceAll("^(['\"])(.*)\\1$", "$2"));
             }
         }
-        return lines;
+        return commands.stream().filter(words -> !words.isEmpty());
     }
 
-    private static String help(String main, String subcommand) throws IOException, InterruptedException {
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
-                        main,
-                        subcommand,
-                        "--help")
-                .redirectErrorStream(true)
-                .start();
-        String help = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor())
-                .as("%s %s --help: %s", main, subcommand, help)
-                .isZero();
-        return help;
+    private static Terminal terminal() {
+        return new Terminal(InputStream.nullInputStream(), OutputStream.nullOutputStream(), System.err, false, false);
     }
 }

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -16,10 +17,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Settings, classes, methods and files that a page names stand in the code, and what it links to is there. */
+/** The identifiers, metrics and link targets in every page exist. */
 class NamesTest {
 
-    private static final Pattern LINK = Pattern.compile("\\]\\(([^)#:]+)(?:#[^)]*)?\\)");
+    private static final Pattern LINK = Pattern.compile("\\]\\(([^):]+)\\)");
+    private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");
+    private static final Pattern METRIC = Pattern.compile("\\b(gq_[a-z_]+?)(?:_bucket|_count|_sum)?\\b");
     private static final Pattern CODE = Pattern.compile("`([^`\\s]+)`");
     private static final Pattern FENCE = Pattern.compile("(?ms)^```.*?^```");
 
@@ -54,16 +57,28 @@ class NamesTest {
 
     @ParameterizedTest
     @MethodSource("pages")
-    void shouldLinkToFilesThatExist(String page) {
-        assertThat(found(LINK, Words.read(page)))
-                .allSatisfy(target -> assertThat(Words.ROOT.resolve(page).resolveSibling(target))
-                        .exists());
+    void shouldLinkToFilesAndHeadingsThatExist(String page) {
+        assertThat(found(LINK, prose(page))).allSatisfy(link -> {
+            String[] parts = link.split("#", 2);
+            Path target = parts[0].isEmpty() ? Path.of(page) : Path.of(page).resolveSibling(parts[0]);
+            assertThat(Words.ROOT.resolve(target)).exists();
+            if (parts.length == 2) {
+                assertThat(anchors(target.toString())).contains(parts[1]);
+            }
+        });
+    }
+
+    /** The reference is generated from the broker's registry. */
+    @ParameterizedTest
+    @MethodSource("pages")
+    void shouldNameMetricsOfTheReference(String page) {
+        assertThat(found(METRIC, Words.read(page))).isSubsetOf(found(METRIC, Words.read("docs/reference/metrics.md")));
     }
 
     @ParameterizedTest
     @MethodSource("pages")
     void shouldNameWhatStandsInTheCode(String page) {
-        String text = FENCE.matcher(Words.read(page)).replaceAll("");
+        String text = prose(page);
         if (page.equals(COMING_FROM)) {
             text = text.replaceAll("(?m)^\\|[^|]*\\|", "|");
         }
@@ -77,6 +92,18 @@ class NamesTest {
                 .toList();
 
         assertThat(names).as("names of %s that no source has", page).isEmpty();
+    }
+
+    private static String prose(String page) {
+        return FENCE.matcher(Words.read(page)).replaceAll("");
+    }
+
+    private static List<String> anchors(String page) {
+        return found(HEADING, prose(page)).stream()
+                .map(heading -> heading.toLowerCase(Locale.ROOT)
+                        .replaceAll("[^a-z0-9_ -]", "")
+                        .replace(' ', '-'))
+                .toList();
     }
 
     private static List<String> found(Pattern pattern, String text) {

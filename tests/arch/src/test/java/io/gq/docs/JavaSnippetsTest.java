@@ -1,0 +1,63 @@
+package io.gq.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The manual's Java snippets compile against the SDK. */
+class JavaSnippetsTest {
+
+    private static final Pattern SNIPPET = Pattern.compile("(?ms)^```java$(.*?)^```");
+
+    /** What a snippet may use without declaring it. */
+    private static final String CONTEXT = """
+            import io.gq.client.*;
+            import io.gq.client.admin.*;
+            import io.gq.client.consumer.*;
+            import io.gq.client.jobs.*;
+            import io.gq.client.producer.*;
+            import io.gq.client.queue.*;
+            import io.gq.client.schedule.*;
+            import io.gq.core.record.Compression;
+            import java.nio.file.Path;
+            import java.time.*;
+            import java.util.*;
+
+            abstract class Snippets {
+                GqClient client;
+                Producer producer;
+                boolean running;
+
+                abstract String process(Object record);
+
+                void run() throws Exception {
+            """;
+
+    @ParameterizedTest
+    @ValueSource(strings = {"README.md", "docs/java-sdk.md", "docs/groups.md", "docs/tls.md"})
+    void shouldCompile(String page, @TempDir Path directory) throws IOException {
+        List<String> blocks = SNIPPET.matcher(Words.read(page))
+                .results()
+                .map(match -> "{" + match.group(1) + "}")
+                .toList();
+        Path source = Files.writeString(directory.resolve("Snippets.java"), CONTEXT + String.join("\n", blocks) + "}}");
+        String classPath = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
+        ByteArrayOutputStream errors = new ByteArrayOutputStream();
+
+        int status = ToolProvider.getSystemJavaCompiler()
+                .run(null, errors, errors, "-proc:none", "-encoding", "UTF-8", "-cp", classPath, source.toString());
+
+        assertThat(blocks).isNotEmpty();
+        assertThat(status).as("%s", errors.toString(StandardCharsets.UTF_8)).isZero();
+    }
+}
