@@ -151,7 +151,7 @@ final class NodeServices {
                         state::heardLately,
                         config.shutdown().transferTimeout()),
                 new PartitionRecovery(router, changes, this::controllerGroup, state.leaders(), replicas),
-                new PartitionVerification(router, replicas),
+                new PartitionVerification(router, replicas, runtime.random()),
                 new UpgradeFinalization(
                         runtime.node(),
                         controllers,

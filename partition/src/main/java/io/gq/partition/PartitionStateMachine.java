@@ -67,6 +67,7 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
     private final CheckpointStore checkpoints;
     private final AppliedState applied;
     private final DurableState durable;
+    private final TableVerification verification;
     private final List<LeadershipListener> leadershipListeners = new CopyOnWriteArrayList<>();
 
     private volatile PartitionConfig config;
@@ -110,6 +111,7 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
         this.checkpoints = new CheckpointStore(group, store, tables);
         this.applied = new AppliedState(group, metrics, tables);
         this.durable = new DurableState(group, checkpoints, applied, tables, tables.scheduler(), metrics, listener);
+        this.verification = new TableVerification(applied, tables);
         this.config = config;
     }
 
@@ -164,6 +166,7 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
     public void close() throws IOException {
         follow();
         durable.close();
+        verification.close();
         tables.appendTimes().close();
         SegmentedLog open = log;
         if (open != null) {
@@ -188,6 +191,7 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
             return Outcome.DONE;
         }
         Outcome outcome = durable.apply(entry, log());
+        verification.applied(entry);
         leadershipListeners.forEach(LeadershipListener::applied);
         return outcome;
     }
@@ -412,6 +416,11 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
     @Override
     public LogVerdict verify(long fromOffset, long toOffset) throws IOException {
         return new LogVerification(log(), fromOffset, toOffset).run();
+    }
+
+    @Override
+    public TableVerification tableVerification() {
+        return verification;
     }
 
     /** All that the entries up to {@link #applied} made, as text: equal on all replicas at equal positions. Slow. */

@@ -58,6 +58,8 @@ public interface PartitionView {
      */
     LogVerdict verify(long fromOffset, long toOffset) throws IOException;
 
+    TableVerification tableVerification();
+
     /**
      * Calls back with the new high watermark whenever it moves, from the thread that moved it; calls may overtake each other, the
      * largest counts.

@@ -38,6 +38,8 @@ final class DirectGroup implements ReplicatedGroup {
     final FaultyFiles files = new FaultyFiles(3);
     MemoryStateStore store = new MemoryStateStore();
     PartitionConfig config = PartitionWorkload.CONFIG;
+    CheckpointScheduler scheduler = CheckpointScheduler.standalone();
+    PartitionTables tables;
     PartitionStateMachine machine;
     final List<Entry> log = new ArrayList<>();
     final Deque<CompletableFuture<Outcome>> unapplied = new ArrayDeque<>();
@@ -72,6 +74,7 @@ final class DirectGroup implements ReplicatedGroup {
 
     void open() {
         moreTables = tableMakers.stream().map(maker -> maker.apply(id, store)).toList();
+        tables = new PartitionTables(id, store, scheduler, moreTables.toArray(PartitionTable[]::new));
         machine = new PartitionStateMachine(
                 id,
                 DIRECTORY,
@@ -91,7 +94,7 @@ final class DirectGroup implements ReplicatedGroup {
                         troubles.add("damaged: " + what);
                     }
                 },
-                new PartitionTables(id, store, moreTables.toArray(PartitionTable[]::new)));
+                tables);
         try {
             LogPosition position = machine.open(new LogTail(0, log.size(), log));
             for (Entry entry : log) {

@@ -3,33 +3,43 @@ package io.gq.broker.admin;
 import io.gq.broker.peer.ReplicaClient;
 import io.gq.broker.service.Router;
 import io.gq.controller.image.PartitionImage;
+import io.gq.core.GroupId;
 import io.gq.core.NodeId;
 import io.gq.core.service.TopicSpec;
+import io.gq.proto.v1.MarkTablesRequest;
 import io.gq.proto.v1.ReplicaStatus;
 import io.gq.proto.v1.ReplicaVerification;
 import io.gq.proto.v1.VerifyPartitionRequest;
 import io.gq.proto.v1.VerifyPartitionResponse;
+import io.gq.proto.v1.VerifyReplicaRequest;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.random.RandomGenerator;
 
 /**
  * Has the replicas of a partition read all that they hold. First each says how far it is; then all make a digest over what every one of
- * them holds as committed, so that the digests can be compared. Safe for use by many threads.
+ * them holds as committed, so that the digests can be compared. Their tables are compared at a marker in the log.
+ * Safe for use by many threads.
  */
 public final class PartitionVerification {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
+    private static final Duration MARKER_TIMEOUT = Duration.ofSeconds(5);
     private static final Set<String> WHOLE = Set.of("LEADER", "FOLLOWER", "CANDIDATE", "LEARNER");
 
     private final Router router;
     private final ReplicaClient replicas;
+    private final RandomGenerator random;
 
-    public PartitionVerification(Router router, ReplicaClient replicas) {
+    public PartitionVerification(Router router, ReplicaClient replicas, RandomGenerator random) {
         this.router = router;
         this.replicas = replicas;
+        this.random = random;
     }
 
     /** Completes when every replica has answered, or said why it cannot. */
@@ -42,23 +52,58 @@ public final class PartitionVerification {
             asked.add(replicas.describe(node, partition.group(), false)
                     .exceptionally(failure -> ReplicaAdmin.unreachable(node, failure)));
         }
-        return all(asked).thenCompose(statuses -> verify(partition, statuses, timeout));
+        long token = random.nextLong(1, Long.MAX_VALUE);
+        return all(asked)
+                .thenCompose(statuses -> markTables(partition.group(), statuses, token, timeout)
+                        .thenCompose(marked -> verify(partition, statuses, token, marked, timeout)));
+    }
+
+    /** Returns whether the marker was committed. Without it, tables are comparable only if the replicas are idle. */
+    private CompletableFuture<Boolean> markTables(
+            GroupId group, List<ReplicaStatus> statuses, long token, Duration timeout) {
+        Optional<ReplicaStatus> leader = statuses.stream()
+                .filter(status -> status.getRole().equals("LEADER"))
+                .max(Comparator.comparingLong(ReplicaStatus::getTerm));
+        if (leader.isEmpty()) {
+            return CompletableFuture.completedFuture(false);
+        }
+        MarkTablesRequest expect = MarkTablesRequest.newBuilder()
+                .setToken(token)
+                .setTimeoutMs(timeout.toMillis())
+                .build();
+        List<CompletableFuture<Boolean>> expecting = statuses.stream()
+                .filter(status -> WHOLE.contains(status.getRole()))
+                .map(status -> tryMark(status, group, expect))
+                .toList();
+        MarkTablesRequest propose = expect.toBuilder().setPropose(true).build();
+        return all(expecting).thenCompose(ready -> tryMark(leader.get(), group, propose));
+    }
+
+    private CompletableFuture<Boolean> tryMark(ReplicaStatus replica, GroupId group, MarkTablesRequest request) {
+        return replicas.markTables(new NodeId(replica.getNodeId()), group, request, MARKER_TIMEOUT)
+                .handle((done, failure) -> failure == null);
     }
 
     private CompletableFuture<VerifyPartitionResponse> verify(
-            PartitionImage partition, List<ReplicaStatus> statuses, Duration timeout) {
+            PartitionImage partition, List<ReplicaStatus> statuses, long token, boolean marked, Duration timeout) {
         List<ReplicaStatus> whole =
                 statuses.stream().filter(s -> WHOLE.contains(s.getRole())).toList();
         long from =
                 whole.stream().mapToLong(ReplicaStatus::getLogStartOffset).max().orElse(0);
         long to =
                 whole.stream().mapToLong(ReplicaStatus::getHighWatermark).min().orElse(0);
+        VerifyReplicaRequest scope = VerifyReplicaRequest.newBuilder()
+                .setFromOffset(from)
+                .setToOffset(to)
+                .setTableToken(token)
+                .setMarkerWaitMs(marked ? (int) MARKER_TIMEOUT.toMillis() : 0)
+                .build();
         List<CompletableFuture<ReplicaVerification>> verified = new ArrayList<>();
         for (ReplicaStatus status : statuses) {
             NodeId node = new NodeId(status.getNodeId());
             verified.add(
                     whole.contains(status)
-                            ? replicas.verify(node, partition.group(), from, to, timeout)
+                            ? replicas.verify(node, partition.group(), scope, timeout)
                                     .exceptionally(failure -> refused(ReplicaAdmin.unreachable(node, failure)))
                             : CompletableFuture.completedFuture(refused(status)));
         }

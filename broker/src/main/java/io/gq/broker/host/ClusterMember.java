@@ -262,7 +262,7 @@ public final class ClusterMember {
                 Set.copyOf(controllers),
                 this::assigned,
                 new DistrustedReplicas(env.self(), distrustedLanes()),
-                new ReplicaVerifier(env.self().node(), repair::damaged, env.scrubbing()),
+                new ReplicaVerifier(env.self().node(), repair::damaged, env.scheduler(), env.scrubbing()),
                 env.load());
     }
 

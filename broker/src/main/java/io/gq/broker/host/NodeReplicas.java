@@ -14,8 +14,10 @@ import io.gq.partition.PartitionDigest;
 import io.gq.partition.PartitionView;
 import io.gq.partition.append.Appended;
 import io.gq.proto.v1.BrokerLoad;
+import io.gq.proto.v1.MarkTablesRequest;
 import io.gq.proto.v1.ReplicaStatus;
 import io.gq.proto.v1.ReplicaVerification;
+import io.gq.proto.v1.VerifyReplicaRequest;
 import io.gq.raft.GroupStatus;
 import io.gq.raft.RaftHost;
 import io.gq.raft.RatisGroup;
@@ -150,12 +152,21 @@ public final class NodeReplicas implements Replicas {
     }
 
     @Override
-    public CompletableFuture<ReplicaVerification> verify(GroupId group, long fromOffset, long toOffset) {
+    public CompletableFuture<ReplicaVerification> verify(GroupId group, VerifyReplicaRequest request) {
+        return verifier.verify(serving(group), request);
+    }
+
+    @Override
+    public CompletableFuture<Void> markTables(GroupId group, MarkTablesRequest request) {
+        return verifier.markTables(serving(group), request);
+    }
+
+    private HostedPartition serving(GroupId group) {
         HostedPartition partition = hosted.find(group)
                 .orElseThrow(() -> new BrokerException(
                         ErrorCode.NOT_READY, "group " + group + " is not open on node " + self.node()));
         partition.checkServing();
-        return verifier.verify(partition, fromOffset, toOffset);
+        return partition;
     }
 
     private RatisGroup leading(GroupId group, NodeId about) {

@@ -4,10 +4,15 @@ import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.GroupId;
 import io.gq.core.NodeId;
+import io.gq.core.time.Scheduler;
+import io.gq.partition.TableVerification;
 import io.gq.partition.log.LogScrub;
 import io.gq.partition.log.LogVerdict;
+import io.gq.proto.v1.MarkTablesRequest;
 import io.gq.proto.v1.ReplicaVerification;
+import io.gq.proto.v1.VerifyReplicaRequest;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
@@ -21,23 +26,59 @@ final class ReplicaVerifier {
 
     private final NodeId self;
     private final BiConsumer<GroupId, String> rebuild;
+    private final Scheduler scheduler;
     private final Executor executor;
 
     /**
      * @param rebuild told of a damaged replica, and of what is wrong
      * @param executor reads one replica at a time
      */
-    ReplicaVerifier(NodeId self, BiConsumer<GroupId, String> rebuild, Executor executor) {
+    ReplicaVerifier(NodeId self, BiConsumer<GroupId, String> rebuild, Scheduler scheduler, Executor executor) {
         this.self = self;
         this.rebuild = rebuild;
+        this.scheduler = scheduler;
         this.executor = executor;
     }
 
-    CompletableFuture<ReplicaVerification> verify(HostedPartition partition, long fromOffset, long toOffset) {
-        return CompletableFuture.supplyAsync(() -> run(partition, fromOffset, toOffset), executor);
+    CompletableFuture<Void> markTables(HostedPartition partition, MarkTablesRequest request) {
+        TableVerification tables = partition.view().tableVerification();
+        long token = request.getToken();
+        if (request.getPropose()) {
+            return partition.group().propose(tables.marker(token), null).thenAccept(outcome -> {});
+        }
+        tables.expect(token);
+        scheduler.after(Duration.ofMillis(request.getTimeoutMs()), () -> executor.execute(() -> tables.release(token)));
+        return CompletableFuture.completedFuture(null);
     }
 
-    private ReplicaVerification run(HostedPartition partition, long fromOffset, long toOffset) {
+    CompletableFuture<ReplicaVerification> verify(HostedPartition partition, VerifyReplicaRequest request) {
+        return CompletableFuture.supplyAsync(
+                () -> verifyTables(partition, request)
+                        .mergeFrom(verifyLog(partition, request.getFromOffset(), request.getToOffset()))
+                        .build(),
+                executor);
+    }
+
+    private static ReplicaVerification.Builder verifyTables(HostedPartition partition, VerifyReplicaRequest request) {
+        ReplicaVerification.Builder result = ReplicaVerification.newBuilder();
+        if (request.getTableToken() == 0) {
+            return result;
+        }
+        try {
+            TableVerification.Digest digest = partition
+                    .view()
+                    .tableVerification()
+                    .digest(request.getTableToken(), Duration.ofMillis(request.getMarkerWaitMs()));
+            return result.setTableDigest(digest.sha256()).setTableIndex(digest.index());
+        } catch (BrokerException e) {
+            return result.setError("cannot read the tables: " + e.getMessage());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new BrokerException(ErrorCode.SHUTTING_DOWN, "The broker is stopping.", e);
+        }
+    }
+
+    private ReplicaVerification verifyLog(HostedPartition partition, long fromOffset, long toOffset) {
         LogVerdict verdict;
         try {
             verdict = partition.view().verify(fromOffset, toOffset);

@@ -31,6 +31,8 @@ import io.gq.proto.v1.HandOverRequest;
 import io.gq.proto.v1.HandOverResponse;
 import io.gq.proto.v1.HeartbeatRequest;
 import io.gq.proto.v1.HeartbeatResponse;
+import io.gq.proto.v1.MarkTablesRequest;
+import io.gq.proto.v1.MarkTablesResponse;
 import io.gq.proto.v1.MeshMessage;
 import io.gq.proto.v1.PeerGrpc;
 import io.gq.proto.v1.ProbeRequest;
@@ -251,13 +253,24 @@ public final class PeerEndpoint extends PeerGrpc.PeerImplBase {
     public void verifyReplica(VerifyReplicaRequest request, StreamObserver<VerifyReplicaResponse> out) {
         answer(
                 out,
-                () -> member(request.getClusterId())
-                        .replicas()
-                        .verify(GroupId.parse(request.getGroupId()), request.getFromOffset(), request.getToOffset()),
+                () -> member(request.getClusterId()).replicas().verify(GroupId.parse(request.getGroupId()), request),
                 verification -> VerifyReplicaResponse.newBuilder()
                         .setVerification(verification)
                         .build(),
                 error -> VerifyReplicaResponse.newBuilder()
+                        .setError(ErrorMapping.toProto(error))
+                        .build());
+    }
+
+    @Override
+    public void markTables(MarkTablesRequest request, StreamObserver<MarkTablesResponse> out) {
+        answer(
+                out,
+                () -> member(request.getClusterId())
+                        .replicas()
+                        .markTables(GroupId.parse(request.getGroupId()), request),
+                done -> MarkTablesResponse.getDefaultInstance(),
+                error -> MarkTablesResponse.newBuilder()
                         .setError(ErrorMapping.toProto(error))
                         .build());
     }

@@ -19,6 +19,8 @@ import io.gq.proto.v1.DismissReplicaResponse;
 import io.gq.proto.v1.Error;
 import io.gq.proto.v1.HandOverRequest;
 import io.gq.proto.v1.HandOverResponse;
+import io.gq.proto.v1.MarkTablesRequest;
+import io.gq.proto.v1.MarkTablesResponse;
 import io.gq.proto.v1.ReplicaStatus;
 import io.gq.proto.v1.ReplicaVerification;
 import io.gq.proto.v1.TrustReplicaRequest;
@@ -93,12 +95,10 @@ public final class ReplicaClient implements MemberChanges {
 
     /** The replica reads all it holds from its disk; see {@link Replicas#verify}. */
     public CompletableFuture<ReplicaVerification> verify(
-            NodeId node, GroupId group, long fromOffset, long toOffset, Duration timeout) {
-        VerifyReplicaRequest request = VerifyReplicaRequest.newBuilder()
+            NodeId node, GroupId group, VerifyReplicaRequest scope, Duration timeout) {
+        VerifyReplicaRequest request = scope.toBuilder()
                 .setClusterId(clusterId.get())
                 .setGroupId(group.toString())
-                .setFromOffset(fromOffset)
-                .setToOffset(toOffset)
                 .build();
         CompletableFuture<VerifyReplicaResponse> answer =
                 clients.call(node, timeout.toMillis(), (stub, out) -> stub.verifyReplica(request, out));
@@ -106,6 +106,17 @@ public final class ReplicaClient implements MemberChanges {
             check(r.hasError(), r.getError());
             return r.getVerification();
         });
+    }
+
+    /** See {@link Replicas#markTables}. Fails for a broker before 0.3.0. */
+    public CompletableFuture<Void> markTables(NodeId node, GroupId group, MarkTablesRequest mark, Duration timeout) {
+        MarkTablesRequest request = mark.toBuilder()
+                .setClusterId(clusterId.get())
+                .setGroupId(group.toString())
+                .build();
+        CompletableFuture<MarkTablesResponse> response =
+                clients.call(node, timeout.toMillis(), (stub, out) -> stub.markTables(request, out));
+        return response.thenAccept(r -> check(r.hasError(), r.getError()));
     }
 
     @Override

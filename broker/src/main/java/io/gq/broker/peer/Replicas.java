@@ -6,8 +6,10 @@ import io.gq.core.NodeId;
 import io.gq.core.PeerId;
 import io.gq.core.replication.LogPosition;
 import io.gq.core.replication.SnapshotReader;
+import io.gq.proto.v1.MarkTablesRequest;
 import io.gq.proto.v1.ReplicaStatus;
 import io.gq.proto.v1.ReplicaVerification;
+import io.gq.proto.v1.VerifyReplicaRequest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -43,10 +45,11 @@ public interface Replicas {
 
     /**
      * Reads all that the replica holds as committed from the disk; where it is damaged it is rebuilt then.
-     *
-     * @param fromOffset and {@code toOffset}, exclusive: what the digest is over
      */
-    CompletableFuture<ReplicaVerification> verify(GroupId group, long fromOffset, long toOffset);
+    CompletableFuture<ReplicaVerification> verify(GroupId group, VerifyReplicaRequest request);
+
+    /** Prepares the comparison of tables; see {@link io.gq.partition.TableVerification}. */
+    CompletableFuture<Void> markTables(GroupId group, MarkTablesRequest request);
 
     /**
      * An operator's word: the replica, distrusted until now, votes again with what it holds whole.

@@ -72,6 +72,7 @@ public final class MethodTable {
             "gq.v1.Peer/DescribeReplica",
             "gq.v1.Peer/TrustReplica",
             "gq.v1.Peer/VerifyReplica",
+            "gq.v1.Peer/MarkTables",
             "gq.v1.Peer/AcceptFeatureLevel",
             "gq.v1.Peer/AppendBatch");
 

@@ -31,10 +31,11 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Check stored records for corruption.",
+            "Check stored records and tables for corruption.",
             "Every replica reads its committed records from disk, verifies their checksums and"
                     + " computes a digest, which is compared with those of the other replicas. A damaged"
                     + " replica is then rebuilt from its peers. Exits with 1 if any check fails.",
+            "The tables of the replicas (queues, job ids, delays, producers) are compared at the same log index.",
             "With --data-dir, checks the directory of a stopped broker instead, without modifying it."
         })
 @CommandHelp(
@@ -110,6 +111,8 @@ public final class VerifyCommand extends AdminCommand {
         json.put("partition", verified.partition().partition());
         json.put("clean", verified.clean());
         json.put("equal", verified.equal());
+        json.put("tables_compared", verified.tablesCompared());
+        json.put("tables_equal", verified.tablesEqual());
         json.put("digest_from_offset", verified.fromOffset());
         json.put("digest_to_offset", verified.toOffset());
         json.put(
@@ -127,6 +130,8 @@ public final class VerifyCommand extends AdminCommand {
         json.put("verified_to_offset", replica.endOffset());
         json.put("bytes", replica.bytes());
         json.put("digest", replica.digest());
+        json.put("table_digest", replica.tableDigest());
+        json.put("table_index", replica.tableIndex());
         json.put("damage", replica.damage());
         json.put("error", replica.error());
         return json;
@@ -149,18 +154,12 @@ public final class VerifyCommand extends AdminCommand {
                         read ? r.endOffset() : "-",
                         read ? r.bytes() : "-",
                         p.toOffset(),
-                        read
-                                ? r.digest()
-                                        .substring(
-                                                0,
-                                                Math.min(
-                                                        DIGEST_SHOWN, r.digest().length()))
-                                : "-",
+                        read ? abbreviated(r.digest()) : "-",
                         result(p, r));
             }
         }
-        return table.text() + "\n" + verified.size() + " partitions, " + replicas + " replicas: "
-                + (clean ? "all data is intact" : "verification FAILED") + "\n";
+        return table.text() + "\n" + notCompared(verified) + verified.size() + " partitions, " + replicas
+                + " replicas: " + (clean ? "all data is intact" : "verification FAILED") + "\n";
     }
 
     private static String result(PartitionVerification p, ReplicaVerification r) {
@@ -171,6 +170,21 @@ public final class VerifyCommand extends AdminCommand {
             String more = r.damage().size() == 1 ? "" : " (and " + (r.damage().size() - 1) + " more)";
             return "DAMAGED: " + r.damage().get(0) + more;
         }
+        if (!p.tablesEqual()) {
+            return "DIFFERS from another replica: table digest " + abbreviated(r.tableDigest());
+        }
         return p.equal() ? "ok" : "DIFFERS from another replica";
+    }
+
+    private static String notCompared(List<PartitionVerification> verified) {
+        long count = verified.stream().filter(p -> !p.tablesCompared()).count();
+        return count == 0
+                ? ""
+                : "Partitions whose tables were not compared on all replicas: " + count
+                        + " (a replica is unavailable, lagging or older than 0.3.0).\n";
+    }
+
+    private static String abbreviated(String digest) {
+        return digest.isEmpty() ? "-" : digest.substring(0, Math.min(DIGEST_SHOWN, digest.length()));
     }
 }

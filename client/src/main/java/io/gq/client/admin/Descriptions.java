@@ -84,7 +84,9 @@ final class Descriptions {
                                 r.getBytes(),
                                 r.getDigest(),
                                 r.getDamageList(),
-                                r.getError()))
+                                r.getError(),
+                                r.getTableDigest(),
+                                r.getTableIndex()))
                         .toList());
     }
 

@@ -1,6 +1,6 @@
 package io.gq.partition.table;
 
-import java.nio.charset.StandardCharsets;
+import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Collections;
@@ -43,15 +43,15 @@ public final class FrozenRows implements Iterator<Row>, AutoCloseable {
         return chunk.next();
     }
 
-    /** Returns the hexadecimal SHA-256 of the given text and the remaining rows. */
-    public String sha256(String preamble) {
+    /** Returns the hexadecimal SHA-256 of the given bytes and the remaining rows. */
+    public String sha256(ByteBuffer preamble) {
         MessageDigest sha;
         try {
             sha = MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException(e);
         }
-        sha.update(preamble.getBytes(StandardCharsets.UTF_8));
+        sha.update(preamble);
         new RowFrames(this).forEachRemaining(sha::update);
         return HexFormat.of().formatHex(sha.digest());
     }

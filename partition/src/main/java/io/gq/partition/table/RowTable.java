@@ -335,7 +335,7 @@ public final class RowTable implements Rows, PartitionTable {
     @Override
     public String digest() {
         try (FrozenRows rows = freeze()) {
-            return rows.hasNext() ? "rows=" + rows.sha256("") : "";
+            return rows.hasNext() ? "rows=" + rows.sha256(ByteBuffer.allocate(0)) : "";
         }
     }
 }

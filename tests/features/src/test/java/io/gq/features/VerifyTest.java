@@ -5,14 +5,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gq.broker.DirectoryCheck;
 import io.gq.cli.Tool;
+import io.gq.core.GroupId;
 import io.gq.it.cluster.AdminTool;
 import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.DataFiles;
 import io.gq.it.cluster.Topics;
+import io.gq.store.RocksStateStore;
+import io.gq.store.RocksStateStoreConfig;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -90,6 +96,44 @@ class VerifyTest {
         Rot.awaitMended(victim, topics, "asked", marker);
         Tool.Run after = admin.run("verify", "asked");
         assertThat(after.exit()).as(after.out() + after.err()).isZero();
+    }
+
+    @Test
+    void shouldCompareTablesUnderLoadAndFindAPlantedRow() throws Exception {
+        Topics topics = new Topics(cluster);
+        AdminTool admin = new AdminTool(cluster);
+        topics.create("tables", 1, 3, Map.of("deduplication_enabled", "true"));
+        topics.append("tables", 0, bytes("first"));
+        topics.awaitReplicasEqual("tables");
+        AtomicBoolean done = new AtomicBoolean();
+        CompletableFuture<Void> load = CompletableFuture.runAsync(() -> {
+            for (int i = 0; !done.get(); i++) {
+                topics.append("tables", 0, bytes("record " + i));
+            }
+        });
+        try {
+            Tool.Run equal = admin.run("verify", "tables", "-o", "json");
+            assertThat(equal.exit()).as(equal.out() + equal.err()).isZero();
+            assertThat(equal.out()).containsPattern("\"tables_compared\" *: *true");
+        } finally {
+            done.set(true);
+            load.join();
+        }
+
+        BrokerProcess victim = topics.followers("tables", 0).get(0);
+        GroupId group = GroupId.parse(topics.groupId("tables", 0));
+        assertThat(victim.metric("gq_table_replay_writes").orElseThrow()).isPositive();
+        victim.terminate();
+        try (RocksStateStore store = RocksStateStore.open(
+                victim.dataDir().resolve("state"), RocksStateStoreConfig.defaults(), System::nanoTime)) {
+            store.commit(store.batch(group).put(new byte[] {'r', 0, '~'}, bytes("planted")));
+        }
+        cluster.startAll();
+        topics.awaitReplicasEqual("tables");
+
+        Tool.Run found = admin.run("verify", "tables");
+        assertThat(found.exit()).as(found.out() + found.err()).isEqualTo(1);
+        assertThat(found.out()).contains("DIFFERS from another replica: table digest");
     }
 
     @Test
