@@ -145,7 +145,7 @@ public final class RaftFilesFuzzTest {
                 assertThat(SnapshotConfiguration.decode(ByteBuffer.wrap(SnapshotConfiguration.encode(entry))))
                         .isEqualTo(entry);
             } catch (IOException expected) {
-                assertThat(expected).hasMessageContaining("expected: ");
+                assertThat(expected).hasMessageContaining("configuration");
             }
         });
     }
