@@ -63,6 +63,15 @@ public final class LeaderCalls {
 
     /** Asks the leader of a partition. */
     public <Q, R> R one(int partition, MethodDescriptor<Q, R> method, Q request) {
+        return one(partition, method, request, runtime.config().requestTimeout());
+    }
+
+    /** Like {@link #one}, for a request that scans a partition and may need the whole timeout. */
+    public <Q, R> R slow(int partition, MethodDescriptor<Q, R> method, Q request) {
+        return one(partition, method, request, timeout);
+    }
+
+    private <Q, R> R one(int partition, MethodDescriptor<Q, R> method, Q request, Duration requestTimeout) {
         return runtime.retry(timeout, () -> {
             TopicView view = view();
             if (partition < 0 || partition >= view.partitions().size()) {
@@ -78,8 +87,7 @@ public final class LeaderCalls {
                     .orElseThrow(() -> new GqException(
                             ErrorCode.LEADER_NOT_AVAILABLE, topic + "-" + partition + " has no known leader"));
             return Futures.join(
-                    at(runtime, leader, method, request, runtime.config().requestTimeout()),
-                    String.valueOf(method.getBareMethodName()));
+                    at(runtime, leader, method, request, requestTimeout), String.valueOf(method.getBareMethodName()));
         });
     }
 

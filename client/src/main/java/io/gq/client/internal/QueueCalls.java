@@ -4,13 +4,13 @@ import io.gq.client.BrokerAddress;
 import io.gq.client.GqException;
 import io.gq.client.internal.AnyBroker.CallFailed;
 import io.gq.core.ErrorCode;
+import io.gq.core.Feature;
+import io.gq.proto.v1.AlterQueueRequest;
 import io.gq.proto.v1.CreateQueueRequest;
 import io.gq.proto.v1.CreateQueueResponse;
 import io.gq.proto.v1.DeleteQueueRequest;
 import io.gq.proto.v1.DeleteQueueResponse;
 import io.gq.proto.v1.Error;
-import io.gq.proto.v1.JobsRequest;
-import io.gq.proto.v1.JobsResponse;
 import io.gq.proto.v1.LeaseRequest;
 import io.gq.proto.v1.LeaseResponse;
 import io.gq.proto.v1.ListQueuesRequest;
@@ -25,14 +25,23 @@ import io.gq.proto.v1.Settlement;
 import io.gq.proto.v1.SettlementKind;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
-import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
-/** Calls about queues: some any broker answers, the others the leaders of their partitions. Safe for use by many threads. */
+/** Sends queue requests, either to any broker or to a partition leader. Thread-safe. */
 public final class QueueCalls {
 
-    /** The broker that answers may not have heard of a queue that was just made. */
+    private static final int PAGE = 1_000;
+    private static final long POLL_MIN_NS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final long POLL_MAX_NS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /** The responding broker may not yet know a queue that was just created. */
     private static final Duration PATIENCE = Duration.ofMillis(500);
 
     private final ClientRuntime runtime;
@@ -45,7 +54,8 @@ public final class QueueCalls {
         try {
             return repeated(QueuesGrpc.getCreateMethod(), request, timeout);
         } catch (CallFailed e) {
-            if (e.uncertain() && e.reason().code() == ErrorCode.QUEUE_EXISTS) { // made by an earlier try of this call
+            // An earlier attempt whose response was lost may have created it.
+            if (e.uncertain() && !request.getValidateOnly() && e.reason().code() == ErrorCode.QUEUE_EXISTS) {
                 return CreateQueueResponse.newBuilder()
                         .setQueue(find(request.getName(), timeout))
                         .build();
@@ -66,23 +76,75 @@ public final class QueueCalls {
         }
     }
 
-    public ListQueuesResponse list(Duration timeout) {
-        return any(QueuesGrpc.getListMethod(), ListQueuesRequest.getDefaultInstance(), timeout);
+    public QueueInfo alter(AlterQueueRequest request, Duration timeout) {
+        return any(QueuesGrpc.getAlterMethod(), request, timeout).getQueue();
+    }
+
+    public Stream<QueueInfo> all(Duration timeout) {
+        return new Pages<QueueInfo, String>("", after -> {
+                    ListQueuesResponse page =
+                            list(ListQueuesRequest.newBuilder().setAfter(after).setMax(PAGE), timeout);
+                    return new Pages.Page<>(
+                            page.getQueuesList(),
+                            page.getMore()
+                                    ? page.getQueues(page.getQueuesCount() - 1).getName()
+                                    : null);
+                })
+                .stream();
+    }
+
+    public Optional<QueueInfo> lookup(String name, Duration timeout) {
+        return list(ListQueuesRequest.newBuilder().setName(name), timeout).getQueuesList().stream()
+                .filter(queue -> queue.getName().equals(name))
+                .findFirst();
     }
 
     /** @throws GqException UNKNOWN_QUEUE */
     public QueueInfo find(String name, Duration timeout) {
-        return runtime.retry(PATIENCE, e -> e.code() == ErrorCode.UNKNOWN_QUEUE, () -> {
-            List<QueueInfo> found = any(
-                            QueuesGrpc.getListMethod(),
-                            ListQueuesRequest.newBuilder().setName(name).build(),
-                            timeout)
-                    .getQueuesList();
-            if (!found.isEmpty()) {
-                return found.get(0);
+        return runtime.retry(
+                PATIENCE,
+                e -> e.code() == ErrorCode.UNKNOWN_QUEUE,
+                () -> lookup(name, timeout)
+                        .orElseThrow(() ->
+                                new GqException(ErrorCode.UNKNOWN_QUEUE, "Queue '" + name + "' does not exist.")));
+    }
+
+    /** @throws GqException UNSUPPORTED_VERSION unless the cluster is finalized at feature level 3 or above */
+    public void requireLevel3(String operation, Duration timeout) {
+        if (list(ListQueuesRequest.newBuilder().setMax(1), timeout).getFeatureLevel() < Feature.STORED_TABLES.level()) {
+            throw new GqException(
+                    ErrorCode.UNSUPPORTED_VERSION,
+                    operation + " requires feature level 3.",
+                    false,
+                    false,
+                    "upgrade all brokers to 0.3.0 or later, then run gq-admin finalize-upgrade",
+                    Duration.ZERO,
+                    null);
+        }
+    }
+
+    private ListQueuesResponse list(ListQueuesRequest.Builder request, Duration timeout) {
+        return any(QueuesGrpc.getListMethod(), request.build(), timeout);
+    }
+
+    /** Repeats a read, also after transient failures, and returns the first accepted value or the last one within the limit. */
+    public <T> T pollUntil(Duration limit, Supplier<T> read, Predicate<T> accepted) {
+        LongSupplier clock = runtime.outside().nanoTime();
+        long deadline = clock.getAsLong() + limit.toNanos();
+        for (long pause = POLL_MIN_NS; ; pause = Math.min(POLL_MAX_NS, 2 * pause)) {
+            T value = runtime.retry(
+                    Duration.ofNanos(deadline - clock.getAsLong()), e -> e.retriable() || e.outcomeUnknown(), read);
+            long remaining = deadline - clock.getAsLong();
+            if (accepted.test(value) || remaining <= 0) {
+                return value;
             }
-            throw new GqException(ErrorCode.UNKNOWN_QUEUE, "queue: '" + name + "' (expected: one that exists)");
-        });
+            try {
+                runtime.outside().pause().forNanos(Math.min(pause, remaining));
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new GqException(ErrorCode.TIMEOUT, "Interrupted while waiting.", e);
+            }
+        }
     }
 
     private <Q, R> R any(MethodDescriptor<Q, R> method, Q request, Duration timeout) {
@@ -130,13 +192,7 @@ public final class QueueCalls {
                 timeout);
     }
 
-    /** Of every partition of the topic. */
-    public List<JobsResponse> jobs(String topic, JobsRequest request, Duration timeout) {
-        return new LeaderCalls(runtime, topic, timeout)
-                .all(QueuesGrpc.getJobsMethod(), request, JobsResponse::getPartitionsList);
-    }
-
-    /** Settles a record of the queue of the topic's name that this worker does not have; false if that did not fit. */
+    /** Applies an operator's settlement to a job. Returns false if the job's state does not allow it. */
     public boolean settled(String topic, SettlementKind kind, int partition, long offset, Duration timeout) {
         SettleRequest request = SettleRequest.newBuilder()
                 .setQueue(topic)

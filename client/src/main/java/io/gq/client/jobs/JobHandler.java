@@ -2,15 +2,16 @@ package io.gq.client.jobs;
 
 import org.jspecify.annotations.Nullable;
 
-/** Does the jobs of a type. */
+/** Runs jobs. Execution is at-least-once, so a handler should be idempotent. */
 @FunctionalInterface
 public interface JobHandler {
 
     /**
-     * Does a job. It is interrupted when the job's time is over, or when the job was cancelled.
+     * Runs one attempt. The thread is interrupted if the attempt times out or the job is cancelled, and whatever the
+     * handler returns after that is ignored.
      *
-     * @return the result, of which 4,000 characters are kept; empty or null: none
-     * @throws Exception the attempt failed; the job comes again, or is dead
+     * @return the result, of which 4,000 characters are stored, or null for none
+     * @throws Exception to fail the attempt; an {@link Error} has the same effect
      */
     @Nullable
     String handle(RunningJob job) throws Exception;

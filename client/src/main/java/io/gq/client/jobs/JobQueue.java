@@ -1,47 +1,56 @@
 package io.gq.client.jobs;
 
 import io.gq.client.GqException;
-import io.gq.client.admin.Admin;
-import io.gq.client.admin.NewTopic;
 import io.gq.client.internal.ClientRuntime;
 import io.gq.client.internal.Errors;
 import io.gq.client.internal.Futures;
 import io.gq.client.internal.QueueCalls;
+import io.gq.client.internal.SendFuture;
 import io.gq.client.producer.Producer;
-import io.gq.client.queue.NewQueue;
+import io.gq.client.producer.ProducerRecord;
+import io.gq.client.producer.RecordMetadata;
+import io.gq.client.queue.DeadLetterFilter;
+import io.gq.client.queue.DeadLetters;
+import io.gq.client.queue.QueueDescription;
 import io.gq.client.queue.Queues;
 import io.gq.client.schedule.Schedules;
 import io.gq.core.ErrorCode;
 import io.gq.core.QueueLimits;
-import io.gq.proto.v1.JobAttempt;
-import io.gq.proto.v1.JobInfo;
-import io.gq.proto.v1.JobsRequest;
 import io.gq.proto.v1.SettlementKind;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Jobs in a queue over a topic of its name: enqueued, shown, cancelled, and done by workers. Safe for use by many threads. Close it when no more are
- * enqueued.
+ * A queue of jobs, stored in the topic of the same name. Thread-safe. Close it to flush the jobs that were enqueued.
+ *
+ * <p>A job is identified by its key and id. The queue knows it until it ends and for the topic's deduplication window
+ * after that. If an operation is given no key, it selects the job that was enqueued without one, or else the only job
+ * with that id; it fails with INVALID_REQUEST if several jobs remain.
  */
 public final class JobQueue implements AutoCloseable {
 
-    private static final int LISTED_MAX = 1_000;
-    private static final String STATE = "JOB_STATE_";
+    private static final Logger LOG = LoggerFactory.getLogger(JobQueue.class);
 
     private final ClientRuntime runtime;
     private final String name;
     private final Duration timeout;
+    private final QueueCalls calls;
+    private final JobLookup lookup;
     private @Nullable Producer producer; // guarded by this
+    private volatile boolean replaceSupported;
 
-    /** For {@link io.gq.client.GqClient#jobs}. */
+    /** For internal use; call {@link io.gq.client.GqClient#jobs} instead. */
     public JobQueue(ClientRuntime runtime, String name) {
         this(runtime, name, Duration.ofSeconds(30));
     }
@@ -50,208 +59,299 @@ public final class JobQueue implements AutoCloseable {
         this.runtime = runtime;
         this.name = name;
         this.timeout = timeout;
+        this.calls = new QueueCalls(runtime);
+        this.lookup = new JobLookup(runtime, name, timeout);
     }
 
-    /** The same, with another limit for each call. */
+    /** Returns a view with a different request timeout. The default is 30 s. */
     public JobQueue within(Duration limit) {
         return new JobQueue(runtime, name, limit);
     }
 
     /**
-     * Makes the queue, with its topic, unless it is there.
+     * Creates the queue and its topic unless they exist. If the topic already holds records, a new queue skips them and
+     * a warning is logged. For further settings, use {@link Queues#createWithTopic}.
      *
-     * @param partitions of the topic; a job stays in its own, so there will never be more
-     * @throws GqException TOPIC_EXISTS if a topic of this name does not know its records by their ids
+     * @param partitions the partition count of a new topic, which cannot be increased later
+     * @throws GqException TOPIC_EXISTS if a topic of this name exists without deduplication
      */
     public JobQueue create(int partitions) {
         return create(partitions, QueueLimits.NONE);
     }
 
-    /** The same, with limits for how much goes on at a time. If the queue is there, its limits stay. */
+    /** Creates the queue with limits. An existing queue keeps its own, and a warning is logged if they differ. */
     public JobQueue create(int partitions, QueueLimits limits) {
-        Map<String, String> config = Map.of("deduplication_enabled", "true", "deduplication_window_ms", "86400000");
-        try (Admin admin = new Admin(runtime).within(timeout)) {
-            try {
-                var unused = admin.createTopic(new NewTopic(name, partitions, 0, config));
-            } catch (GqException e) {
-                if (e.code() != ErrorCode.TOPIC_EXISTS) {
-                    throw e;
-                }
-                String known = admin.describeTopic(name).topic().config().get("deduplication_enabled");
-                if (!"true".equals(known)) {
-                    throw new GqException(
-                            ErrorCode.TOPIC_EXISTS,
-                            "topic: " + name + ", with deduplication_enabled=" + known
-                                    + " (expected: another name, or true: gq-admin alter-topic " + name
-                                    + " --config deduplication_enabled=true)");
-                }
-            }
-        }
-        try {
-            var unused = new Queues(runtime)
-                    .within(timeout)
-                    .create(new NewQueue(
-                            name,
-                            name,
-                            true,
-                            Duration.ZERO,
-                            0,
-                            Duration.ZERO,
-                            Duration.ZERO,
-                            "",
-                            false,
-                            true,
-                            List.of(),
-                            Duration.ZERO,
-                            true,
-                            limits));
-        } catch (GqException e) {
-            if (e.code() != ErrorCode.QUEUE_EXISTS) {
-                throw e;
-            }
-            String topic = new Queues(runtime).within(timeout).describe(name).topic();
-            if (!topic.equals(name)) {
-                throw new GqException(
-                        ErrorCode.QUEUE_EXISTS,
-                        "queue: " + name + ", over topic " + topic + " (expected: another name, or a queue over topic "
-                                + name + ")");
-            }
+        QueueDescription queue = ensure(partitions, limits, LOG::warn);
+        if (limits.any() && !limits.equals(queue.limits())) {
+            LOG.warn(
+                    "queue exists with other limits, change them with Queues.alter queue={} limits={}",
+                    name,
+                    queue.limits());
         }
         return this;
     }
 
-    /**
-     * Enqueues a job, unless there was one with its id within a day.
-     *
-     * @return completes when it is written down; fails with {@link GqException}: enqueue it again, which makes no second one
-     */
-    public CompletableFuture<Void> enqueue(NewJob job) {
-        return producer().send(job.record(name)).thenAccept(written -> {});
+    /** Works like {@link #create(int, QueueLimits)}, but returns the settings in effect and passes warnings to the caller. */
+    public QueueDescription ensure(int partitions, QueueLimits limits, Consumer<String> warnings) {
+        return new JobQueueSetup(runtime, name, timeout).ensure(partitions, limits, warnings);
     }
 
     /**
-     * Enqueues jobs, and returns when they are written down.
+     * Returns a local check for jobs that are about to be sent. It throws {@link IllegalArgumentException} if a job is
+     * too large for the topic or has a priority or tags that the queue would ignore. The queue need not exist yet.
      *
-     * @throws GqException where one could not be; others may have been. Enqueue all again, which makes no second ones.
+     * @param replace whether the jobs will be sent with {@link #replace}
      */
-    public void enqueueAll(Collection<NewJob> jobs) {
-        List<CompletableFuture<Void>> written = new ArrayList<>();
+    public Consumer<NewJob> validator(boolean replace) {
+        if (replace) {
+            requireReplace();
+        }
+        return new JobQueueSetup(runtime, name, timeout).validator(replace);
+    }
+
+    /**
+     * Enqueues a job unless the queue already knows its key and id.
+     *
+     * @return a future that completes when the broker has acknowledged the job, or fails with a {@link GqException},
+     *     after which it is safe to submit the job again
+     */
+    public CompletableFuture<EnqueueResult> submit(NewJob job) {
+        return send(job.record(name, false));
+    }
+
+    /**
+     * Works like {@link #submit}, but also replaces a cancelled job with the same key and id. A job in any other state
+     * is left unchanged and reported as known.
+     *
+     * @throws GqException UNSUPPORTED_VERSION below feature level 3
+     */
+    public CompletableFuture<EnqueueResult> replace(NewJob job) {
+        requireReplace();
+        return send(job.record(name, true));
+    }
+
+    private void requireReplace() {
+        if (!replaceSupported) {
+            calls.requireLevel3("Replacing a cancelled job", timeout);
+            replaceSupported = true;
+        }
+    }
+
+    private CompletableFuture<EnqueueResult> send(ProducerRecord record) {
+        CompletableFuture<RecordMetadata> sent = producer().send(record);
+        return sent.thenApply(written -> ((SendFuture<RecordMetadata>) sent)
+                .known()
+                .map(known -> known ? EnqueueResult.KNOWN : EnqueueResult.NEW)
+                .orElse(EnqueueResult.UNREPORTED));
+    }
+
+    /**
+     * Submits jobs and waits for their acknowledgements.
+     *
+     * @throws GqException if any job failed; others may have been stored, and it is safe to submit all of them again
+     */
+    public EnqueueCounts submitAll(Collection<NewJob> jobs) {
+        String operation = "enqueue in " + name;
+        List<CompletableFuture<EnqueueResult>> results = new ArrayList<>();
         for (NewJob job : jobs) {
-            CompletableFuture<Void> last = enqueue(job);
-            written.add(last);
-            if (last.isCompletedExceptionally() && failure(last).retriable()) {
-                break; // no broker answers: each of the others would wait as long
+            CompletableFuture<EnqueueResult> last = submit(job);
+            results.add(last);
+            if (last.isCompletedExceptionally()
+                    && Errors.fromCall(
+                                    operation,
+                                    last.handle((none, failure) -> failure).join())
+                            .retriable()) {
+                break; // no broker responds, and each remaining job would wait just as long
             }
         }
-        written.forEach(one -> Futures.join(one, "enqueue in " + name));
+        EnqueueCounts counts = EnqueueCounts.NONE;
+        for (CompletableFuture<EnqueueResult> result : results) {
+            counts = counts.plus(Futures.join(result, operation));
+        }
+        return counts;
     }
 
-    private GqException failure(CompletableFuture<Void> failed) {
-        return Errors.fromCall(
-                "enqueue in " + name, failed.handle((none, why) -> why).join());
+    /** Works like {@link #submit}, without reporting whether the job was new. */
+    public CompletableFuture<Void> enqueue(NewJob job) {
+        return producer().send(job.record(name, false)).thenAccept(written -> {});
+    }
+
+    /** Works like {@link #submitAll}, without reporting how many jobs were new. */
+    public void enqueueAll(Collection<NewJob> jobs) {
+        var unused = submitAll(jobs);
     }
 
     private synchronized Producer producer() {
-        Producer present = producer;
-        if (present == null) {
-            present = new Producer.Builder(runtime)
+        if (producer == null) {
+            producer = new Producer.Builder(runtime)
                     .blockMax(timeout)
                     .deliveryTimeout(timeout)
                     .build();
-            producer = present;
         }
-        return present;
+        return producer;
     }
 
-    /** How a job stands; empty if there is none, or if its id is forgotten. */
+    /** Returns the status of a job with this id, preferring the one without a key. If keys share ids, pass the key. */
     public Optional<JobStatus> status(String id) {
-        return status(List.of(id)).stream().findFirst();
+        return JobLookup.preferred(status(List.of(id)));
     }
 
-    /** The same for up to 1,000 jobs, in no order, without those that there are not. */
+    /** Returns the status of a job, or nothing if the queue does not know it. */
+    public Optional<JobStatus> status(String id, @Nullable String key) {
+        return lookup.one(id, key);
+    }
+
+    /** Returns every job that has one of these ids, whatever its key. */
     public List<JobStatus> status(List<String> ids) {
-        return ask(JobsRequest.newBuilder().setQueue(name).addAllIds(ids).build());
+        return lookup.find(ids, null, false);
     }
 
-    /** Jobs that stand like this, of each partition the oldest first: those that are open, and the last ones that failed, were cancelled or have a result. */
+    /** Returns the jobs with these ids, including their payloads. A null key matches every key. */
+    public List<JobStatus> inspect(List<String> ids, @Nullable String key) {
+        return lookup.find(ids, key, true);
+    }
+
+    /** Returns the first {@code max} jobs of {@link #stream(JobState)}. */
     public List<JobStatus> list(@Nullable JobState state, int max) {
-        if (max < 1 || max > LISTED_MAX) {
-            throw new IllegalArgumentException("max: " + max + " (expected: 1 to " + LISTED_MAX + ")");
+        if (max < 1) {
+            throw new IllegalArgumentException("max: " + max + " (expected: >= 1)");
         }
-        JobsRequest.Builder request = JobsRequest.newBuilder().setQueue(name).setMax(max);
-        if (state != null) {
-            request.setState(io.gq.proto.v1.JobState.valueOf(STATE + state.name()));
-        }
-        List<JobStatus> all = ask(request.build());
-        return List.copyOf(all.subList(0, Math.min(max, all.size())));
-    }
-
-    private List<JobStatus> ask(JobsRequest request) {
-        return new QueueCalls(runtime)
-                .jobs(name, request, timeout).stream()
-                        .flatMap(answer -> answer.getJobsList().stream())
-                        .map(JobQueue::status)
-                        .toList();
-    }
-
-    private static JobStatus status(JobInfo job) {
-        JobState state = JobState.valueOf(job.getState().name().substring(STATE.length()));
-        List<JobAttempt> history = job.getHistoryList();
-        boolean answered = state == JobState.COMPLETED && !history.isEmpty();
-        return new JobStatus(
-                job.getId(),
-                state,
-                job.getPartition(),
-                job.getOffset(),
-                job.getAttempts(),
-                job.getWorker(),
-                job.getDueMs() == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(job.getDueMs())),
-                history.stream()
-                        .map(one -> new JobStatus.Attempt(
-                                Instant.ofEpochMilli(one.getEndedMs()), one.getWorker(), one.getCause()))
-                        .toList(),
-                answered ? history.get(history.size() - 1).getCause() : "",
-                job.getProgress());
+        return lookup.scan(state, 0, 0, max).limit(max).toList();
     }
 
     /**
-     * Cancels a job. Whoever runs it is interrupted within a third of the queue's lease.
-     *
-     * @return false if it has ended, or there is none
+     * Returns the jobs in a state, or in all states if it is null, ordered by partition and offset. Pages are fetched
+     * as the stream is consumed, so the result is not a snapshot.
      */
+    public Stream<JobStatus> stream(@Nullable JobState state) {
+        return stream(state, 0, 0);
+    }
+
+    /** Continues a listing from a partition and offset, inclusive. */
+    public Stream<JobStatus> stream(@Nullable JobState state, int partition, long offset) {
+        return lookup.scan(state, partition, offset, Integer.MAX_VALUE);
+    }
+
+    /** Calls {@link #await(String, String, Duration)} without a key. */
+    public Optional<JobStatus> await(String id, Duration limit) {
+        return await(id, null, limit);
+    }
+
+    /**
+     * Waits until a job is completed, dead or cancelled. Once the job has been found, broker outages do not end the wait.
+     *
+     * @return the final status, or nothing if the queue does not know the job
+     * @throws GqException TIMEOUT if the job has not ended within the limit
+     */
+    public Optional<JobStatus> await(String id, @Nullable String key, Duration limit) {
+        Predicate<Optional<JobStatus>> ended =
+                job -> job.isEmpty() || job.get().state().terminal();
+        Optional<JobStatus> first = lookup.one(id, key);
+        if (ended.test(first)) {
+            return first;
+        }
+        String foundKey = first.orElseThrow().key();
+        Optional<JobStatus> last = calls.pollUntil(
+                limit, () -> lookup.one(id, foundKey.equals(id) || foundKey.isEmpty() ? key : foundKey), ended);
+        if (!ended.test(last)) {
+            throw new GqException(
+                    ErrorCode.TIMEOUT,
+                    "Job '" + id + "' is still "
+                            + last.orElseThrow().state().name().toLowerCase(Locale.ROOT) + " after " + limit.toMillis()
+                            + " ms.",
+                    true,
+                    false,
+                    "wait longer, or check that the queue has workers",
+                    Duration.ZERO,
+                    null);
+        }
+        return last;
+    }
+
+    /** Calls {@link #cancel(String, String)} without a key. */
     public boolean cancel(String id) {
-        Optional<JobStatus> job = status(id);
-        if (job.isEmpty()) {
+        return cancel(id, null);
+    }
+
+    /**
+     * Cancels a job. A running handler is interrupted within a third of the queue's lease.
+     *
+     * @return false if the job has already ended or is unknown
+     */
+    public boolean cancel(String id, @Nullable String key) {
+        return change(
+                id,
+                key,
+                state -> !state.terminal(),
+                SettlementKind.SETTLEMENT_KIND_CANCEL,
+                job -> schedules().cancel(name, job.partition(), job.offset()));
+    }
+
+    /**
+     * Ends a job's delay or retry backoff. Requires feature level 3.
+     *
+     * @return false if the job is not {@link JobState#SCHEDULED}
+     */
+    public boolean runNow(String id, @Nullable String key) {
+        calls.requireLevel3("Running a scheduled job early", timeout);
+        return change(
+                id,
+                key,
+                state -> state == JobState.SCHEDULED,
+                SettlementKind.SETTLEMENT_KIND_RUN_NOW,
+                job -> schedules().deliverNow(name, job.partition(), job.offset()));
+    }
+
+    /** Looks the job up again if its delay ended, or its leader changed, between the lookup and the change. */
+    private boolean change(
+            String id,
+            @Nullable String key,
+            Predicate<JobState> applicable,
+            SettlementKind kind,
+            Consumer<JobStatus> ifDelayed) {
+        return runtime.retry(timeout, e -> e.retriable() || e.code() == ErrorCode.UNKNOWN_SCHEDULE, () -> {
+            JobStatus job = lookup.one(id, key).orElse(null);
+            if (job == null || !applicable.test(job.state())) {
+                return false;
+            }
+            if (job.due().isPresent()) {
+                ifDelayed.accept(job);
+                return true;
+            }
+            return calls.settled(name, kind, job.partition(), job.offset(), timeout);
+        });
+    }
+
+    private Schedules schedules() {
+        return new Schedules(runtime).within(timeout);
+    }
+
+    /**
+     * Returns a dead job to the queue with its attempts reset. Requires feature level 3.
+     *
+     * @return false if the job is not dead
+     */
+    public boolean retry(String id, @Nullable String key) {
+        DeadLetters letters = new Queues(runtime).within(timeout).deadLetters(name);
+        // A dead letter can outlive its job's status, so an unknown job is still searched for.
+        Optional<JobStatus> job = lookup.one(id, key);
+        if (job.isPresent() && job.get().state() != JobState.DEAD && job.get().state() != JobState.ENDED) {
             return false;
         }
-        if (job.get().due().isPresent()) {
-            try {
-                new Schedules(runtime)
-                        .within(timeout)
-                        .cancel(name, job.get().partition(), job.get().offset());
-                return true;
-            } catch (GqException e) {
-                if (e.code() != ErrorCode.UNKNOWN_SCHEDULE) {
-                    throw e;
-                }
-                return cancel(id); // its time has just come
-            }
-        }
-        return new QueueCalls(runtime)
-                .settled(
-                        name,
-                        SettlementKind.SETTLEMENT_KIND_CANCEL,
-                        job.get().partition(),
-                        job.get().offset(),
-                        timeout);
+        String exactKey =
+                job.map(JobStatus::key).filter(found -> !found.isEmpty()).orElse(key);
+        DeadLetterFilter filter = job.flatMap(JobStatus::letter)
+                .map(DeadLetterFilter.ALL::id)
+                .orElse(DeadLetterFilter.ALL.jobId(id).key(exactKey));
+        return letters.redrive(filter.max(1)) > 0;
     }
 
-    /** A worker of this queue, to be set up and built. */
+    /** Returns a builder for a worker of this queue. */
     public JobWorker.Builder worker() {
-        return new JobWorker.Builder(runtime, name);
+        return new JobWorker.Builder(runtime, name, timeout);
     }
 
-    /** Waits for what was enqueued. */
+    /** Waits for outstanding acknowledgements and releases the producer. */
     @Override
     public synchronized void close() {
         if (producer != null) {

@@ -1,15 +1,23 @@
 package io.gq.client.jobs;
 
-/** How a job stands. */
+/** The state of a job. */
 public enum JobState {
-    /** Waits for its time, or for its next attempt. */
+    /** Delayed, or in retry backoff. */
     SCHEDULED,
+    /** Waiting for a worker. */
     PENDING,
+    /** Leased to a worker, which is running it or has prefetched it. */
     IN_FLIGHT,
     COMPLETED,
-    /** Failed too often: it lies among the dead letters. */
+    /** Failed permanently; it is now a dead letter. */
     DEAD,
+    /** Cancelled, purged, or discarded from the dead letters. */
     CANCELLED,
-    /** It ended so long ago that nobody knows how. */
-    ENDED
+    /** Ended at feature level 2, which did not keep the outcome. */
+    ENDED;
+
+    /** Returns true if the job will not run again unless it is retried or replaced. */
+    public boolean terminal() {
+        return this != SCHEDULED && this != PENDING && this != IN_FLIGHT;
+    }
 }

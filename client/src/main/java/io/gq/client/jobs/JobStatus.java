@@ -1,18 +1,24 @@
 package io.gq.client.jobs;
 
+import io.gq.client.queue.DeadLetter;
+import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * A job, as it stands.
+ * The current state of a job. Brokers before 0.3.0 do not report the components from {@code key} on.
  *
- * @param attempts begun
- * @param worker who has it; else empty
- * @param due when a delayed job begins
- * @param history what its last attempts came to, the oldest first
- * @param result what its worker answered; empty unless it is completed, and of jobs that ended long ago
- * @param progress how far its worker is, as that told; else empty
+ * @param attempts the number of attempts started
+ * @param worker the worker that holds the job, or empty
+ * @param due when a delayed job is due
+ * @param history the most recent attempts, oldest first
+ * @param result what the handler returned; empty unless the job is completed
+ * @param progress the progress that the handler last reported, or empty
+ * @param key equal to the id for a job that was enqueued without a key
+ * @param retryAt approximately when the retry backoff ends
+ * @param payload present only from {@link JobQueue#inspect}, and only until retention deletes the record
+ * @param letter the dead letter of a dead job, once it has been written
  */
 public record JobStatus(
         String id,
@@ -24,12 +30,53 @@ public record JobStatus(
         Optional<Instant> due,
         List<Attempt> history,
         String result,
-        String progress) {
+        String progress,
+        String key,
+        String type,
+        int priority,
+        Optional<Instant> retryAt,
+        Optional<ByteBuffer> payload,
+        Optional<DeadLetter.Id> letter) {
 
-    /** @param cause why it failed */
+    /**
+     * A finished attempt.
+     *
+     * @param cause why it failed, or its result if it completed the job
+     */
     public record Attempt(Instant ended, String worker, String cause) {}
 
     public JobStatus {
         history = List.copyOf(history);
+    }
+
+    /** Creates the status of a job without a key, type or priority. */
+    public JobStatus(
+            String id,
+            JobState state,
+            int partition,
+            long offset,
+            int attempts,
+            String worker,
+            Optional<Instant> due,
+            List<Attempt> history,
+            String result,
+            String progress) {
+        this(
+                id,
+                state,
+                partition,
+                offset,
+                attempts,
+                worker,
+                due,
+                history,
+                result,
+                progress,
+                id,
+                "",
+                0,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 }

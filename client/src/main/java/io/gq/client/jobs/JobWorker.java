@@ -1,178 +1,260 @@
 package io.gq.client.jobs;
 
+import io.gq.client.GqException;
 import io.gq.client.internal.ClientRuntime;
-import io.gq.client.internal.Futures;
+import io.gq.client.internal.Errors;
 import io.gq.client.queue.QueueConsumer;
 import io.gq.client.queue.QueueRecord;
-import io.gq.core.time.Scheduler;
-import java.nio.channels.ClosedByInterruptException;
+import io.gq.client.queue.Queues;
+import io.gq.core.ErrorCode;
+import io.gq.core.record.BrokerHeaders;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Does jobs, several at a time. Any thread may {@link #drain} and {@link #close} it. */
+/** Runs the jobs of a queue, several at a time. Any thread may stop, drain or close it. */
 public final class JobWorker implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(JobWorker.class);
-    private static final int RESULT_MAX = 4_000;
-    private static final Duration ELSEWHERE = Duration.ofSeconds(1);
+    private static final Duration UNHANDLED_DELAY = Duration.ofSeconds(1);
+    private static final Duration POLL = Duration.ofMillis(200);
 
     private final ClientRuntime runtime;
-    private final QueueConsumer consumer;
+    private final String queue;
+    private final QueueConsumer.Builder consumers;
     private final Map<String, JobHandler> handlers;
-    private final @Nullable JobHandler others;
+    private final @Nullable JobHandler fallback;
     private final Duration timeoutDefault;
     private final int attemptsMax;
+    private final CountDownLatch stopped = new CountDownLatch(1);
+    /** Null until the queue exists. */
+    private volatile @Nullable QueueConsumer consumer;
 
     private JobWorker(Builder builder) {
         this.runtime = builder.runtime;
+        this.queue = builder.queue;
         this.handlers = Map.copyOf(builder.handlers);
-        this.others = builder.others;
+        this.fallback = builder.fallback;
         this.timeoutDefault = builder.timeout;
         this.attemptsMax = builder.attemptsMax;
-        this.consumer = builder.consumer.build();
+        this.consumers = builder.consumer().types(fallback == null ? handlers.keySet() : Set.of());
+        connect();
+        runtime.adopt(this);
+    }
+
+    private void connect() {
+        try {
+            consumer = consumers.build();
+        } catch (GqException e) {
+            if (e.code() != ErrorCode.UNKNOWN_QUEUE) {
+                throw e;
+            }
+        }
     }
 
     /**
-     * Does jobs until {@link #drain} or {@link #close}, or until this thread is interrupted, and returns when the handlers that run have ended.
+     * Runs jobs, after waiting for the queue to be created if necessary. Returns once the running jobs have finished
+     * after {@link #stop}, {@link #drain}, {@link #close} or an interrupt of the calling thread.
      *
-     * @throws io.gq.client.GqException if the queue is gone
+     * @throws GqException UNKNOWN_QUEUE if the queue is deleted
      */
     public void run() {
-        consumer.run(this::handle);
-    }
-
-    private void handle(QueueRecord record) throws InterruptedException {
-        Progress progress = new Progress(runtime.loop(), text -> progress(record, text));
-        RunningJob job = new RunningJob(record, progress);
-        JobHandler handler = handlers.getOrDefault(job.type(), others);
-        if (handler == null) {
-            told(record, consumer.release(record, ELSEWHERE)); // another worker may know it
-            return;
+        if (consumer == null) {
+            awaitQueue();
         }
-        Duration timeout = job.timeout().isZero() ? timeoutDefault : job.timeout();
-        TimeLimit limit = new TimeLimit(Thread.currentThread());
-        Scheduler.Cancellable timer = timeout.isZero()
-                ? () -> {}
-                : runtime.loop().after(timeout, () -> limit.interrupt("not done within " + timeout.toMillis() + " ms"));
-        record.onLost(() -> limit.interrupt("cancelled, or given to another worker"));
-        @Nullable String result;
-        try {
-            result = handler.handle(job);
-        } catch (Exception e) {
-            String why = limit.end();
-            if (why == null && interrupted(e)) {
-                throw new InterruptedException(e.toString()); // this worker ends
-            }
-            LOG.info("job failed job={}", job, e);
-            if (!record.lost()) {
-                failed(job, record, why == null ? cause(e) : why);
-            }
-            return;
-        } finally {
-            progress.end();
-            timer.cancel();
-            String unused = limit.end();
+        QueueConsumer present = consumer;
+        if (present != null) {
+            present.run(record -> handle(present, record));
         }
-        told(record, consumer.acknowledge(record, result == null ? "" : bounded(result)));
     }
 
-    /** A refusal needs no word: the lease is over, and the renewals tell the handler. */
-    private void progress(QueueRecord record, String text) {
-        CompletableFuture<Void> unused = consumer.progress(record, text);
-    }
-
-    /** Also if the handler, or what it called, says it in its own words. */
-    private static boolean interrupted(Throwable failure) {
-        return failure instanceof InterruptedException
-                || failure instanceof ClosedByInterruptException
-                || (failure.getCause() != null && interrupted(failure.getCause()));
-    }
-
-    private static String bounded(String result) {
-        return result.substring(0, Math.min(RESULT_MAX, result.length()));
-    }
-
-    private void failed(RunningJob job, QueueRecord record, String cause) {
-        told(record, job.attempt() < attemptsMax ? consumer.retry(record, cause) : consumer.reject(record, cause));
-    }
-
-    private static String cause(Exception failure) {
-        return failure instanceof JobFailedException ? String.valueOf(failure.getMessage()) : failure.toString();
-    }
-
-    private static void told(QueueRecord record, CompletableFuture<Void> answer) {
-        Futures.whenDone(answer, (done, failure) -> {
-            if (failure != null) {
-                LOG.warn("job not settled, it may come again record={} cause={}", record, failure.toString());
-            }
+    private void awaitQueue() {
+        LOG.warn("queue does not exist, waiting for it queue={}", queue);
+        repeatUntil(() -> {
+            connect();
+            return consumer != null;
         });
+        if (stopped.getCount() == 0) {
+            close(); // the consumer may have been created after stop() checked for it
+        }
     }
 
     /**
-     * Ends {@link #run} in order: jobs that run are finished, the others go to other workers.
+     * Runs jobs until the queue is {@linkplain io.gq.client.queue.QueueDepth#drained() drained}. This waits for retries
+     * and for other workers' jobs, but not for delayed jobs.
      *
-     * @return false: it took longer than that, and the handlers that still ran were interrupted; their jobs come again
+     * @throws GqException UNKNOWN_QUEUE if the queue does not exist
+     */
+    public void runUntilEmpty() {
+        Queues queues = new Queues(runtime);
+        AtomicReference<GqException> failure = new AtomicReference<>();
+        Thread watcher = runtime.outside()
+                .threads()
+                .named("gq-jobs-until-empty")
+                .newThread(() -> {
+                    try {
+                        repeatUntil(() -> queues.drained(List.of(queue)));
+                    } catch (GqException e) {
+                        failure.set(e);
+                    } finally {
+                        stop();
+                    }
+                });
+        watcher.start();
+        try {
+            run();
+        } finally {
+            stop();
+        }
+        if (failure.get() != null) {
+            throw failure.get();
+        }
+    }
+
+    /** Polls through outages until the condition holds or the worker is stopped. */
+    private void repeatUntil(BooleanSupplier condition) {
+        try {
+            while (!stopped.await(POLL.toMillis(), TimeUnit.MILLISECONDS)) {
+                try {
+                    if (condition.getAsBoolean()) {
+                        return;
+                    }
+                } catch (GqException e) {
+                    if (!e.retriable() && !e.outcomeUnknown() && stopped.getCount() > 0) {
+                        throw e;
+                    }
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void handle(QueueConsumer from, QueueRecord record) throws InterruptedException {
+        JobHandler handler = handlers.getOrDefault(
+                record.record().header(BrokerHeaders.JOB_TYPE).orElse(""), fallback);
+        if (handler == null) {
+            // Below feature level 3, brokers do not filter by type.
+            var unused = from.release(record, UNHANDLED_DELAY);
+        } else {
+            new JobAttemptRun(runtime.loop(), from, record, attemptsMax).run(handler, timeoutDefault);
+        }
+    }
+
+    /** Stops taking jobs and lets the running ones finish. Does not block, so a handler may call it. */
+    public void stop() {
+        stopped.countDown();
+        QueueConsumer present = consumer;
+        if (present != null) {
+            present.stop();
+        }
+    }
+
+    /**
+     * Stops taking jobs and waits for the running ones. Must not be called by a handler.
+     *
+     * @return false if the timeout expired; the handlers are then interrupted, and their jobs are redelivered without
+     *     counting an attempt
      */
     public boolean drain(Duration timeout) throws InterruptedException {
-        return consumer.drain(timeout);
+        stop();
+        QueueConsumer present = consumer;
+        return present == null || present.drain(timeout);
     }
 
     @Override
     public void close() {
-        consumer.close();
+        stop();
+        QueueConsumer present = consumer;
+        if (present != null) {
+            present.close();
+        }
+        runtime.release(this);
     }
 
-    /** Sets a worker up. */
+    /** Configures and creates a worker. */
     public static final class Builder {
         private final ClientRuntime runtime;
-        private final QueueConsumer.Builder consumer;
+        private final String queue;
+        /** Replayed for each worker, so that reusing this builder does not affect one that is waiting for its queue. */
+        private final List<Consumer<QueueConsumer.Builder>> settings = new ArrayList<>();
+
         private final Map<String, JobHandler> handlers = new HashMap<>();
-        private @Nullable JobHandler others;
+        private @Nullable JobHandler fallback;
         private Duration timeout = Duration.ZERO;
         private int attemptsMax = Integer.MAX_VALUE;
 
-        Builder(ClientRuntime runtime, String queue) {
+        Builder(ClientRuntime runtime, String queue, Duration blockMax) {
             this.runtime = runtime;
-            this.consumer = new QueueConsumer.Builder(runtime, queue);
+            this.queue = queue;
+            settings.add(consumer -> consumer.blockMax(blockMax));
         }
 
-        /** Does the jobs of a type. */
+        private Builder set(Consumer<QueueConsumer.Builder> setting) {
+            setting.accept(consumer()); // rejects an invalid value immediately
+            settings.add(setting);
+            return this;
+        }
+
+        private QueueConsumer.Builder consumer() {
+            QueueConsumer.Builder consumer = new QueueConsumer.Builder(runtime, queue);
+            settings.forEach(setting -> setting.accept(consumer));
+            return consumer;
+        }
+
+        /** Sets the handler for one job type. The worker receives only the types that it has a handler for. */
         public Builder handle(String type, JobHandler handler) {
             handlers.put(type, handler);
             return this;
         }
 
-        /** Does the jobs of all other types, and those without one. */
+        /** Sets the handler for all other types and for jobs without a type. */
         public Builder handle(JobHandler handler) {
-            others = handler;
+            fallback = handler;
             return this;
         }
 
-        /** How many jobs run at a time. Default 8. */
+        /**
+         * Sets how many jobs run at a time. The default is 8. A handler that is still running a second after its job
+         * timed out or was cancelled no longer counts.
+         */
         public Builder concurrency(int jobs) {
-            consumer.concurrency(jobs);
-            return this;
+            return set(consumer -> consumer.concurrency(jobs));
         }
 
-        /** What this worker has, such as {@code gpu}: it also does jobs that ask for it. */
+        /** Sets how many jobs may wait for a free handler; 0 disables prefetch. The default adapts to the worker's speed. */
+        public Builder prefetch(int jobs) {
+            return set(consumer -> consumer.prefetch(jobs));
+        }
+
+        /** Sets the worker's capabilities, such as {@code gpu}. It then also receives jobs that require them. */
         public Builder tags(Collection<String> names) {
-            consumer.tags(names);
-            return this;
+            List<String> copy = List.copyOf(names);
+            return set(consumer -> consumer.tags(copy));
         }
 
-        /** How long an attempt may take of a job that does not say it itself. Default: any time. */
+        /** Sets the timeout of an attempt, for jobs without their own. By default there is none. */
         public Builder timeout(Duration time) {
             timeout = time;
             return this;
         }
 
-        /** A job that has failed so often, here or elsewhere, is dead, even if its queue would try it again. Default: as the queue says. */
+        /**
+         * Lowers the queue's attempt limit for jobs that fail on this worker and have no limit of their own. To raise
+         * the limit, use {@link Queues#alter} or {@link NewJob#attemptsMax(int)}.
+         */
         public Builder attemptsMax(int attempts) {
             if (attempts < 1) {
                 throw new IllegalArgumentException("attempts: " + attempts + " (expected: >= 1)");
@@ -181,17 +263,21 @@ public final class JobWorker implements AutoCloseable {
             return this;
         }
 
-        /** A name by which people tell this worker from others. Default: the client's name and something random. */
+        /** Sets a name that is unique among the queue's workers. The default is the client's name with a random suffix. */
         public Builder worker(String name) {
-            consumer.worker(name);
-            return this;
+            return set(consumer -> consumer.worker(name));
         }
 
-        /** @throws io.gq.client.GqException UNKNOWN_QUEUE, or why the cluster did not answer */
+        /**
+         * Creates the worker. Its queue need not exist yet.
+         *
+         * @throws GqException if no broker responds
+         */
         public JobWorker build() {
-            if (handlers.isEmpty() && others == null) {
-                throw new IllegalStateException("job worker: no handler (expected: at least one)");
+            if (handlers.isEmpty() && fallback == null) {
+                throw new IllegalStateException("A job worker needs a handler; call handle() before build().");
             }
+            Errors.checkTopic(queue);
             return new JobWorker(this);
         }
     }

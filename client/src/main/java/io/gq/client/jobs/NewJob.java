@@ -1,5 +1,6 @@
 package io.gq.client.jobs;
 
+import io.gq.client.internal.Causes;
 import io.gq.client.producer.ProducerRecord;
 import io.gq.core.Tags;
 import io.gq.core.record.BrokerHeaders;
@@ -11,16 +12,16 @@ import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A job to be enqueued.
+ * A job to enqueue. Its identity is its key and id together.
  *
- * @param id of which there is one job, however often it is enqueued within a day
- * @param type by which a worker chooses its handler; empty: none
- * @param key jobs of one key lie in one partition; null: the id
- * @param timeout after which an attempt has failed; zero: none
- * @param delay before which it does not begin; zero: none
- * @param priority 0 to 9, the highest first
- * @param attemptsMax in place of the queue's own
- * @param tags that a worker has to have for it
+ * @param id 1 to 255 characters
+ * @param type selects the worker's handler; empty for none
+ * @param key groups jobs for partitioning and per-key limits; null to use the id
+ * @param timeout the time after which an attempt fails; zero for the worker's default
+ * @param delay the time before the job may start; zero for none
+ * @param priority 0 to 9; higher priorities start first
+ * @param attemptsMax overrides the attempt limits of the queue and the worker
+ * @param tags the capabilities that a worker needs to receive the job
  */
 public record NewJob(
         String id,
@@ -33,7 +34,6 @@ public record NewJob(
         OptionalInt attemptsMax,
         List<String> tags) {
 
-    static final String TYPE = "gq-job-type";
     static final String TIMEOUT_MS = "gq-job-timeout-ms";
 
     private static final Duration TIME_MAX = Duration.ofMillis(BrokerHeaders.TIME_MS_MAX);
@@ -42,7 +42,7 @@ public record NewJob(
         tags = Tags.in(Tags.text(tags));
         if (id.isEmpty() || id.length() > BrokerHeaders.ID_MAX) {
             throw new IllegalArgumentException(
-                    "id: '" + id + "' (expected: 1 to " + BrokerHeaders.ID_MAX + " characters)");
+                    "id: '" + Causes.abbreviate(id, 60) + "' (expected: 1 to " + BrokerHeaders.ID_MAX + " characters)");
         }
         if (priority < 0 || priority > BrokerHeaders.PRIORITY_MAX) {
             throw new IllegalArgumentException(
@@ -105,19 +105,20 @@ public record NewJob(
         return new NewJob(id, payload, type, key, timeout, delay, priority, OptionalInt.of(attempts), tags);
     }
 
-    /** Only workers with all of these get it. */
+    /** Returns a copy that only workers with all of these tags receive. */
     public NewJob tags(String... names) {
         return new NewJob(id, payload, type, key, timeout, delay, priority, attemptsMax, List.of(names));
     }
 
-    ProducerRecord record(String queue) {
+    ProducerRecord record(String queue, boolean replace) {
         ByteBuffer place = StandardCharsets.UTF_8.encode(key == null ? id : key);
         ProducerRecord record = ProducerRecord.of(queue, place, payload).header(BrokerHeaders.ID, id);
-        record = type.isEmpty() ? record : record.header(TYPE, type);
+        record = type.isEmpty() ? record : record.header(BrokerHeaders.JOB_TYPE, type);
         record = timeout.isZero() ? record : record.header(TIMEOUT_MS, Long.toString(timeout.toMillis()));
         record = delay.isZero() ? record : record.deliverAfter(delay);
         record = priority == 0 ? record : record.priority(priority);
         record = tags.isEmpty() ? record : record.header(BrokerHeaders.TAGS, Tags.text(tags));
+        record = replace ? record.header(BrokerHeaders.REPLACE, "true") : record;
         return attemptsMax.isPresent() ? record.attemptsMax(attemptsMax.getAsInt()) : record;
     }
 }

@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
 
-/** A job that this worker has. */
+/** The job that a handler is running. */
 public final class RunningJob {
 
     private final QueueRecord record;
@@ -18,7 +18,6 @@ public final class RunningJob {
         this.progress = progress;
     }
 
-    /** What its worker settles. */
     QueueRecord record() {
         return record;
     }
@@ -27,9 +26,14 @@ public final class RunningJob {
         return record.record().header(BrokerHeaders.ID).orElse("");
     }
 
-    /** Empty if it has none. */
+    /** Returns the key, which equals the id for a job that was enqueued without one. */
+    public String key() {
+        return record.record().keyText();
+    }
+
+    /** Returns the type, or the empty string. */
     public String type() {
-        return record.record().header(NewJob.TYPE).orElse("");
+        return record.record().header(BrokerHeaders.JOB_TYPE).orElse("");
     }
 
     public ByteBuffer payload() {
@@ -41,22 +45,22 @@ public final class RunningJob {
         return StandardCharsets.UTF_8.decode(payload()).toString();
     }
 
-    /** 1 for the first one. */
+    /** Returns the number of this attempt, starting at 1. */
     public int attempt() {
         return record.attempts() + 1;
     }
 
-    /** Tells whoever asks for the job's status how far it is; 500 characters are kept. The last one of each second is written down. */
+    /** Shows up to 500 characters in the job's status. At most one update per second is sent. */
     public void progress(String text) {
         progress.tell(text);
     }
 
-    /** True once the job was cancelled, or others may have it. */
+    /** Returns true once a broker has reported that the job was cancelled or that its lease expired. */
     public boolean lost() {
         return record.lost();
     }
 
-    /** Zero: none. */
+    /** Returns the job's own timeout, or zero. */
     Duration timeout() {
         Optional<String> timeout = record.record().header(NewJob.TIMEOUT_MS);
         try {

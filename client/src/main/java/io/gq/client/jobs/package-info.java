@@ -1,4 +1,4 @@
-/** Jobs: records of a queue with ids of their own, which workers run once. */
+/** Jobs: queue records with an identity, a status and a result. Execution is at-least-once. */
 @NullMarked
 package io.gq.client.jobs;
 

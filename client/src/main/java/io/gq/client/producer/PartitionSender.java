@@ -11,6 +11,7 @@ import io.gq.proto.v1.Error;
 import io.gq.proto.v1.ProduceRequest;
 import io.gq.proto.v1.ProduceResponse;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Sends the batches of one partition, in order, several at a time, and again where that is needed. Runs on the sender's loop only.
@@ -150,6 +151,7 @@ final class PartitionSender {
 
     private void acknowledged(ProducerBatch batch, ProduceResponse answer) {
         batch.done = true;
+        batch.known = answer.getKnownReported() ? Set.copyOf(answer.getKnownRecordsList()) : null;
         host.acknowledged(batch, answer.getBaseOffset(), answer.getLogAppendTimeMs());
         target.wentWell();
     }

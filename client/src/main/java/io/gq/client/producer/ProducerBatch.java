@@ -2,6 +2,7 @@ package io.gq.client.producer;
 
 import com.google.protobuf.ByteString;
 import io.gq.client.GqException;
+import io.gq.client.internal.SendFuture;
 import io.gq.core.TopicPartition;
 import io.gq.core.record.Compression;
 import io.gq.core.record.Record;
@@ -12,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +41,7 @@ final class ProducerBatch {
 
     private final Compression compression;
     private final RecordBatchBuilder builder;
-    private final List<CompletableFuture<RecordMetadata>> futures = new ArrayList<>();
+    private final List<SendFuture<RecordMetadata>> futures = new ArrayList<>();
     private long[] timestamps = new long[16];
     private @Nullable ByteBuffer encoded;
     private long reservedBytes;
@@ -57,6 +59,10 @@ final class ProducerBatch {
     int outstanding;
     /** A send got no answer and none will come, or one that left it open. */
     boolean lost;
+
+    /** The indexes of the records whose key and id the broker already knew; null unless it reported them. */
+    @Nullable
+    Set<Integer> known;
 
     int sends;
     long sentNanos;
@@ -87,12 +93,12 @@ final class ProducerBatch {
 
     CompletableFuture<RecordMetadata> append(ProducerRecord record, long timestampMs, long bytes) {
         builder.append(timestampMs, record.key(), record.value(), record.headers());
-        CompletableFuture<RecordMetadata> future = new CompletableFuture<>();
+        SendFuture<RecordMetadata> future = new SendFuture<>();
         appended(future, timestampMs, bytes);
         return future;
     }
 
-    private void appended(CompletableFuture<RecordMetadata> future, long timestampMs, long bytes) {
+    private void appended(SendFuture<RecordMetadata> future, long timestampMs, long bytes) {
         futures.add(future);
         int index = futures.size() - 1;
         if (index == timestamps.length) {
@@ -189,7 +195,10 @@ final class ProducerBatch {
     void acknowledge(long baseOffset, long logAppendTimeMs) {
         for (int i = 0; i < futures.size(); i++) {
             long timestampMs = logAppendTimeMs >= 0 ? logAppendTimeMs : timestamps[i];
-            futures.get(i).complete(new RecordMetadata(topicPartition, baseOffset + i, timestampMs));
+            futures.get(i)
+                    .acknowledge(
+                            new RecordMetadata(topicPartition, baseOffset + i, timestampMs),
+                            known == null ? null : !known.isEmpty() && known.contains(i));
         }
         finished.complete(null);
     }

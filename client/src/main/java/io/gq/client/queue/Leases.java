@@ -1,400 +1,460 @@
 package io.gq.client.queue;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.gq.client.BrokerAddress;
 import io.gq.client.GqException;
-import io.gq.client.consumer.ConsumedRecord;
 import io.gq.client.internal.Errors;
 import io.gq.client.internal.Futures;
 import io.gq.client.internal.QueueCalls;
-import io.gq.client.internal.Retry;
-import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
-import io.gq.core.TopicPartition;
-import io.gq.core.record.Record;
-import io.gq.core.record.RecordBatch;
-import io.gq.core.record.RecordBatches;
 import io.gq.core.time.Scheduler;
-import io.gq.proto.v1.LeaseRequest;
-import io.gq.proto.v1.LeaseResponse;
-import io.gq.proto.v1.LeasedRecords;
 import io.gq.proto.v1.SettlementKind;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
-import java.util.HashMap;
-import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps records ready for a worker, and keeps them its own: one call waits at each broker that leads partitions, and leases are renewed before they
- * end. Safe for use by many threads.
+ * Holds a worker's leases, renews them, and decides which record starts next. Thread-safe: all state is guarded by
+ * this object's monitor.
+ *
+ * <pre>
+ *   received --&gt; ready ----- EXTEND, if the lease is in doubt -----&gt; running --&gt; settled
+ *            '-&gt; suspects -- START, for one suspect at a time -----^
+ *   ready, suspects --&gt; released, after a second
+ * </pre>
+ *
+ * A suspect is a record whose earlier lease expired, so it may crash its worker. The broker counts another expiry
+ * against it only after START, which is why a crash is never blamed on a record that was merely prefetched.
  */
-final class Leases {
+final class Leases implements LeaseRequests.Listener {
 
     private static final Logger LOG = LoggerFactory.getLogger(Leases.class);
-    private static final Duration WAIT = Duration.ofSeconds(10);
-    private static final Duration UNKNOWN_MAX = Duration.ofSeconds(10);
     private static final Duration CLOSE_MAX = Duration.ofSeconds(5);
-    private static final int BYTES_MAX = 4 << 20;
-    /** Stands for the leader that is not known. */
-    private static final int NOBODY = 0;
+    private static final long TICK_NS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long HOLD_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final QueueSource source;
-    private final QueueCalls calls;
     private final Settlements settlements;
-    private final Scheduler.Cancellable renewing;
+    private final LeaseRequests requests;
+    private final PrefetchSize prefetch;
+    private final StartCheck startCheck = new StartCheck();
+    private final int concurrency;
 
-    @GuardedBy("this")
-    private final Ahead ahead;
+    private final PrefetchBuffer ready = new PrefetchBuffer();
+    private final PrefetchBuffer suspects = new PrefetchBuffer();
+    /** The records that occupy a handler. Polled records are not tracked. */
+    private final Set<QueueRecord> running = new LinkedHashSet<>();
 
-    @GuardedBy("this")
-    private final Deque<QueueRecord> ready = new ArrayDeque<>();
-
-    /** Taken, and to be kept until it is settled. */
-    @GuardedBy("this")
-    private final Set<QueueRecord> kept = new LinkedHashSet<>();
-
-    @GuardedBy("this")
-    private final Map<Integer, CompletableFuture<LeaseResponse>> underWay = new HashMap<>();
-
-    /** By node: one that failed is left alone for a while, the others are not. */
-    @GuardedBy("this")
-    private final Map<Integer, Retry> retries = new HashMap<>();
-
-    @GuardedBy("this")
+    private @Nullable Trial trial;
     private @Nullable GqException failure;
+    private Scheduler.Cancellable ticker = () -> {};
+    private long tickNs = TICK_NS;
+    private long holdNs = HOLD_NS;
+    /** Whether records go to handlers rather than to {@link #poll}. */
+    private boolean handlers;
+    /** The number of records that a blocked poll would accept. */
+    private int polling;
+    /** Whether prefetch is suspended until the application has capacity again. */
+    private boolean busy = true;
 
-    @GuardedBy("this")
+    private boolean returnedSincePoll;
     private boolean stopped;
+    private boolean closed;
 
-    @GuardedBy("this")
-    private int takers;
+    /** The one suspect that may run, from its selection until the broker has confirmed its outcome. */
+    private static final class Trial {
+        final QueueRecord record;
+        Stage stage = Stage.SELECTED;
 
-    @GuardedBy("this")
-    private long takenNanos;
+        Trial(QueueRecord record) {
+            this.record = record;
+        }
 
-    /** Since when brokers say that there is no such queue; 0: they do not. */
-    @GuardedBy("this")
-    private long unknownSinceNanos;
+        boolean waiting() {
+            return stage != Stage.DELIVERED && stage != Stage.SETTLED;
+        }
+    }
 
-    /** The application has not asked for so long that others are to have what is ready here. */
-    @GuardedBy("this")
-    private boolean idle;
+    private enum Stage {
+        SELECTED,
+        START_SENT,
+        START_CONFIRMED,
+        DELIVERED,
+        SETTLED
+    }
 
-    /** @param ahead so many records are kept ready; 0: as many as the application takes in a second */
-    Leases(QueueSource source, QueueCalls calls, Settlements settlements, int ahead) {
+    /** @param prefetch as for {@link PrefetchSize} */
+    Leases(QueueSource source, QueueCalls calls, int prefetch, int concurrency) {
         this.source = source;
-        this.calls = calls;
-        this.settlements = settlements;
-        this.ahead = new Ahead(ahead, source.now());
-        this.renewing = source.runtime().loop().every(source.lease().dividedBy(3), this::renew);
+        this.settlements = new Settlements(source, calls);
+        this.prefetch = new PrefetchSize(prefetch, source.now());
+        this.concurrency = concurrency;
+        this.requests = new LeaseRequests(source, calls, settlements, this);
+        tick();
     }
 
     /**
-     * The next record, waiting for one for at most so long; null if none came.
+     * Waits for a free handler and a record for it. The record occupies the handler until {@link #finished}.
      *
-     * @param keep its lease is renewed until {@link #done}
-     * @throws GqException why there will be none
+     * @return null after {@link #stop}
      */
-    synchronized @Nullable QueueRecord take(long waitNanos, boolean keep) throws InterruptedException {
-        idle = false;
-        takers++;
-        try {
-            QueueRecord next = next(source.now() + waitNanos);
-            if (next != null && keep) {
-                kept.add(next);
+    synchronized @Nullable QueueRecord awaitNext() throws InterruptedException {
+        handlers = true;
+        while (!stopped) {
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
             }
-            return next;
-        } finally {
-            takers--;
-            takenNanos = source.now();
-        }
-    }
-
-    @GuardedBy("this")
-    private @Nullable QueueRecord next(long deadline) throws InterruptedException {
-        while (true) {
-            QueueRecord next = ready.poll();
+            long now = source.now();
+            QueueRecord next = capacity() > 0 ? select(now) : null;
             if (next != null) {
-                ahead.took();
+                next.lease().startedAt = now;
+                running.add(next);
             }
-            pump();
-            if (next != null && !next.lost()) {
+            replenish();
+            if (next != null) {
                 return next;
             }
-            if (failure != null) {
-                throw failure;
-            }
-            long left = deadline - source.now();
-            if (next == null && (left <= 0 || stopped)) {
-                return null;
-            }
-            if (next == null) {
-                TimeUnit.NANOSECONDS.timedWait(this, left);
-            }
+            checkFailure();
+            wait();
         }
+        return null;
     }
 
-    synchronized void done(QueueRecord record) {
-        kept.remove(record);
-    }
-
-    /** Makes a waiting {@link #take} return, and asks for nothing more. What is ready is given back. */
-    void stop() {
-        synchronized (this) {
-            stopped = true;
+    /** Frees the record's handler slot. Repeated calls have no effect. */
+    synchronized void finished(QueueRecord record) {
+        boolean blocked = capacity() == 0 || exclusive();
+        if (running.remove(record)) {
+            startCheck.finished(record.lease(), blocked, source.now());
             notifyAll();
         }
-        giveAllBack();
     }
 
-    private void giveAllBack() {
-        List<CompletableFuture<LeaseResponse>> asked;
-        List<QueueRecord> left;
-        synchronized (this) {
-            asked = List.copyOf(underWay.values());
-            underWay.clear();
-            left = List.copyOf(ready);
-            ready.clear();
+    synchronized void awaitHandlers() throws InterruptedException {
+        while (!running.isEmpty()) {
+            wait();
         }
-        asked.forEach(call -> call.cancel(false));
-        left.forEach(this::giveBack);
     }
 
-    /** Waits a while for the answers to what was said of records. */
+    /** Waits for records whose leases are then left to the application. A suspect is returned on its own. */
+    synchronized List<QueueRecord> poll(long waitNs, int max) throws InterruptedException {
+        long deadline = source.now() + waitNs;
+        polling = max;
+        try {
+            while (!stopped && max > 0) {
+                long now = source.now();
+                QueueRecord next = select(now);
+                if (next != null) {
+                    List<QueueRecord> records = new ArrayList<>();
+                    while (next != null) {
+                        records.add(next);
+                        next = next.lease().suspect() || records.size() == max ? null : selectReady(now);
+                    }
+                    return records;
+                }
+                checkFailure();
+                replenish();
+                if (deadline - now <= 0) {
+                    if (returnedSincePoll && waitNs < TICK_NS) {
+                        // Rare polls that are shorter than a round trip would otherwise never find a record.
+                        holdNs = Math.max(HOLD_NS, source.lease().toNanos());
+                    }
+                    break;
+                }
+                TimeUnit.NANOSECONDS.timedWait(this, deadline - now);
+            }
+            return List.of();
+        } finally {
+            polling = 0;
+            returnedSincePoll = false;
+            replenish();
+        }
+    }
+
+    private void checkFailure() {
+        if (failure != null) {
+            throw failure;
+        }
+    }
+
+    private int capacity() {
+        return handlers ? concurrency - running.size() : polling;
+    }
+
+    private boolean exclusive() {
+        return trial != null && trial.record.lease().exclusive() && (trial.waiting() || running.contains(trial.record));
+    }
+
+    private @Nullable QueueRecord select(long now) {
+        busy = false;
+        Trial current = currentTrial(now);
+        if (current != null && current.waiting()) {
+            Lease lease = current.record.lease();
+            if (current.stage == Stage.START_CONFIRMED && mayStart(lease, now)) {
+                current.stage = Stage.DELIVERED;
+                return current.record;
+            }
+            if (current.stage != Stage.START_SENT && (!lease.exclusive() || running.isEmpty())) {
+                start(current);
+            }
+            boolean needsLastSlot = !handlers || capacity() == 1;
+            if (needsLastSlot && now - lease.receivedAt < 2 * HOLD_NS) {
+                return null;
+            }
+        }
+        return exclusive() ? null : selectReady(now);
+    }
+
+    private @Nullable Trial currentTrial(long now) {
+        if (trial != null && !running.contains(trial.record)) {
+            boolean abandoned =
+                    trial.stage == Stage.DELIVERED && !trial.record.lease().valid(now);
+            if (abandoned || trial.stage == Stage.SETTLED || trial.record.lost()) {
+                trial = null;
+            }
+        }
+        QueueRecord next = suspects.peek();
+        if (trial == null && next != null && next.priority() >= ready.topPriority()) {
+            suspects.remove(next);
+            trial = new Trial(next);
+        }
+        return trial;
+    }
+
+    private void start(Trial current) {
+        current.stage = Stage.START_SENT;
+        Futures.whenDone(
+                extend(SettlementKind.SETTLEMENT_KIND_START, current.record, Duration.ZERO, ""),
+                (done, reason) -> source.runtime().loop().execute(() -> started(current, reason == null)));
+    }
+
+    private synchronized void started(Trial current, boolean confirmed) {
+        if (current.equals(trial)) {
+            if (confirmed) {
+                current.stage = Stage.START_CONFIRMED;
+            } else {
+                trial = null;
+                release(current.record);
+            }
+        }
+        notifyAll();
+    }
+
+    private @Nullable QueueRecord selectReady(long now) {
+        QueueRecord next = ready.peek();
+        if (next == null) {
+            return null;
+        }
+        if (mayStart(next.lease(), now)) {
+            ready.remove(next);
+            prefetch.took();
+            return next;
+        }
+        if (!next.lease().renewing) {
+            for (QueueRecord record :
+                    ready.first(handlers ? startCheck.batch(capacity(), ready.size()) : ready.size())) {
+                renew(record);
+            }
+        }
+        return null;
+    }
+
+    private boolean mayStart(Lease lease, long now) {
+        return lease.valid(now) && (!handlers || !source.jobs() || startCheck.recent(lease));
+    }
+
+    /** Requests more once half of the buffer is used, because a request costs the same however little it returns. */
+    private void replenish() {
+        int capacity = capacity();
+        if (prefetch.disabled() && capacity == 0) {
+            releaseBuffered(record -> true);
+        }
+        if (stopped || busy || failure != null || exclusive()) {
+            return;
+        }
+        int wanted = Math.max(
+                prefetch.records(source.now(), ready.size() == 0 && (capacity > 0 || !handlers)),
+                handlers || prefetch.disabled() ? capacity : 0);
+        if (ready.size() > wanted / 2) {
+            requests.requestAbove(ready.topPriority(), wanted);
+        } else if (wanted > 0) {
+            requests.request(wanted - ready.size());
+        }
+    }
+
+    @Override
+    public synchronized void received(List<QueueRecord> records) {
+        for (QueueRecord record : records) {
+            if (stopped || (busy && capacity() == 0)) {
+                release(record);
+                continue;
+            }
+            (record.lease().suspect() ? suspects : ready).add(record);
+            long needed = record.lease().duration.toNanos() / 12;
+            if (needed < tickNs) {
+                tickNs = needed;
+                scheduleTick();
+            }
+        }
+        notifyAll();
+        replenish();
+    }
+
+    @Override
+    public synchronized void failed(GqException permanent) {
+        failure = permanent;
+        notifyAll();
+    }
+
+    /** Reports a record's outcome and stops renewing its lease. */
+    CompletableFuture<Void> settle(SettlementKind kind, QueueRecord record, Duration delay, String text) {
+        record.settle();
+        CompletableFuture<Void> settled = settlements.submit(kind, record, delay, text);
+        if (record.lease().suspect()) {
+            Futures.whenDone(settled, (done, reason) -> suspectSettled(record));
+        }
+        return settled;
+    }
+
+    private synchronized void suspectSettled(QueueRecord record) {
+        if (trial != null && trial.record.equals(record)) {
+            trial.stage = Stage.SETTLED;
+            notifyAll();
+        }
+    }
+
+    /** Always sends an explicit duration, because the queue's default may have been shortened since the lease began. */
+    CompletableFuture<Void> extend(SettlementKind kind, QueueRecord record, Duration time, String progress) {
+        Duration duration = time.isZero() ? record.lease().duration : time;
+        long sentAt = source.now();
+        CompletableFuture<Void> extended = new CompletableFuture<>();
+        Futures.whenDone(settlements.submit(kind, record, duration, progress), (done, reason) -> {
+            if (reason == null) {
+                synchronized (this) {
+                    record.lease().extended(duration, sentAt, source.now());
+                }
+                extended.complete(null);
+            } else {
+                try {
+                    notExtended(record, Errors.fromCall("extend", reason));
+                } finally {
+                    extended.completeExceptionally(reason);
+                }
+            }
+        });
+        return extended;
+    }
+
+    private void notExtended(QueueRecord record, GqException reason) {
+        synchronized (this) {
+            ready.remove(record);
+            suspects.remove(record);
+        }
+        if (reason.code() == ErrorCode.LEASE_LOST && record.open()) {
+            LOG.info("record cancelled or lease expired queue={} record={}", source.queue(), record);
+            record.lose();
+        }
+    }
+
+    private void renew(QueueRecord record) {
+        if (record.lease().renewing) {
+            return;
+        }
+        record.lease().renewing = true;
+        Futures.whenDone(
+                extend(SettlementKind.SETTLEMENT_KIND_EXTEND, record, Duration.ZERO, ""),
+                (done, reason) -> source.runtime().loop().execute(() -> renewed(record)));
+    }
+
+    private synchronized void renewed(QueueRecord record) {
+        record.lease().renewing = false;
+        notifyAll();
+    }
+
+    private synchronized void tick() {
+        long now = source.now();
+        int before = ready.size();
+        // A record whose confirmation is in flight is about to start, unless its leader is unreachable.
+        boolean released = releaseBuffered(
+                record -> now - record.lease().receivedAt >= (record.lease().renewing ? 2 : 1) * holdNs);
+        if (ready.size() < before) {
+            prefetch.tooLarge();
+        }
+        if (released) {
+            busy = capacity() == 0;
+            returnedSincePoll = true;
+        }
+        List<QueueRecord> held = new ArrayList<>(running);
+        held.addAll(ready.first(ready.size()));
+        held.addAll(suspects.first(suspects.size()));
+        if (trial != null && trial.waiting()) {
+            held.add(trial.record);
+        }
+        for (QueueRecord record : held) {
+            if (record.open() && record.lease().renewalDue(now)) {
+                renew(record);
+            }
+        }
+        notifyAll(); // a waiting caller also has to notice new leaders and expired trials
+        scheduleTick();
+    }
+
+    private void scheduleTick() {
+        ticker.cancel();
+        if (!closed) {
+            ticker = source.runtime().loop().after(Duration.ofNanos(tickNs), this::tick);
+        }
+    }
+
+    private boolean releaseBuffered(Predicate<QueueRecord> filter) {
+        List<QueueRecord> records = new ArrayList<>(ready.extract(filter));
+        records.addAll(suspects.extract(filter));
+        if (trial != null && trial.waiting() && (stopped || capacity() == 0) && filter.test(trial.record)) {
+            records.add(trial.record);
+            trial = null;
+        }
+        records.forEach(this::release);
+        return !records.isEmpty();
+    }
+
+    private void release(QueueRecord record) {
+        record.settle();
+        settlements.submitQuietly(
+                SettlementKind.SETTLEMENT_KIND_RELEASE,
+                record.record().partition(),
+                record.record().offset(),
+                record.token(),
+                "");
+    }
+
+    /** Stops leasing and releases the records that have not started. Running records are still renewed. */
+    synchronized void stop() {
+        stopped = true;
+        requests.cancelAll();
+        releaseBuffered(record -> true);
+        notifyAll();
+    }
+
+    synchronized boolean stopped() {
+        return stopped;
+    }
+
+    /** Stops renewing, and waits briefly for the brokers to confirm outstanding settlements. */
     void close() {
-        renewing.cancel();
+        synchronized (this) {
+            stop();
+            closed = true;
+            ticker.cancel();
+        }
         try {
             settlements.await(CLOSE_MAX);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-    }
-
-    private void giveBack(QueueRecord record) {
-        Futures.whenDone(tell(SettlementKind.SETTLEMENT_KIND_RELEASE, record, Duration.ZERO, ""), (done, reason) -> {});
-    }
-
-    CompletableFuture<Void> tell(SettlementKind kind, QueueRecord record, Duration delay, String cause) {
-        return settlements.tell(
-                kind, record.record().partition(), record.record().offset(), record.token(), delay, cause);
-    }
-
-    /** Asks every leader that is not being asked, once half of what is kept ready is gone: a call costs the same however little it brings. */
-    private synchronized void pump() {
-        int wanted = ahead.records(source.now());
-        if (stopped || idle || failure != null || ready.size() > wanted / 2) {
-            return;
-        }
-        Map<Integer, BrokerAddress> leaders = source.leaders();
-        if (leaders.isEmpty()) {
-            later(NOBODY);
-            return;
-        }
-        retry(NOBODY).succeeded();
-        int each = Math.max(1, (wanted - ready.size()) / leaders.size());
-        leaders.forEach((node, address) -> {
-            if (!underWay.containsKey(node) && !retry(node).waiting()) {
-                long number = source.runtime().outside().random().nextLong(1, Long.MAX_VALUE);
-                List<Integer> partitions = source.ledBy(node);
-                CompletableFuture<LeaseResponse> call = calls.lease(
-                        address,
-                        LeaseRequest.newBuilder()
-                                .setCall(number)
-                                .setQueue(source.queue())
-                                .setWorker(source.worker())
-                                .setRecordsMax(each)
-                                .setBytesMax(BYTES_MAX)
-                                .setWaitMs((int) WAIT.toMillis())
-                                .addAllTags(source.tags())
-                                .build(),
-                        WAIT.plus(source.runtime().config().requestTimeout()));
-                underWay.put(node, call);
-                Futures.whenDone(
-                        call,
-                        (answer, reason) -> source.runtime().loop().execute(() -> {
-                            if (reason != null && mayHaveWorked(reason)) {
-                                partitions.forEach(partition -> unreceived(partition, number));
-                            }
-                            answered(node, call, answer, reason);
-                        }));
-            }
-        });
-    }
-
-    private static boolean mayHaveWorked(Throwable reason) {
-        GqException failure = Errors.fromCall("lease", reason);
-        return failure.outcomeUnknown() || failure.code() == ErrorCode.BROKER_UNAVAILABLE;
-    }
-
-    /** Others need not wait until the lease of what was on its way is over. */
-    private void unreceived(int partition, long call) {
-        Futures.whenDone(
-                settlements.tell(SettlementKind.SETTLEMENT_KIND_UNRECEIVED, partition, 0, call, Duration.ZERO, ""),
-                (done, reason) -> {});
-    }
-
-    private synchronized Retry retry(int node) {
-        return retries.computeIfAbsent(
-                node, n -> new Retry(source.runtime().loop(), source.runtime().newBackoff(), this::pump));
-    }
-
-    private void later(int node) {
-        source.runtime().metadata().requestRefresh();
-        retry(node).later();
-    }
-
-    private void answered(
-            int node,
-            CompletableFuture<LeaseResponse> call,
-            @Nullable LeaseResponse answer,
-            @Nullable Throwable reason) {
-        List<QueueRecord> records = answer == null ? List.of() : records(answer);
-        boolean late;
-        synchronized (this) {
-            underWay.remove(node, call);
-            late = stopped || idle;
-            unknownSinceNanos = answer == null ? unknownSinceNanos : 0;
-            if (!late && !records.isEmpty()) {
-                ready.addAll(records);
-                notifyAll();
-            }
-        }
-        if (late) {
-            records.forEach(this::giveBack);
-        } else if (answer != null) {
-            retry(node).succeeded();
-            pump();
-        } else {
-            troubled(node, Errors.fromCall("lease", reason == null ? new IllegalStateException("no answer") : reason));
-        }
-    }
-
-    private void troubled(int node, GqException reason) {
-        boolean passes = reason.retriable()
-                || reason.outcomeUnknown()
-                || reason.code() == ErrorCode.BROKER_UNAVAILABLE
-                || (reason.code() == ErrorCode.UNKNOWN_QUEUE && mayBeKnownSoon());
-        if (passes) {
-            later(node);
-            return;
-        }
-        synchronized (this) {
-            failure = reason;
-            notifyAll();
-        }
-    }
-
-    /** A broker that has just started does not know everything yet. */
-    private synchronized boolean mayBeKnownSoon() {
-        if (unknownSinceNanos == 0) {
-            unknownSinceNanos = source.now();
-        }
-        return source.now() - unknownSinceNanos < UNKNOWN_MAX.toNanos();
-    }
-
-    /** A batch, unpacked once for all that is leased of it. */
-    private record Unpacked(RecordBatch batch, List<Record> records) {}
-
-    private List<QueueRecord> records(LeaseResponse answer) {
-        List<QueueRecord> records = new ArrayList<>();
-        IdentityHashMap<LeasedRecords, List<Unpacked>> unpacked = new IdentityHashMap<>();
-        for (LeasedRecords leased : answer.getRecordsList()) {
-            long next = leased.getFromOffset();
-            long seen = next;
-            try {
-                for (Unpacked batch : unpacked.computeIfAbsent(holder(answer, leased), Leases::unpack)) {
-                    for (Record record : batch.records()) {
-                        if (record.offset() >= next && record.offset() < leased.getToOffset()) {
-                            settle(SettlementKind.SETTLEMENT_KIND_ACKNOWLEDGE, leased, next, record.offset(), "");
-                            next = record.offset() + 1;
-                            records.add(new QueueRecord(
-                                    new ConsumedRecord(
-                                            new TopicPartition(source.topic(), leased.getPartition()), record),
-                                    leased.getToken(),
-                                    leased.getAttempts()));
-                        }
-                    }
-                    seen = Math.min(batch.batch().nextOffset(), leased.getToOffset());
-                }
-                settle(SettlementKind.SETTLEMENT_KIND_ACKNOWLEDGE, leased, next, seen, "");
-                settle(SettlementKind.SETTLEMENT_KIND_RELEASE, leased, Math.max(next, seen), leased.getToOffset(), "");
-            } catch (BrokerException e) {
-                LOG.warn("damaged batch partition={} offset={} reason={}", leased.getPartition(), next, e.getMessage());
-                settle(SettlementKind.SETTLEMENT_KIND_RETRY, leased, next, leased.getToOffset(), "damaged on the way");
-            }
-        }
-        return records;
-    }
-
-    /** Whose batches hold its records. */
-    private static LeasedRecords holder(LeaseResponse answer, LeasedRecords leased) {
-        int of = leased.getBatchesOf();
-        return of > 0 && of <= answer.getRecordsCount() ? answer.getRecords(of - 1) : leased;
-    }
-
-    private static List<Unpacked> unpack(LeasedRecords holder) {
-        List<Unpacked> batches = new ArrayList<>();
-        for (RecordBatch batch : RecordBatches.in(holder.getBatches().asReadOnlyByteBuffer())) {
-            batch.validate(Integer.MAX_VALUE);
-            List<Record> records = new ArrayList<>();
-            if (!batch.control()) {
-                batch.records().forEach(records::add);
-            }
-            batches.add(new Unpacked(batch, records));
-        }
-        return batches;
-    }
-
-    /** Offsets without a record, or with one that did not come or cannot be read. */
-    private void settle(SettlementKind kind, LeasedRecords leased, long from, long to, String cause) {
-        for (long offset = from; offset < to; offset++) {
-            Futures.whenDone(
-                    settlements.tell(kind, leased.getPartition(), offset, leased.getToken(), Duration.ZERO, cause),
-                    (done, reason) -> {});
-        }
-    }
-
-    private void renew() {
-        List<QueueRecord> all;
-        boolean rests;
-        synchronized (this) {
-            rests = !idle
-                    && takers == 0
-                    && source.now() - takenNanos > source.lease().toNanos();
-            idle |= rests;
-            all = new ArrayList<>(kept);
-            all.addAll(rests ? List.of() : ready);
-        }
-        if (rests) {
-            giveAllBack(); // a worker that is busy or stuck keeps nothing from others
-        }
-        for (QueueRecord record : all) {
-            Futures.whenDone(tell(SettlementKind.SETTLEMENT_KIND_EXTEND, record, Duration.ZERO, ""), (done, reason) -> {
-                if (reason != null && Errors.fromCall("extend", reason).code() == ErrorCode.LEASE_LOST) {
-                    lost(record);
-                }
-            });
-        }
-    }
-
-    private void lost(QueueRecord record) {
-        synchronized (this) {
-            if (!kept.remove(record) && !ready.remove(record)) {
-                return; // settled meanwhile
-            }
-        }
-        record.lose();
-        LOG.warn("record lost to other workers queue={} record={}", source.queue(), record);
     }
 }

@@ -5,20 +5,21 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A queue to be made over the records of a topic.
+ * The specification of a queue to create; see {@link #builder}. Partitions cannot be added to a topic while one of its
+ * queues has key ordering, holds jobs or has limits.
  *
- * @param fromStart with the records that are there, or only with those written from now on
- * @param lease how long a worker has a record before others get it; zero: 30 s
- * @param attemptsMax after so many failures a record goes to the dead-letter topic; 0: 5
- * @param retryFirst how long a record waits after its first failure, twice as long after each further one; zero: 1 s
- * @param retryMax but no longer; zero: 10 min
- * @param deadLetterTopic made if there is none of that name; empty: the queue's name and "-dead"
- * @param byKey records of a key go to workers in their order, one at a time; the topic gets no more partitions then
- * @param priorities records go by {@link io.gq.client.producer.ProducerRecord#priority}, the highest first
- * @param retries how long a record waits after each failure, the last one repeats; empty: as retryFirst and retryMax say
- * @param hold records that are so old and that no worker is done with go to the dead-letter topic; zero: no limit
- * @param jobs the topic gets no more partitions, since each job is known by its id in its own
- * @param limits how much goes on at a time; with one, the topic gets no more partitions
+ * @param fromStart whether the queue also delivers the records that the topic already holds
+ * @param lease how long a worker holds a record unless it renews the lease; zero for 30 s
+ * @param attemptsMax failed attempts after which a record becomes a dead letter; 0 for 5
+ * @param retryFirst the backoff after the first failure, which doubles with each further one; zero for 1 s
+ * @param retryMax the maximum of the doubling backoff; zero for 10 min
+ * @param deadLetterTopic created if it does not exist; empty for the queue's name followed by "-dead"
+ * @param byKey whether records with the same key are delivered one at a time, in order
+ * @param priorities whether records with a higher {@link io.gq.client.producer.ProducerRecord#priority} are delivered first
+ * @param retries the backoff after each failure, of which the last repeats; empty for a doubling backoff
+ * @param hold the age at which an unacknowledged record becomes a dead letter; zero for no limit
+ * @param jobs whether the queue holds jobs
+ * @param limits concurrency and rate limits
  */
 public record NewQueue(
         String name,
@@ -40,7 +41,7 @@ public record NewQueue(
         retries = List.copyOf(retries);
     }
 
-    /** In no order. */
+    /** Specifies a queue without ordering, priorities or limits. */
     public NewQueue(
             String name,
             String topic,
@@ -67,32 +68,32 @@ public record NewQueue(
                 QueueLimits.NONE);
     }
 
-    /** With the defaults, and with the records written from now on. */
+    /** Specifies a queue with default settings, which delivers the records written after its creation. */
     public static NewQueue over(String topic, String name) {
         return new NewQueue(name, topic, false, Duration.ZERO, 0, Duration.ZERO, Duration.ZERO, "");
     }
 
-    /** The same, with records of a key in their order. */
+    /** Returns a copy with key ordering. */
     public NewQueue inOrderOfKeys() {
         return with(true, priorities, retries, hold, limits);
     }
 
-    /** The same, with the highest priority first. */
+    /** Returns a copy with priorities. */
     public NewQueue byPriority() {
         return with(byKey, true, retries, hold, limits);
     }
 
-    /** The same, with these times between attempts; the last one repeats. */
+    /** Returns a copy with an explicit backoff after each failure. The last value repeats. */
     public NewQueue retryAfter(Duration... times) {
         return with(byKey, priorities, List.of(times), hold, limits);
     }
 
-    /** The same, with a limit for what it keeps: whatever no worker is done with after so long goes to the dead-letter topic. */
+    /** Returns a copy that turns unacknowledged records into dead letters at the given age. */
     public NewQueue holdFor(Duration limit) {
         return with(byKey, priorities, retries, limit, limits);
     }
 
-    /** The same, with limits for how much goes on at a time. */
+    /** Returns a copy with concurrency and rate limits. */
     public NewQueue limited(QueueLimits most) {
         return with(byKey, priorities, retries, hold, most);
     }
@@ -113,5 +114,129 @@ public record NewQueue(
                 limit,
                 jobs,
                 most);
+    }
+
+    /** Returns a builder with default settings for a queue over the topic of the same name. */
+    public static Builder builder(String name) {
+        return new Builder(name);
+    }
+
+    /** Builds a {@link NewQueue}, which documents the defaults. */
+    public static final class Builder {
+        private final String name;
+        private String topic;
+        private boolean fromStart;
+        private Duration lease = Duration.ZERO;
+        private int attemptsMax;
+        private Duration retryFirst = Duration.ZERO;
+        private Duration retryMax = Duration.ZERO;
+        private String deadLetterTopic = "";
+        private boolean byKey;
+        private boolean priorities;
+        private List<Duration> retries = List.of();
+        private Duration hold = Duration.ZERO;
+        private boolean jobs;
+        private QueueLimits limits = QueueLimits.NONE;
+
+        private Builder(String name) {
+            this.name = name;
+            this.topic = name;
+        }
+
+        /** Sets the topic to read. The default is the queue's name. */
+        public Builder topic(String text) {
+            topic = text;
+            return this;
+        }
+
+        /** Sets whether the queue also delivers the records that the topic already holds. */
+        public Builder fromStart(boolean enabled) {
+            fromStart = enabled;
+            return this;
+        }
+
+        /** Sets how long a worker holds a record unless it renews the lease. */
+        public Builder lease(Duration time) {
+            lease = time;
+            return this;
+        }
+
+        /** Sets the number of failed attempts after which a record becomes a dead letter. */
+        public Builder attemptsMax(int attempts) {
+            attemptsMax = attempts;
+            return this;
+        }
+
+        /** Sets the backoff after the first failure, which doubles with each further one. */
+        public Builder retryFirst(Duration time) {
+            retryFirst = time;
+            return this;
+        }
+
+        /** Sets the maximum of the doubling backoff. */
+        public Builder retryMax(Duration time) {
+            retryMax = time;
+            return this;
+        }
+
+        /** Sets the topic that receives dead letters. */
+        public Builder deadLetterTopic(String text) {
+            deadLetterTopic = text;
+            return this;
+        }
+
+        /** Sets whether records with the same key are delivered one at a time, in order. */
+        public Builder byKey(boolean enabled) {
+            byKey = enabled;
+            return this;
+        }
+
+        /** Sets whether records with a higher priority are delivered first. */
+        public Builder priorities(boolean enabled) {
+            priorities = enabled;
+            return this;
+        }
+
+        /** Sets the backoff after each failure, instead of doubling it. The last value repeats. */
+        public Builder retries(List<Duration> times) {
+            retries = times;
+            return this;
+        }
+
+        /** Sets the age at which an unacknowledged record becomes a dead letter; zero for no limit. */
+        public Builder hold(Duration time) {
+            hold = time;
+            return this;
+        }
+
+        /** Sets whether the queue holds jobs. A job queue always has priorities. */
+        public Builder jobs(boolean enabled) {
+            jobs = enabled;
+            return this;
+        }
+
+        /** Sets concurrency and rate limits. */
+        public Builder limits(QueueLimits maximums) {
+            limits = maximums;
+            return this;
+        }
+
+        public NewQueue build() {
+            return new NewQueue(
+                    name,
+                    topic,
+                    fromStart,
+                    lease,
+                    attemptsMax,
+                    retryFirst,
+                    retryMax,
+                    deadLetterTopic,
+                    byKey,
+                    priorities || jobs,
+                    retries,
+                    hold,
+                    jobs,
+                    limits);
+        }
     }
 }

@@ -3,20 +3,27 @@ package io.gq.client.queue;
 import io.gq.client.GqException;
 import io.gq.client.internal.ClientRuntime;
 import io.gq.client.internal.QueueCalls;
+import io.gq.core.ErrorCode;
 import io.gq.core.Tags;
+import io.gq.proto.v1.QueueInfo;
 import io.gq.proto.v1.SettlementKind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A worker of a queue. It has each record that it gets for itself until it settles it, or until the queue's lease is over. Any thread may settle
- * records and {@link #close}; {@link #poll} and {@link #run} are for one thread at a time.
+ * A worker for a queue. Each record that it receives is leased to it until it settles the record or the lease expires.
+ * Delivery is at-least-once.
+ *
+ * <p>The futures that this class returns complete when the broker has stored the change. They fail with a
+ * {@link GqException}, whose code is LEASE_LOST if the record was cancelled or its lease expired.
+ *
+ * <p>Any thread may settle records or close the worker. Use either {@link #poll} or {@link #run}, from one thread.
  */
 public final class QueueConsumer implements AutoCloseable {
 
@@ -24,8 +31,6 @@ public final class QueueConsumer implements AutoCloseable {
     private final Leases leases;
     private final int concurrency;
     private volatile @Nullable QueueRun running;
-    private volatile boolean closed;
-    private volatile boolean drained;
 
     private QueueConsumer(ClientRuntime runtime, Leases leases, int concurrency) {
         this.runtime = runtime;
@@ -35,153 +40,162 @@ public final class QueueConsumer implements AutoCloseable {
     }
 
     /**
-     * Records that are here, or come within the timeout; empty if none came. Settle each of them, or ask for more time with {@link #extend}.
+     * Returns the available records, waiting up to the timeout for the first. Their leases are not renewed
+     * automatically: settle each record in time or call {@link #extend}.
      *
-     * @throws GqException if the queue is gone
+     * @throws GqException UNKNOWN_QUEUE if the queue was deleted
      */
     public List<QueueRecord> poll(Duration timeout, int recordsMax) {
-        List<QueueRecord> records = new ArrayList<>();
         try {
-            while (records.size() < recordsMax) {
-                QueueRecord next = leases.take(records.isEmpty() ? timeout.toNanos() : 0, false);
-                if (next == null) {
-                    break;
-                }
-                records.add(next);
-            }
+            return new ArrayList<>(leases.poll(timeout.toNanos(), recordsMax));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+            return new ArrayList<>();
         }
-        return records;
     }
 
-    /**
-     * The record is done.
-     *
-     * @return completes when it is written down; fails with {@link GqException}, LEASE_LOST if others may have the record. So for all that follow
-     */
+    /** Marks the record as processed. */
     public CompletableFuture<Void> acknowledge(QueueRecord record) {
-        return settle(SettlementKind.SETTLEMENT_KIND_ACKNOWLEDGE, record, Duration.ZERO, "");
+        return acknowledge(record, "");
     }
 
-    /** As {@link #acknowledge(QueueRecord)}, with a result of at most 4,000 characters, which {@link io.gq.client.jobs.JobQueue#status} tells. */
+    /** Marks the record as processed. The first 4,000 characters of the result appear in the job's status. */
     public CompletableFuture<Void> acknowledge(QueueRecord record, String result) {
-        return settle(SettlementKind.SETTLEMENT_KIND_ACKNOWLEDGE, record, Duration.ZERO, result);
+        return leases.settle(SettlementKind.SETTLEMENT_KIND_ACKNOWLEDGE, record, Duration.ZERO, result);
     }
 
-    /** The record was not begun: others may have it after the delay, and it counts as no failure. */
+    /** Returns an unprocessed record for redelivery after the delay. This does not count as an attempt. */
     public CompletableFuture<Void> release(QueueRecord record, Duration delay) {
-        return settle(SettlementKind.SETTLEMENT_KIND_RELEASE, record, delay, "");
-    }
-
-    /** The record failed. It comes again when the queue's policy says so, or goes to the dead letters. */
-    public CompletableFuture<Void> retry(QueueRecord record, String cause) {
-        return settle(SettlementKind.SETTLEMENT_KIND_RETRY, record, Duration.ZERO, cause);
-    }
-
-    /** The record failed. It comes again after the delay, or goes to the dead letters. */
-    public CompletableFuture<Void> retry(QueueRecord record, Duration delay, String cause) {
-        return settle(SettlementKind.SETTLEMENT_KIND_RETRY, record, delay, cause);
-    }
-
-    /** The record can never succeed: it goes to the dead letters. */
-    public CompletableFuture<Void> reject(QueueRecord record, String cause) {
-        return settle(SettlementKind.SETTLEMENT_KIND_REJECT, record, Duration.ZERO, cause);
-    }
-
-    /** This worker has the record for so long from now on; zero: for the queue's lease. */
-    public CompletableFuture<Void> extend(QueueRecord record, Duration time) {
-        return leases.tell(SettlementKind.SETTLEMENT_KIND_EXTEND, record, time, "");
-    }
-
-    /** Tells whoever looks how far this worker is with the record, in at most 500 characters, and keeps it for the queue's lease from now on. */
-    public CompletableFuture<Void> progress(QueueRecord record, String text) {
-        return leases.tell(SettlementKind.SETTLEMENT_KIND_EXTEND, record, Duration.ZERO, text);
-    }
-
-    private CompletableFuture<Void> settle(SettlementKind kind, QueueRecord record, Duration delay, String cause) {
-        leases.done(record);
-        record.settle();
-        return leases.tell(kind, record, delay, cause);
+        return leases.settle(SettlementKind.SETTLEMENT_KIND_RELEASE, record, delay, "");
     }
 
     /**
-     * Hands each record to the handler, several at a time ({@link Builder#concurrency}), and settles it by how the handler ends, unless it has done so itself. A handler may take as
-     * long as it needs: leases are renewed. Returns after {@link #drain} or {@link #close}, or when this thread is interrupted, once the handlers
-     * that run have ended.
+     * Reports a failed attempt. The record is redelivered after the queue's backoff, or becomes a dead letter if it has
+     * no attempts left. A cause longer than 500 characters keeps its start and its end.
+     */
+    public CompletableFuture<Void> retry(QueueRecord record, String cause) {
+        return retry(record, Duration.ZERO, cause);
+    }
+
+    /** Reports a failed attempt, with a delay that replaces the queue's backoff. */
+    public CompletableFuture<Void> retry(QueueRecord record, Duration delay, String cause) {
+        return leases.settle(SettlementKind.SETTLEMENT_KIND_RETRY, record, delay, cause);
+    }
+
+    /** Turns the record into a dead letter without further attempts. */
+    public CompletableFuture<Void> reject(QueueRecord record, String cause) {
+        return leases.settle(SettlementKind.SETTLEMENT_KIND_REJECT, record, Duration.ZERO, cause);
+    }
+
+    /** Sets the lease to expire after the given time from now. Zero selects the lease's original duration. */
+    public CompletableFuture<Void> extend(QueueRecord record, Duration time) {
+        return leases.extend(SettlementKind.SETTLEMENT_KIND_EXTEND, record, time, "");
+    }
+
+    /** Renews the lease and reports progress, of which 500 characters appear in the job's status. */
+    public CompletableFuture<Void> progress(QueueRecord record, String text) {
+        return leases.extend(SettlementKind.SETTLEMENT_KIND_EXTEND, record, Duration.ZERO, text);
+    }
+
+    /**
+     * Passes records to the handler, up to {@link Builder#concurrency} at a time, and renews their leases while it runs.
+     * Unless the handler settles a record itself, returning acknowledges it and throwing fails the attempt.
      *
-     * @throws GqException if the queue is gone
+     * <p>Returns once the running handlers have finished after {@link #stop}, {@link #drain}, {@link #close} or an
+     * interrupt of the calling thread.
+     *
+     * @throws GqException UNKNOWN_QUEUE if the queue was deleted
      */
     public void run(QueueHandler handler) {
         if (running != null) {
-            throw new IllegalStateException("queue consumer: has a handler already (expected: one)");
+            throw new IllegalStateException("run() has already been called on this worker.");
         }
-        QueueRun begun = new QueueRun(
+        QueueRun started = new QueueRun(
                 this, leases, handler, concurrency, runtime.outside().threads().named("gq-queue-handler"));
-        running = begun;
-        begun.run();
+        running = started;
+        started.run();
     }
 
     /**
-     * Ends {@link #run} in order, from any thread but a handler's: what is being handled is finished, the rest goes to other workers.
+     * Stops waiting for a hung handler, so that {@link #run} can process another record in its place. The lease is no
+     * longer renewed, so settle the record first. Has no effect if the handler has returned.
+     */
+    public void abandon(QueueRecord record) {
+        QueueRun present = running;
+        if (present != null) {
+            present.abandon(record);
+        }
+    }
+
+    /** Stops taking records and releases the prefetched ones. Does not block, so a handler may call it. */
+    public void stop() {
+        leases.stop();
+    }
+
+    /**
+     * Stops taking records and waits for the running handlers. Must not be called by a handler.
      *
-     * @return false: it took longer than that, and the handlers that still ran were interrupted; their records come again
+     * @return false if the timeout expired; the handlers are then interrupted and their records released
      */
     public boolean drain(Duration timeout) throws InterruptedException {
-        drained = true;
-        leases.stop();
+        stop();
         QueueRun present = running;
         return present == null || present.awaitEnd(timeout);
     }
 
-    /** Nothing more is to be begun. */
-    boolean ended() {
-        return closed || drained;
-    }
-
-    /** What was not handed out goes to other workers at once; what was and is not settled, when its lease is over. */
+    /** Releases prefetched records. Delivered records that are not settled are redelivered when their leases expire. */
     @Override
     public void close() {
-        closed = true;
-        leases.stop();
         leases.close();
         runtime.release(this);
     }
 
-    /** Sets a worker up. */
+    /** Configures and creates a worker. */
     public static final class Builder {
+        private static final int PREFETCH_MAX = 10_000;
+
         private final ClientRuntime runtime;
         private final String queue;
         private String worker = "";
         private Set<String> tags = Set.of();
+        private Set<String> types = Set.of();
         private int concurrency = 8;
-        private int ahead;
+        private int prefetch = PrefetchSize.ADAPTIVE;
         private Duration blockMax = Duration.ofSeconds(10);
+        private Duration queueWait = Duration.ZERO;
 
-        /** For {@link io.gq.client.GqClient#queueConsumer}. */
+        /** For internal use; call {@link io.gq.client.GqClient#queueConsumer} instead. */
         public Builder(ClientRuntime runtime, String queue) {
             this.runtime = runtime;
             this.queue = queue;
         }
 
-        /** A name by which people and dead letters tell this worker from others. Default: the client's name and something random. */
+        /** Sets a name that is unique among the queue's workers. The default is the client's name with a random suffix. */
         public Builder worker(String name) {
             worker = name;
             return this;
         }
 
         /**
-         * What this worker has, such as {@code gpu}: it also gets records that ask for it.
+         * Sets the worker's capabilities, such as {@code gpu}. It then also receives records that require them.
          *
-         * @throws IllegalArgumentException naming the tag that is none
+         * @throws IllegalArgumentException if a tag is invalid
          */
         public Builder tags(Collection<String> names) {
-            String unused = Tags.text(names);
-            tags = Set.copyOf(names);
+            tags = Set.copyOf(Tags.in(Tags.text(names)));
             return this;
         }
 
-        /** For {@link QueueConsumer#run}: how many records are handled at a time. Default 8. */
+        /**
+         * Requests only jobs of these types, with the empty string for jobs without a type. The default is all types.
+         * A cluster below feature level 3 delivers all types regardless.
+         */
+        public Builder types(Collection<String> names) {
+            types = Set.copyOf(names);
+            return this;
+        }
+
+        /** Sets how many records {@link QueueConsumer#run} processes at a time. The default is 8. */
         public Builder concurrency(int handlers) {
             if (handlers < 1) {
                 throw new IllegalArgumentException("concurrency: " + handlers + " (expected: >= 1)");
@@ -190,33 +204,47 @@ public final class QueueConsumer implements AutoCloseable {
             return this;
         }
 
-        /** How many records are fetched before they are asked for. Default: as many as the worker takes in a second. */
-        public Builder ahead(int records) {
-            if (records < 1 || records > 10_000) {
-                throw new IllegalArgumentException("ahead: " + records + " (expected: 1 to 10000)");
+        /**
+         * Sets how many records may be leased before the application is ready for them; 0 disables prefetch. The
+         * default adapts to the worker's speed. Prefetched records are released after a second.
+         */
+        public Builder prefetch(int records) {
+            if (records < 0 || records > PREFETCH_MAX) {
+                throw new IllegalArgumentException("prefetch: " + records + " (expected: 0 to " + PREFETCH_MAX + ")");
             }
-            ahead = records;
+            prefetch = records;
             return this;
         }
 
-        /** How long {@link #build} waits for the cluster. Default 10 s. */
+        /** An alias of {@link #prefetch}. */
+        public Builder ahead(int records) {
+            return prefetch(records);
+        }
+
+        /** Sets how long {@link #build} waits for a broker's response. The default is 10 s. */
         public Builder blockMax(Duration time) {
             blockMax = time;
             return this;
         }
 
-        /** @throws GqException UNKNOWN_QUEUE, or why the cluster did not answer */
+        /** Sets how long {@link #build} waits for the queue to be created. By default the queue must exist. */
+        public Builder awaitQueue(Duration time) {
+            queueWait = time;
+            return this;
+        }
+
+        /** @throws GqException UNKNOWN_QUEUE, or the reason why no broker responded */
         public QueueConsumer build() {
             QueueCalls calls = new QueueCalls(runtime);
             String name = worker.isEmpty()
                     ? runtime.config().clientName() + "-"
-                            + new UUID(runtime.outside().random().nextLong(), 0)
-                                    .toString()
-                                    .substring(0, 8)
+                            + HexFormat.of()
+                                    .toHexDigits(runtime.outside().random().nextInt())
                     : worker;
-            QueueSource source = QueueSource.of(runtime, calls.find(queue, blockMax), name, tags);
-            return new QueueConsumer(
-                    runtime, new Leases(source, calls, new Settlements(source, calls), ahead), concurrency);
+            QueueInfo info = runtime.retry(
+                    queueWait, e -> e.code() == ErrorCode.UNKNOWN_QUEUE, () -> calls.find(queue, blockMax));
+            QueueSource source = QueueSource.of(runtime, info, name, tags, types);
+            return new QueueConsumer(runtime, new Leases(source, calls, prefetch, concurrency), concurrency);
         }
     }
 }

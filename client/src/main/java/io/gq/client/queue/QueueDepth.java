@@ -4,18 +4,42 @@ import java.time.Duration;
 import java.util.Collection;
 
 /**
- * How a queue stands, in records.
+ * The number of a queue's records in each state.
  *
- * @param ready to be given to a worker
- * @param leased with workers now
- * @param waiting for their next attempt
- * @param dead on their way to the dead-letter topic
- * @param acknowledged since the queue was made
- * @param buried moved to the dead-letter topic since then
- * @param oldest age of the first record that is not settled; zero if there is none
+ * @param ready waiting for a worker
+ * @param leased held by workers, including prefetched records
+ * @param waiting in retry backoff
+ * @param dead dead, but not yet copied to the dead-letter topic; {@code deadLetters} is the total
+ * @param acknowledged acknowledged since the queue was created
+ * @param buried copied to the dead-letter topic since the queue was created
+ * @param oldest the age of the oldest unacknowledged record, or zero
+ * @param delayed not yet due; 0 from brokers before 0.3.0
+ * @param deadLetters currently dead, that is, not redriven, discarded or deleted by retention; below feature level 3,
+ *     every record that has died
+ * @param cancelled cancelled jobs that are still within the deduplication window
  */
 public record QueueDepth(
-        long ready, long leased, long waiting, long dead, long acknowledged, long buried, Duration oldest) {
+        long ready,
+        long leased,
+        long waiting,
+        long dead,
+        long acknowledged,
+        long buried,
+        Duration oldest,
+        long delayed,
+        long deadLetters,
+        long cancelled) {
+
+    /** Creates a depth without delayed, cancelled or redriven records. */
+    public QueueDepth(
+            long ready, long leased, long waiting, long dead, long acknowledged, long buried, Duration oldest) {
+        this(ready, leased, waiting, dead, acknowledged, buried, oldest, 0, dead + buried, 0);
+    }
+
+    /** Returns true if no record is ready, leased or in retry backoff. */
+    public boolean drained() {
+        return ready + leased + waiting == 0;
+    }
 
     static QueueDepth sum(Collection<QueueDepth> all) {
         QueueDepth sum = new QueueDepth(0, 0, 0, 0, 0, 0, Duration.ZERO);
@@ -27,7 +51,10 @@ public record QueueDepth(
                     sum.dead + one.dead,
                     sum.acknowledged + one.acknowledged,
                     sum.buried + one.buried,
-                    sum.oldest.compareTo(one.oldest) < 0 ? one.oldest : sum.oldest);
+                    sum.oldest.compareTo(one.oldest) < 0 ? one.oldest : sum.oldest,
+                    sum.delayed + one.delayed,
+                    sum.deadLetters + one.deadLetters,
+                    sum.cancelled + one.cancelled);
         }
         return sum;
     }

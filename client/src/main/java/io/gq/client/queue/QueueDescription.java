@@ -4,7 +4,11 @@ import io.gq.core.QueueLimits;
 import java.time.Duration;
 import java.util.List;
 
-/** A queue and how it treats its workers; as in {@link NewQueue}. */
+/**
+ * The settings of a queue, as described in {@link NewQueue}.
+ *
+ * @param paused whether delivery is suspended
+ */
 public record QueueDescription(
         String name,
         String topic,
@@ -19,13 +23,48 @@ public record QueueDescription(
         List<Duration> retries,
         Duration hold,
         boolean jobs,
-        QueueLimits limits) {
+        QueueLimits limits,
+        boolean paused) {
 
     public QueueDescription {
         retries = List.copyOf(retries);
     }
 
-    /** In no order. */
+    /** Describes a queue that is not paused. */
+    public QueueDescription(
+            String name,
+            String topic,
+            int partitions,
+            Duration lease,
+            int attemptsMax,
+            Duration retryFirst,
+            Duration retryMax,
+            String deadLetterTopic,
+            boolean byKey,
+            boolean priorities,
+            List<Duration> retries,
+            Duration hold,
+            boolean jobs,
+            QueueLimits limits) {
+        this(
+                name,
+                topic,
+                partitions,
+                lease,
+                attemptsMax,
+                retryFirst,
+                retryMax,
+                deadLetterTopic,
+                byKey,
+                priorities,
+                retries,
+                hold,
+                jobs,
+                limits,
+                false);
+    }
+
+    /** Describes a queue without ordering, priorities or limits. */
     public QueueDescription(
             String name,
             String topic,

@@ -1,6 +1,6 @@
 package io.gq.client.queue;
 
-/** Handles a record. If it returns the record is done; if it throws, the record comes again later, or goes to the dead letters. */
+/** Processes a record. Returning acknowledges it; throwing any exception or error fails the attempt. */
 @FunctionalInterface
 public interface QueueHandler {
     void handle(QueueRecord record) throws Exception;

@@ -5,33 +5,35 @@ import io.gq.core.record.RecordHeader;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A record that this worker has, until it settles it or its time is over. */
+/** A record that is leased to this worker until the worker settles it or the lease expires. */
 public final class QueueRecord {
 
     private final ConsumedRecord record;
-    private final long token;
+    private final Lease lease;
     private final int attempts;
+    private final int priority;
     private volatile boolean lost;
     private volatile boolean settled;
     private volatile Runnable onLost = () -> {};
 
-    QueueRecord(ConsumedRecord record, long token, int attempts) {
+    QueueRecord(ConsumedRecord record, Lease lease, int attempts, int priority) {
         this.record = record;
-        this.token = token;
+        this.lease = lease;
         this.attempts = attempts;
+        this.priority = priority;
     }
 
-    /** As anybody reads it. */
+    /** Returns the record as a consumer of the topic would see it. */
     public ConsumedRecord record() {
         return record;
     }
 
-    /** Null if the record has none. */
+    /** Returns the key decoded as UTF-8. */
     public @Nullable String keyText() {
         return record.keyText();
     }
 
-    /** Null if the record has none. */
+    /** Returns the value decoded as UTF-8. */
     public @Nullable String valueText() {
         return record.valueText();
     }
@@ -40,17 +42,17 @@ public final class QueueRecord {
         return record.headers();
     }
 
-    /** How often it failed before. */
+    /** Returns the number of earlier failed attempts. */
     public int attempts() {
         return attempts;
     }
 
-    /** True once others may have it: what this worker still does with it may be done twice. */
+    /** Returns true once a broker has reported that the record was cancelled or that its lease expired. */
     public boolean lost() {
         return lost;
     }
 
-    /** Called once, when others may have it; must be quick. */
+    /** Sets a listener that is called when the record is {@linkplain #lost() lost}. It must not block. */
     public void onLost(Runnable listener) {
         onLost = listener;
         if (lost) {
@@ -63,17 +65,25 @@ public final class QueueRecord {
         onLost.run();
     }
 
-    /** Whether the application has said what becomes of it. */
-    boolean settled() {
-        return settled;
+    /** Returns true while the worker still has to report an outcome. */
+    boolean open() {
+        return !settled && !lost;
     }
 
     void settle() {
         settled = true;
     }
 
+    Lease lease() {
+        return lease;
+    }
+
     long token() {
-        return token;
+        return lease.token;
+    }
+
+    int priority() {
+        return priority;
     }
 
     @Override

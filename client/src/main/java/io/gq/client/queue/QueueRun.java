@@ -1,124 +1,135 @@
 package io.gq.client.queue;
 
+import io.gq.client.internal.Causes;
 import io.gq.client.internal.Futures;
-import io.gq.client.internal.LoopThread;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Hands a worker's records to a handler, several at a time. */
+/** Passes a worker's records to a handler, several at a time, and settles each by how the handler ends. */
 final class QueueRun {
 
     private static final Logger LOG = LoggerFactory.getLogger(QueueRun.class);
-    private static final long TAKE_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    /** Bounds the threads that hung handlers can leak. Beyond it, a hung handler keeps its slot. */
+    private static final int ABANDONED_MAX = 1_000;
 
     private final QueueConsumer consumer;
     private final Leases leases;
     private final QueueHandler handler;
-    private final int concurrency;
-    private final Semaphore free;
     private final ExecutorService threads;
+    private final Set<QueueRecord> active = ConcurrentHashMap.newKeySet();
+    private final int activeMax;
     private final CountDownLatch ended = new CountDownLatch(1);
-    /** Handlers were interrupted that ran too long after the end. */
-    private volatile boolean cutOff;
-    /** An error rather than an exception: the application cannot go on. */
-    private volatile @Nullable Error broken;
+    /** Whether the handlers were interrupted because the worker is shutting down. */
+    private volatile boolean aborted;
 
     QueueRun(QueueConsumer consumer, Leases leases, QueueHandler handler, int concurrency, ThreadFactory factory) {
         this.consumer = consumer;
         this.leases = leases;
         this.handler = handler;
-        this.concurrency = concurrency;
-        this.free = new Semaphore(concurrency);
-        this.threads = LoopThread.callbacks(concurrency, factory);
+        this.activeMax = concurrency + ABANDONED_MAX;
+        // Leases limits the concurrency; the pool has to grow past it to replace abandoned threads.
+        this.threads =
+                new ThreadPoolExecutor(0, Integer.MAX_VALUE, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), factory);
     }
 
     void run() {
         try {
-            while (broken == null && !consumer.ended()) {
-                free.acquire(); // before a record is taken that others could begin
-                QueueRecord record = leases.take(TAKE_NS, true);
-                if (record == null) {
-                    free.release();
-                } else {
-                    threads.execute(() -> handle(record));
-                }
+            for (QueueRecord record = leases.awaitNext(); record != null; record = leases.awaitNext()) {
+                dispatch(record);
             }
-            free.acquire(concurrency);
+            leases.awaitHandlers();
         } catch (InterruptedException e) {
-            cutOff();
+            abort();
+            try {
+                leases.awaitHandlers();
+            } catch (InterruptedException again) {
+                LOG.warn("interrupted twice; handlers may still be running");
+            }
             Thread.currentThread().interrupt();
         } finally {
-            threads.shutdownNow();
+            abort();
             ended.countDown();
         }
-        Error error = broken;
-        if (error != null) {
-            throw error;
+    }
+
+    private void dispatch(QueueRecord record) {
+        try {
+            threads.execute(() -> handle(record));
+        } catch (RejectedExecutionException e) {
+            logFailure(record, consumer.release(record, Duration.ZERO));
+            leases.finished(record);
         }
     }
 
     private void handle(QueueRecord record) {
+        active.add(record);
         try {
             handler.handle(record);
-            if (!record.lost() && !record.settled()) {
-                tellOfTrouble(record, consumer.acknowledge(record));
+            if (record.open()) {
+                logFailure(record, consumer.acknowledge(record));
             }
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            failed(record, e);
-        } catch (Exception e) {
+            failed(record, e, leases.stopped());
+        } catch (Exception | Error e) {
             LOG.warn("handler failed record={}", record, e);
-            failed(record, e);
-        } catch (Error e) {
-            leases.done(record); // others get it when its lease is over
-            broken = e;
+            failed(record, e, aborted);
         } finally {
-            free.release();
+            active.remove(record);
+            leases.finished(record);
         }
     }
 
-    /** That it was cut off says nothing against the record: it is no failure. */
-    private void failed(QueueRecord record, Exception e) {
-        if (!record.lost() && !record.settled()) {
-            tellOfTrouble(
-                    record, cutOff ? consumer.release(record, Duration.ZERO) : consumer.retry(record, e.toString()));
+    /** @param shutdown whether the worker's shutdown caused the failure, which then counts as no attempt */
+    private void failed(QueueRecord record, Throwable failure, boolean shutdown) {
+        if (record.open()) {
+            logFailure(
+                    record,
+                    shutdown ? consumer.release(record, Duration.ZERO) : consumer.retry(record, Causes.of(failure)));
         }
     }
 
-    private static void tellOfTrouble(QueueRecord record, CompletableFuture<Void> settled) {
+    private static void logFailure(QueueRecord record, CompletableFuture<Void> settled) {
         Futures.whenDone(settled, (done, failure) -> {
             if (failure != null) {
-                LOG.warn("record not settled, it may come again record={} cause={}", record, failure.toString());
+                LOG.warn("settlement failed, record may be redelivered record={} cause={}", record, failure.toString());
             }
         });
+    }
+
+    void abandon(QueueRecord record) {
+        if (!active.contains(record)) {
+            return;
+        }
+        if (active.size() < activeMax) {
+            LOG.warn("handler has not returned, continuing on another thread record={}", record);
+            leases.finished(record);
+        } else {
+            LOG.error("too many hung handlers, restart this worker record={} hung={}", record, ABANDONED_MAX);
+        }
     }
 
     boolean awaitEnd(Duration timeout) throws InterruptedException {
         if (ended.await(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
             return true;
         }
-        cutOff = true;
-        threads.shutdownNow();
+        abort();
         return false;
     }
 
-    /** Interrupts the handlers, and waits for their end. */
-    private void cutOff() {
+    private void abort() {
         leases.stop();
-        cutOff = true;
+        aborted = true;
         threads.shutdownNow();
-        try {
-            boolean unused = threads.awaitTermination(Long.MAX_VALUE, TimeUnit.NANOSECONDS);
-        } catch (InterruptedException e) {
-            LOG.warn("interrupted twice: handlers may still run");
-        }
     }
 }

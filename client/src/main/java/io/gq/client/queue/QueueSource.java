@@ -17,23 +17,34 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * A queue as a worker has found it.
+ * A worker's identity, and its queue as it was when the worker started.
  *
- * @param worker a name that tells this one from others
- * @param tags that the worker has
- * @param lease how long it has a record
+ * @param types the job types that the worker handles, or empty for all
+ * @param lease the lease duration to assume if a broker does not report one
  */
-record QueueSource(ClientRuntime runtime, String queue, String topic, String worker, Set<String> tags, Duration lease) {
+record QueueSource(
+        ClientRuntime runtime,
+        String queue,
+        String topic,
+        String worker,
+        Set<String> tags,
+        Set<String> types,
+        Duration lease,
+        boolean jobs,
+        boolean priorities) {
 
-    static QueueSource of(ClientRuntime runtime, QueueInfo info, String worker, Set<String> tags) {
+    static QueueSource of(ClientRuntime runtime, QueueInfo info, String worker, Set<String> tags, Set<String> types) {
         runtime.metadata().track(info.getTopic().getName());
         return new QueueSource(
                 runtime,
                 info.getName(),
                 info.getTopic().getName(),
                 worker,
-                Set.copyOf(tags),
-                Duration.ofMillis(info.getLeaseMs()));
+                tags,
+                types,
+                Duration.ofMillis(info.getLeaseMs()),
+                info.getJobs(),
+                info.getPriorities());
     }
 
     /** The brokers that lead partitions, by node. */

@@ -1,35 +1,44 @@
 package io.gq.client.queue;
 
-import io.gq.client.BrokerAddress;
 import io.gq.client.GqException;
 import io.gq.client.internal.ClientRuntime;
 import io.gq.client.internal.ClusterView;
 import io.gq.client.internal.Futures;
+import io.gq.client.internal.LeaderCalls;
+import io.gq.client.internal.Pages;
 import io.gq.client.internal.QueueCalls;
 import io.gq.core.ErrorCode;
-import io.gq.core.QueueLimits;
-import io.gq.core.Rate;
-import io.gq.proto.v1.CreateQueueRequest;
+import io.gq.proto.v1.AlterQueueRequest;
 import io.gq.proto.v1.DeleteQueueRequest;
+import io.gq.proto.v1.PurgeQueueRequest;
 import io.gq.proto.v1.QueueDepthResponse;
 import io.gq.proto.v1.QueueInfo;
-import io.gq.proto.v1.QueuePartitionDepth;
+import io.gq.proto.v1.QueueWorkersRequest;
+import io.gq.proto.v1.QueueWorkersResponse;
+import io.gq.proto.v1.QueuesGrpc;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/** Makes, shows and deletes queues. Safe for use by many threads; calls wait for their answers. */
+/**
+ * Administers queues. Thread-safe. Calls block, for up to 20 seconds per request by default, and throw
+ * {@link GqException}: UNKNOWN_QUEUE if the named queue does not exist, and UNSUPPORTED_VERSION if they alter, pause,
+ * resume or purge a queue or access its dead letters below feature level 3.
+ */
 public final class Queues {
+
+    private static final Duration COPY_WAIT = Duration.ofSeconds(2);
 
     private final ClientRuntime runtime;
     private final QueueCalls calls;
     private final Duration timeout;
 
-    /** For {@link io.gq.client.GqClient#queues()}. */
+    /** For internal use; call {@link io.gq.client.GqClient#queues()} instead. */
     public Queues(ClientRuntime runtime) {
         this(runtime, Duration.ofSeconds(20));
     }
@@ -40,140 +49,200 @@ public final class Queues {
         this.timeout = timeout;
     }
 
-    /** The same, with another limit for each call. */
+    /** Returns a view with a different timeout. */
     public Queues within(Duration limit) {
         return new Queues(runtime, limit);
     }
 
     /**
-     * Makes a queue. What is written after this returns is in it.
+     * Creates a queue over an existing topic. The queue receives every record that is written after this returns.
      *
-     * @throws GqException UNKNOWN_TOPIC, QUEUE_EXISTS, INVALID_REQUEST
+     * @throws GqException UNKNOWN_TOPIC, QUEUE_EXISTS or INVALID_REQUEST
      */
     public QueueDescription create(NewQueue queue) {
-        QueueInfo made = calls.create(
-                        CreateQueueRequest.newBuilder()
-                                .setName(queue.name())
-                                .setTopic(queue.topic())
-                                .setFromStart(queue.fromStart())
-                                .setLeaseMs(queue.lease().toMillis())
-                                .setAttemptsMax(queue.attemptsMax())
-                                .setRetryFirstMs(queue.retryFirst().toMillis())
-                                .setRetryMaxMs(queue.retryMax().toMillis())
-                                .setDeadLetterTopic(queue.deadLetterTopic())
-                                .setByKey(queue.byKey())
-                                .setPriorities(queue.priorities())
-                                .addAllRetryMs(queue.retries().stream()
-                                        .map(Duration::toMillis)
-                                        .toList())
-                                .setHoldMs(queue.hold().toMillis())
-                                .setJobs(queue.jobs())
-                                .setRunningMax(queue.limits().running())
-                                .setRate(queue.limits().rate().toString())
-                                .setKeyRunningMax(queue.limits().keyRunning())
-                                .setKeyRate(queue.limits().keyRate().toString())
-                                .build(),
-                        timeout)
-                .getQueue();
-        var unused = depth(queue.name(), made.getPartitions()); // each partition's leader has begun it
-        return description(made);
+        QueueInfo created =
+                calls.create(QueueMessages.request(queue).build(), timeout).getQueue();
+        // A 0.2.0 broker responds before the partitions have opened the queue.
+        var unused = depths(queue.name(), created.getPartitions());
+        return QueueMessages.description(created);
     }
 
-    /** @throws GqException UNKNOWN_QUEUE */
+    /**
+     * Creates a queue, and its topic if that does not exist. A rejected queue leaves no topic behind.
+     *
+     * @param partitions the partition count of a new topic, or 0 for the cluster default
+     * @throws GqException QUEUE_EXISTS, INVALID_REQUEST, or TOPIC_EXISTS if a job queue's topic lacks deduplication
+     */
+    public QueueDescription createWithTopic(NewQueue queue, int partitions) {
+        new QueueTopics(runtime, timeout).ensure(queue, partitions);
+        return create(queue);
+    }
+
+    /** Changes a queue's settings without affecting its records. Running workers need no restart. */
+    public QueueDescription alter(String name, QueueChanges changes) {
+        AlterQueueRequest request = changes.request(name);
+        QueueDescription before = describe(name);
+        if (request.getJobs() && !before.topic().equals(name)) {
+            throw new GqException(
+                    ErrorCode.INVALID_REQUEST,
+                    "A job queue must have the same name as its topic, but " + name + " reads " + before.topic() + ".");
+        }
+        QueueDescription altered = alter(request, "Altering a queue");
+        if (request.getJobs()) {
+            new QueueTopics(runtime, timeout).enableJobs(name);
+        }
+        return altered;
+    }
+
+    /** Suspends delivery. Producers can still write, and workers finish the records that they hold. */
+    public QueueDescription pause(String name) {
+        return alter(
+                AlterQueueRequest.newBuilder().setName(name).setPaused(true).build(), "Pausing a queue");
+    }
+
+    /** Resumes delivery. */
+    public QueueDescription resume(String name) {
+        return alter(
+                AlterQueueRequest.newBuilder().setName(name).setPaused(false).build(), "Resuming a queue");
+    }
+
+    private QueueDescription alter(AlterQueueRequest request, String operation) {
+        calls.requireLevel3(operation, timeout);
+        return QueueMessages.description(calls.alter(request, timeout));
+    }
+
+    /**
+     * Removes the records that are ready or in retry backoff, and a job queue's delayed jobs. Purged jobs become
+     * cancelled. Leased records, dead letters and the topic's contents are kept.
+     *
+     * @return the number of records removed
+     */
+    public long purge(String name) {
+        QueueDescription queue = describe(name);
+        calls.requireLevel3("Purging a queue", timeout);
+        long purged = 0;
+        for (int partition = 0; partition < queue.partitions(); partition++) {
+            PurgeQueueRequest request = PurgeQueueRequest.newBuilder()
+                    .setQueue(name)
+                    .setPartition(partition)
+                    .build();
+            purged += leaders(queue)
+                    .slow(partition, QueuesGrpc.getPurgeMethod(), request)
+                    .getPurged();
+        }
+        return purged;
+    }
+
+    /** Deletes a queue and the status of its records. Its topic and dead-letter topic are kept. */
     public void delete(String name) {
         var unused = calls.delete(DeleteQueueRequest.newBuilder().setName(name).build(), timeout);
     }
 
-    /** All queues, by name. */
+    /** Returns all queues, sorted by name. */
     public List<QueueDescription> list() {
-        return calls.list(timeout).getQueuesList().stream()
-                .map(Queues::description)
-                .toList();
+        return calls.all(timeout).map(QueueMessages::description).toList();
     }
 
-    /** @throws GqException UNKNOWN_QUEUE */
+    /** Returns a queue's settings. */
     public QueueDescription describe(String name) {
-        return description(calls.find(name, timeout));
+        return QueueMessages.description(calls.find(name, timeout));
     }
 
-    /**
-     * How a queue stands, over all partitions.
-     *
-     * @throws GqException UNKNOWN_QUEUE
-     */
+    /** Returns a queue's settings, or nothing if the responding broker does not know the queue. */
+    public Optional<QueueDescription> find(String name) {
+        return calls.lookup(name, timeout).map(QueueMessages::description);
+    }
+
+    /** Returns access to a queue's dead letters, after a short wait for any that are still being written. */
+    public DeadLetters deadLetters(String name) {
+        QueueDescription queue = describe(name);
+        calls.requireLevel3("Managing dead letters in the broker", timeout);
+        var unused = calls.pollUntil(COPY_WAIT, () -> depth(name), depth -> depth.dead() == 0);
+        return new DeadLetters(runtime, queue, leaders(queue), null);
+    }
+
+    /** Returns a queue's workers, sorted by name. Requires brokers of version 0.3.0 or later. */
+    public List<WorkerDescription> workers(String name) {
+        LeaderCalls leaders = leaders(describe(name));
+        return new Pages<WorkerDescription, String>("", after -> {
+                    List<QueueWorkersResponse> responses = leaders.all(
+                            QueuesGrpc.getWorkersMethod(),
+                            QueueWorkersRequest.newBuilder()
+                                    .setQueue(name)
+                                    .setAfter(after)
+                                    .build(),
+                            QueueWorkersResponse::getPartitionsList);
+                    TreeMap<String, WorkerDescription> workers = new TreeMap<>();
+                    responses.stream()
+                            .flatMap(response -> response.getWorkersList().stream())
+                            .map(QueueMessages::worker)
+                            .forEach(worker -> workers.merge(worker.name(), worker, WorkerDescription::merge));
+                    // The merged page is complete only up to the earliest point at which a broker's page ended.
+                    String last = responses.stream()
+                            .filter(QueueWorkersResponse::getMore)
+                            .map(response -> response.getWorkers(response.getWorkersCount() - 1)
+                                    .getName())
+                            .min(Comparator.naturalOrder())
+                            .orElse(null);
+                    return new Pages.Page<>(
+                            List.copyOf((last == null ? workers : workers.headMap(last, true)).values()), last);
+                })
+                .stream().toList();
+    }
+
+    /** Returns true if all of these queues are {@linkplain QueueDepth#drained() drained}. */
+    public boolean drained(Collection<String> names) {
+        // Partitions are read at different moments, so one pass can miss a record that a finishing handler has written.
+        List<QueueDepth> first = names.stream().map(this::depth).toList();
+        if (!first.stream().allMatch(QueueDepth::drained)) {
+            return false;
+        }
+        QueueDepth second = QueueDepth.sum(names.stream().map(this::depth).toList());
+        return second.drained()
+                && second.acknowledged() == QueueDepth.sum(first).acknowledged();
+    }
+
+    /** Returns a queue's record counts, summed over its partitions. */
     public QueueDepth depth(String name) {
         return QueueDepth.sum(partitionDepths(name).values());
     }
 
-    /** The same for each partition. */
+    /** Returns a queue's record counts for each partition. */
     public SortedMap<Integer, QueueDepth> partitionDepths(String name) {
-        return depth(name, calls.find(name, timeout).getPartitions());
+        return depths(name, calls.find(name, timeout).getPartitions());
     }
 
-    private static QueueDescription description(QueueInfo queue) {
-        return new QueueDescription(
-                queue.getName(),
-                queue.getTopic().getName(),
-                queue.getPartitions(),
-                Duration.ofMillis(queue.getLeaseMs()),
-                queue.getAttemptsMax(),
-                Duration.ofMillis(queue.getRetryFirstMs()),
-                Duration.ofMillis(queue.getRetryMaxMs()),
-                queue.getDeadLetterTopic(),
-                queue.getByKey(),
-                queue.getPriorities(),
-                queue.getRetryMsList().stream().map(Duration::ofMillis).toList(),
-                Duration.ofMillis(queue.getHoldMs()),
-                queue.getJobs(),
-                new QueueLimits(
-                        queue.getRunningMax(),
-                        Rate.of(queue.getRate()),
-                        queue.getKeyRunningMax(),
-                        Rate.of(queue.getKeyRate())));
+    private LeaderCalls leaders(QueueDescription queue) {
+        return new LeaderCalls(runtime, queue.topic(), timeout);
     }
 
-    /** Asks the brokers until every partition was told of. */
-    private SortedMap<Integer, QueueDepth> depth(String name, int partitions) {
+    private SortedMap<Integer, QueueDepth> depths(String name, int partitions) {
         return runtime.retry(timeout, anyFailure -> true, () -> {
             SortedMap<Integer, QueueDepth> depths = new TreeMap<>();
-            GqException trouble = new GqException(
+            GqException failure = new GqException(
                     ErrorCode.LEADER_NOT_AVAILABLE, "queue " + name + ": not all of its partitions have a leader");
-            for (CompletableFuture<QueueDepthResponse> answer : askAll(name)) {
+            for (CompletableFuture<QueueDepthResponse> response : requestDepths(name)) {
                 try {
-                    Futures.join(answer, "depth of queue " + name)
+                    Futures.join(response, "depth of queue " + name)
                             .getPartitionsList()
-                            .forEach(depth -> depths.put(depth.getPartition(), depth(depth)));
+                            .forEach(depth -> depths.put(depth.getPartition(), QueueMessages.depth(depth)));
                 } catch (GqException e) {
-                    trouble = e;
+                    failure = e;
                 }
             }
             if (depths.size() >= partitions) {
                 return depths;
             }
-            throw trouble;
+            throw failure;
         });
     }
 
-    private List<CompletableFuture<QueueDepthResponse>> askAll(String name) {
+    private List<CompletableFuture<QueueDepthResponse>> requestDepths(String name) {
         ClusterView view = runtime.metadata().view();
-        List<CompletableFuture<QueueDepthResponse>> answers = new ArrayList<>();
-        for (Map.Entry<Integer, BrokerAddress> broker : view.brokers().entrySet()) {
-            if (view.alive().contains(broker.getKey())) {
-                answers.add(
-                        calls.depth(broker.getValue(), name, runtime.config().requestTimeout()));
-            }
-        }
-        return answers;
-    }
-
-    private static QueueDepth depth(QueuePartitionDepth depth) {
-        return new QueueDepth(
-                depth.getReady(),
-                depth.getLeased(),
-                depth.getWaiting(),
-                depth.getDead(),
-                depth.getAcknowledged(),
-                depth.getBuried(),
-                Duration.ofMillis(depth.getOldestMs()));
+        return view.brokers().entrySet().stream()
+                .filter(broker -> view.alive().contains(broker.getKey()))
+                .map(broker ->
+                        calls.depth(broker.getValue(), name, runtime.config().requestTimeout()))
+                .toList();
     }
 }

@@ -3,6 +3,7 @@ package io.gq.client.queue;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.gq.client.BrokerAddress;
 import io.gq.client.GqException;
+import io.gq.client.internal.Causes;
 import io.gq.client.internal.Errors;
 import io.gq.client.internal.Futures;
 import io.gq.client.internal.QueueCalls;
@@ -26,16 +27,16 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the leaders what became of records. One call is under way to each broker; what comes meanwhile goes into the next one. What fails for a
- * moment is told again while the lease may last. Safe for use by many threads.
+ * Sends settlements to the partition leaders. One request is in flight to each broker, and settlements submitted
+ * meanwhile share the next one. Transient failures are retried for the duration of the lease. Thread-safe.
  */
 final class Settlements {
 
-    /** A broker takes no more that failed in one piece. */
+    /** The largest range of failed records that a broker accepts. */
     private static final int RANGE_MAX = 500;
-    /** Of the texts in one call: a broker refuses calls that are too large. The last one may go beyond it. */
+    /** Keeps a request below the broker's size limit. The last text may exceed it. */
     private static final int TEXTS_MAX = 256 << 10;
-    /** Brokers keep no more of a text. */
+    /** The length at which brokers truncate a cause. */
     private static final int CAUSE_MAX = 500;
 
     private static final int RESULT_MAX = 4_000;
@@ -45,7 +46,7 @@ final class Settlements {
     private final Retry retry;
 
     @GuardedBy("this")
-    private final List<Told> waiting = new ArrayList<>();
+    private final List<Pending> waiting = new ArrayList<>();
 
     @GuardedBy("this")
     private final Set<BrokerAddress> busy = new HashSet<>();
@@ -53,12 +54,12 @@ final class Settlements {
     @GuardedBy("this")
     private boolean sending;
 
-    /** Told by the application and not answered. */
+    /** The number of settlements without a final response. */
     @GuardedBy("this")
     private int open;
 
-    /** Offsets of one partition that have the same fate. */
-    private static final class Told {
+    /** Offsets of one partition with the same outcome. */
+    private static final class Pending {
         final SettlementKind kind;
         final int partition;
         final long from;
@@ -68,10 +69,17 @@ final class Settlements {
         final String cause;
         final long deadline;
         final List<CompletableFuture<Void>> done = new ArrayList<>();
-        /** Failed, and not to be told again before the next retry. */
-        boolean rests;
+        /** Whether it failed and waits for the next retry. */
+        boolean backingOff;
 
-        Told(SettlementKind kind, int partition, long offset, long token, long delayMs, String cause, long deadline) {
+        Pending(
+                SettlementKind kind,
+                int partition,
+                long offset,
+                long token,
+                long delayMs,
+                String cause,
+                long deadline) {
             this.kind = kind;
             this.partition = partition;
             this.from = offset;
@@ -82,8 +90,8 @@ final class Settlements {
             this.deadline = deadline;
         }
 
-        boolean goesOn(Told next) {
-            return !rests
+        boolean continuedBy(Pending next) {
+            return !backingOff
                     && next.kind == kind
                     && next.partition == partition
                     && next.from == to
@@ -126,31 +134,48 @@ final class Settlements {
         this.retry = new Retry(source.runtime().loop(), source.runtime().newBackoff(), this::sendAll);
     }
 
-    /** @return fails with {@link GqException}: LEASE_LOST if others may have the record */
-    CompletableFuture<Void> tell(
-            SettlementKind kind, int partition, long offset, long token, Duration delay, String cause) {
+    /** Returns a future that fails with LEASE_LOST if the worker no longer holds the record. */
+    CompletableFuture<Void> submit(SettlementKind kind, QueueRecord record, Duration delay, String cause) {
+        return submit(
+                kind,
+                record.record().partition(),
+                record.record().offset(),
+                record.token(),
+                delay,
+                cause,
+                record.lease().duration);
+    }
+
+    /** Submits a settlement whose failure is harmless, because the expiry of the lease redelivers the record. */
+    void submitQuietly(SettlementKind kind, int partition, long offset, long token, String cause) {
+        var unused = submit(kind, partition, offset, token, Duration.ZERO, cause, source.lease());
+    }
+
+    private CompletableFuture<Void> submit(
+            SettlementKind kind, int partition, long offset, long token, Duration delay, String cause, Duration lease) {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        long deadline = source.now() + source.lease().toNanos();
-        int kept = kind == SettlementKind.SETTLEMENT_KIND_ACKNOWLEDGE ? RESULT_MAX : CAUSE_MAX;
-        String text = cause.length() <= kept ? cause : cause.substring(0, kept);
-        Told told = new Told(kind, partition, offset, token, delay.toMillis(), text, deadline);
+        long deadline = source.now() + lease.toNanos();
+        String text = kind == SettlementKind.SETTLEMENT_KIND_ACKNOWLEDGE
+                ? Causes.truncate(cause, RESULT_MAX)
+                : Causes.abbreviate(cause, CAUSE_MAX);
+        Pending pending = new Pending(kind, partition, offset, token, delay.toMillis(), text, deadline);
         synchronized (this) {
             open++;
-            Told last = waiting.isEmpty() ? null : waiting.get(waiting.size() - 1);
-            if (last != null && last.goesOn(told)) {
-                last.to = told.to;
+            Pending last = waiting.isEmpty() ? null : waiting.get(waiting.size() - 1);
+            if (last != null && last.continuedBy(pending)) {
+                last.to = pending.to;
                 last.done.add(done);
             } else {
-                told.done.add(done);
-                waiting.add(told);
+                pending.done.add(done);
+                waiting.add(pending);
             }
         }
-        Futures.whenDone(done, (answered, failure) -> answered());
+        Futures.whenDone(done, (responded, failure) -> responded());
         sendSoon();
         return done;
     }
 
-    /** What is told meanwhile goes along. */
+    /** Defers sending to the loop, so that settlements submitted meanwhile share the request. */
     private void sendSoon() {
         synchronized (this) {
             if (sending) {
@@ -161,12 +186,12 @@ final class Settlements {
         source.runtime().loop().execute(this::send);
     }
 
-    private synchronized void answered() {
+    private synchronized void responded() {
         open--;
         notifyAll();
     }
 
-    /** Waits until all that was told before is answered, for at most so long. */
+    /** Waits until every settlement has a response or the timeout expires. */
     synchronized void await(Duration timeout) throws InterruptedException {
         long deadline = source.now() + timeout.toNanos();
         while (open > 0 && deadline - source.now() > 0) {
@@ -176,32 +201,32 @@ final class Settlements {
 
     private void sendAll() {
         synchronized (this) {
-            waiting.forEach(told -> told.rests = false);
+            waiting.forEach(pending -> pending.backingOff = false);
         }
         send();
     }
 
     private void send() {
-        Map<BrokerAddress, List<Told>> byBroker = new HashMap<>();
+        Map<BrokerAddress, List<Pending>> byBroker = new HashMap<>();
         Map<BrokerAddress, Integer> texts = new HashMap<>();
-        List<Told> late = new ArrayList<>();
-        boolean homeless = false;
+        List<Pending> late = new ArrayList<>();
+        boolean leaderless = false;
         synchronized (this) {
             sending = false;
-            List<Told> left = new ArrayList<>();
-            for (Told told : waiting) {
-                BrokerAddress leader = source.leader(told.partition).orElse(null);
-                if (leader == null && told.deadline - source.now() <= 0) {
-                    late.add(told);
+            List<Pending> left = new ArrayList<>();
+            for (Pending pending : waiting) {
+                BrokerAddress leader = source.leader(pending.partition).orElse(null);
+                if (leader == null && pending.deadline - source.now() <= 0) {
+                    late.add(pending);
                 } else if (leader == null
-                        || told.rests
+                        || pending.backingOff
                         || busy.contains(leader)
                         || texts.getOrDefault(leader, 0) >= TEXTS_MAX) {
-                    homeless |= leader == null;
-                    left.add(told);
+                    leaderless |= leader == null;
+                    left.add(pending);
                 } else {
-                    byBroker.computeIfAbsent(leader, l -> new ArrayList<>()).add(told);
-                    texts.merge(leader, told.cause.length(), Integer::sum);
+                    byBroker.computeIfAbsent(leader, l -> new ArrayList<>()).add(pending);
+                    texts.merge(leader, pending.cause.length(), Integer::sum);
                 }
             }
             waiting.clear();
@@ -209,56 +234,60 @@ final class Settlements {
             busy.addAll(byBroker.keySet());
         }
         byBroker.forEach(this::send);
-        late.forEach(told -> told.complete(
+        late.forEach(pending -> pending.complete(
                 new GqException(
                         ErrorCode.LEADER_NOT_AVAILABLE,
-                        source.topic() + "-" + told.partition + ": no leader is known, and the lease is over"),
+                        source.topic() + "-" + pending.partition + ": no leader is known, and the lease has expired"),
                 List.of()));
-        if (homeless) {
-            again();
+        if (leaderless) {
+            backOff();
         }
     }
 
-    private void again() {
+    private void backOff() {
         source.runtime().metadata().requestRefresh();
         retry.later();
     }
 
-    private void send(BrokerAddress leader, List<Told> told) {
+    private void send(BrokerAddress leader, List<Pending> pending) {
         SettleRequest.Builder request = SettleRequest.newBuilder().setQueue(source.queue());
-        told.forEach(one -> request.addSettlements(one.toProto()));
+        pending.forEach(one -> request.addSettlements(one.toProto()));
         Futures.whenDone(
                 calls.settle(leader, request.build(), source.runtime().config().requestTimeout()),
-                (answer, failure) -> source.runtime().loop().execute(() -> answered(leader, told, answer, failure)));
+                (response, failure) ->
+                        source.runtime().loop().execute(() -> responded(leader, pending, response, failure)));
     }
 
-    private static List<LostRecords> lost(SettleResponse answer, int settlement) {
-        return answer.getLostList().stream()
+    private static List<LostRecords> lost(SettleResponse response, int settlement) {
+        return response.getLostList().stream()
                 .filter(one -> one.getSettlement() == settlement)
                 .toList();
     }
 
-    private void answered(
-            BrokerAddress leader, List<Told> told, @Nullable SettleResponse answer, @Nullable Throwable failure) {
-        List<Told> repeated = new ArrayList<>();
-        for (int i = 0; i < told.size(); i++) {
-            Told one = told.get(i);
+    private void responded(
+            BrokerAddress leader,
+            List<Pending> pending,
+            @Nullable SettleResponse response,
+            @Nullable Throwable failure) {
+        List<Pending> repeated = new ArrayList<>();
+        for (int i = 0; i < pending.size(); i++) {
+            Pending one = pending.get(i);
             GqException reason = failure == null ? null : Errors.fromCall("settle", failure);
-            if (answer != null && i < answer.getErrorsCount()) {
-                Error error = answer.getErrors(i);
+            if (response != null && i < response.getErrorsCount()) {
+                Error error = response.getErrors(i);
                 reason = error.getName().isEmpty() ? null : Errors.fromWire(error);
             }
-            boolean passes = reason != null
+            boolean retriable = reason != null
                     && (reason.retriable()
                             || reason.outcomeUnknown()
                             || reason.code() == ErrorCode.BROKER_UNAVAILABLE
                             || reason.code() == ErrorCode.UNKNOWN_QUEUE) // by a broker that has just started
                     && one.deadline - source.now() > 0;
-            if (passes) {
-                one.rests = true;
+            if (retriable) {
+                one.backingOff = true;
                 repeated.add(one);
             } else {
-                one.complete(reason, answer == null ? List.of() : lost(answer, i));
+                one.complete(reason, response == null ? List.of() : lost(response, i));
             }
         }
         synchronized (this) {
@@ -268,7 +297,7 @@ final class Settlements {
         if (repeated.isEmpty()) {
             retry.succeeded();
         } else {
-            again();
+            backOff();
         }
         send();
     }

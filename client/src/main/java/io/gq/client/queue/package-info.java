@@ -1,4 +1,4 @@
-/** Queues: each record is given to one worker at a time, until one of them has settled it. */
+/** Work queues: each record is leased to one worker at a time until it is acknowledged or dead-lettered. */
 @NullMarked
 package io.gq.client.queue;
 

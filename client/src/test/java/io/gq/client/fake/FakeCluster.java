@@ -40,6 +40,7 @@ public final class FakeCluster implements AutoCloseable {
     private final Map<String, FakeTopic> topics = new TreeMap<>();
     private BiFunction<FakeBroker, TopicPartition, Trouble> troubles = (broker, tp) -> Trouble.NONE;
     final Map<String, QueueInfo> queues = new ConcurrentHashMap<>();
+    private final FakeLeases leases = new FakeLeases();
     private int answersToLose;
     private long nextProducerId = 1000;
     private int producerIds;
@@ -64,6 +65,10 @@ public final class FakeCluster implements AutoCloseable {
     /** The broker knows no call that came after the first release. */
     public synchronized void older(int node) {
         older = node;
+    }
+
+    public FakeLeases leases() {
+        return leases;
     }
 
     public String clusterId() {

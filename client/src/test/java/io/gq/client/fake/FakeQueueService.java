@@ -6,6 +6,8 @@ import io.gq.proto.v1.CreateQueueRequest;
 import io.gq.proto.v1.CreateQueueResponse;
 import io.gq.proto.v1.DeleteQueueRequest;
 import io.gq.proto.v1.DeleteQueueResponse;
+import io.gq.proto.v1.LeaseRequest;
+import io.gq.proto.v1.LeaseResponse;
 import io.gq.proto.v1.ListQueuesRequest;
 import io.gq.proto.v1.ListQueuesResponse;
 import io.gq.proto.v1.QueueDepthRequest;
@@ -13,10 +15,12 @@ import io.gq.proto.v1.QueueDepthResponse;
 import io.gq.proto.v1.QueueInfo;
 import io.gq.proto.v1.QueuePartitionDepth;
 import io.gq.proto.v1.QueuesGrpc;
+import io.gq.proto.v1.SettleRequest;
+import io.gq.proto.v1.SettleResponse;
 import io.gq.proto.v1.TopicRef;
 import io.grpc.stub.StreamObserver;
 
-/** Queues of one partition that hold nothing. */
+/** Queues with one partition, whose records come from {@link FakeLeases}. */
 final class FakeQueueService extends QueuesGrpc.QueuesImplBase {
 
     private final FakeCluster cluster;
@@ -35,6 +39,9 @@ final class FakeQueueService extends QueuesGrpc.QueuesImplBase {
                     .setName(q.getName())
                     .setTopic(TopicRef.newBuilder().setName(q.getTopic()))
                     .setPartitions(1)
+                    .setLeaseMs(q.getLeaseMs())
+                    .setJobs(q.getJobs())
+                    .setPriorities(q.getPriorities())
                     .build();
             if (cluster.queues.putIfAbsent(q.getName(), queue) != null) {
                 throw new BrokerException(ErrorCode.QUEUE_EXISTS, "queue: " + q.getName());
@@ -74,5 +81,15 @@ final class FakeQueueService extends QueuesGrpc.QueuesImplBase {
                 () -> QueueDepthResponse.newBuilder()
                         .addPartitions(QueuePartitionDepth.getDefaultInstance())
                         .build());
+    }
+
+    @Override
+    public void lease(LeaseRequest q, StreamObserver<LeaseResponse> out) {
+        cluster.leases().lease(q, out);
+    }
+
+    @Override
+    public void settle(SettleRequest q, StreamObserver<SettleResponse> out) {
+        cluster.leases().settle(q, out);
     }
 }

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-class AheadTest {
+class PrefetchSizeTest {
 
-    private final Ahead ahead = new Ahead(0, 0);
+    private final PrefetchSize size = new PrefetchSize(PrefetchSize.ADAPTIVE, 0);
     private long nowMs;
 
     /** Takes as many as are ready every so often. */
@@ -15,19 +15,19 @@ class AheadTest {
         for (long end = nowMs + forMs; nowMs < end; nowMs += everyMs) {
             int ready = records();
             for (int i = 0; i < Math.min(most, ready); i++) {
-                ahead.took();
+                size.took();
             }
         }
     }
 
     private int records() {
-        return ahead.records(TimeUnit.MILLISECONDS.toNanos(nowMs));
+        return size.records(TimeUnit.MILLISECONDS.toNanos(nowMs), false);
     }
 
     @Test
-    void shouldKeepWhatAWorkerTakesInASecond() {
+    void shouldKeepWhatAWorkerTakesInHalfASecond() {
         take(100, 100, 3_000);
-        assertThat(records()).isBetween(900, 1_100);
+        assertThat(records()).isBetween(450, 550);
     }
 
     @Test
@@ -39,9 +39,11 @@ class AheadTest {
     }
 
     @Test
-    void shouldKeepWhatItIsTold() {
-        Ahead told = new Ahead(7, 0);
-        told.took();
-        assertThat(told.records(TimeUnit.MINUTES.toNanos(1))).isEqualTo(7);
+    void shouldKeepAConfiguredSizeUntilItProvesTooLarge() {
+        PrefetchSize fixed = new PrefetchSize(7, 0);
+        fixed.took();
+        assertThat(fixed.records(0, false)).isEqualTo(7);
+        fixed.tooLarge();
+        assertThat(fixed.records(0, false)).isOne();
     }
 }

@@ -1,0 +1,106 @@
+package io.gq.client.queue;
+
+import io.gq.client.consumer.ConsumedRecord;
+import io.gq.core.BrokerException;
+import io.gq.core.TopicPartition;
+import io.gq.core.record.BrokerHeaders;
+import io.gq.core.record.Record;
+import io.gq.core.record.RecordBatch;
+import io.gq.core.record.RecordBatches;
+import io.gq.proto.v1.LeaseResponse;
+import io.gq.proto.v1.LeasedRecords;
+import io.gq.proto.v1.SettlementKind;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Extracts the records from lease responses, and settles the leased offsets that yield no record. */
+final class LeaseDecoder {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LeaseDecoder.class);
+
+    private final QueueSource source;
+    private final Settlements settlements;
+
+    /** A batch that is decompressed once for all the ranges leased from it. */
+    private record Unpacked(RecordBatch batch, List<Record> records) {}
+
+    LeaseDecoder(QueueSource source, Settlements settlements) {
+        this.source = source;
+        this.settlements = settlements;
+    }
+
+    List<QueueRecord> records(LeaseResponse response, long requestedAt) {
+        long now = source.now();
+        List<QueueRecord> records = new ArrayList<>();
+        IdentityHashMap<LeasedRecords, List<Unpacked>> unpacked = new IdentityHashMap<>();
+        for (LeasedRecords leased : response.getRecordsList()) {
+            TopicPartition partition = new TopicPartition(source.topic(), leased.getPartition());
+            Duration duration = leased.getLeaseMs() == 0 ? source.lease() : Duration.ofMillis(leased.getLeaseMs());
+            long next = leased.getFromOffset();
+            long seen = next;
+            try {
+                for (Unpacked batch : unpacked.computeIfAbsent(holder(response, leased), LeaseDecoder::unpack)) {
+                    for (Record record : batch.records()) {
+                        if (record.offset() >= next && record.offset() < leased.getToOffset()) {
+                            settle(SettlementKind.SETTLEMENT_KIND_ACKNOWLEDGE, leased, next, record.offset(), "");
+                            next = record.offset() + 1;
+                            ConsumedRecord consumed = new ConsumedRecord(partition, record);
+                            Lease lease =
+                                    new Lease(leased.getToken(), duration, leased.getIsolation(), requestedAt, now);
+                            records.add(new QueueRecord(consumed, lease, leased.getAttempts(), priority(consumed)));
+                        }
+                    }
+                    seen = Math.min(batch.batch().nextOffset(), leased.getToOffset());
+                }
+                settle(SettlementKind.SETTLEMENT_KIND_ACKNOWLEDGE, leased, next, seen, "");
+                settle(SettlementKind.SETTLEMENT_KIND_RELEASE, leased, Math.max(next, seen), leased.getToOffset(), "");
+            } catch (BrokerException e) {
+                LOG.warn("corrupt batch partition={} offset={} reason={}", leased.getPartition(), next, e.getMessage());
+                settle(
+                        SettlementKind.SETTLEMENT_KIND_RETRY,
+                        leased,
+                        next,
+                        leased.getToOffset(),
+                        "corrupted in transit");
+            }
+        }
+        return records;
+    }
+
+    private int priority(ConsumedRecord record) {
+        if (!source.priorities()) {
+            return 0;
+        }
+        String text = record.header(BrokerHeaders.PRIORITY).orElse("");
+        return text.length() == 1 ? Math.max(0, Character.digit(text.charAt(0), 10)) : 0;
+    }
+
+    /** Returns the element of the response that carries the batches of a range. */
+    private static LeasedRecords holder(LeaseResponse response, LeasedRecords leased) {
+        int of = leased.getBatchesOf();
+        return of > 0 && of <= response.getRecordsCount() ? response.getRecords(of - 1) : leased;
+    }
+
+    private static List<Unpacked> unpack(LeasedRecords holder) {
+        List<Unpacked> batches = new ArrayList<>();
+        for (RecordBatch batch : RecordBatches.in(holder.getBatches().asReadOnlyByteBuffer())) {
+            batch.validate(Integer.MAX_VALUE);
+            List<Record> records = new ArrayList<>();
+            if (!batch.control()) {
+                batch.records().forEach(records::add);
+            }
+            batches.add(new Unpacked(batch, records));
+        }
+        return batches;
+    }
+
+    private void settle(SettlementKind kind, LeasedRecords leased, long from, long to, String cause) {
+        for (long offset = from; offset < to; offset++) {
+            settlements.submitQuietly(kind, leased.getPartition(), offset, leased.getToken(), cause);
+        }
+    }
+}
