@@ -11,10 +11,14 @@ import io.gq.cli.group.DeleteGroupCommand;
 import io.gq.cli.group.DescribeGroupCommand;
 import io.gq.cli.group.ListGroupsCommand;
 import io.gq.cli.group.ResetOffsetsCommand;
+import io.gq.cli.queue.AlterQueueCommand;
 import io.gq.cli.queue.CreateQueueCommand;
 import io.gq.cli.queue.DeleteQueueCommand;
 import io.gq.cli.queue.DescribeQueueCommand;
 import io.gq.cli.queue.ListQueuesCommand;
+import io.gq.cli.queue.PauseQueueCommand;
+import io.gq.cli.queue.PurgeQueueCommand;
+import io.gq.cli.queue.ResumeQueueCommand;
 import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.Commands;
 import io.gq.cli.support.Terminal;
@@ -75,6 +79,10 @@ public final class GqAdmin {
                 .addSubcommand(new CreateQueueCommand(terminal))
                 .addSubcommand(new ListQueuesCommand(terminal))
                 .addSubcommand(new DescribeQueueCommand(terminal))
+                .addSubcommand(new AlterQueueCommand(terminal))
+                .addSubcommand(new PauseQueueCommand(terminal))
+                .addSubcommand(new ResumeQueueCommand(terminal))
+                .addSubcommand(new PurgeQueueCommand(terminal))
                 .addSubcommand(new DeleteQueueCommand(terminal))
                 .addSubcommand(new FinalizeUpgradeCommand(terminal))
                 .addSubcommand(new GenerateCompletion());

@@ -1,16 +1,17 @@
 package io.gq.cli.jobs;
 
 import io.gq.cli.support.ClientCommand;
+import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
 import io.gq.cli.support.Terminal;
 import io.gq.client.GqClient;
+import io.gq.client.jobs.JobQueue;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code gq jobs cancel}. */
@@ -18,14 +19,18 @@ import picocli.CommandLine.Parameters;
         name = "cancel",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        description = "Cancels jobs; one that runs is interrupted within a third of the queue's lease (10 s).")
+        description = {
+            "Cancel jobs.",
+            "A running job is interrupted within a third of the queue's lease, by default 10s."
+        })
+@CommandHelp(examples = {"gq jobs cancel mail-1", "gq jobs cancel invoice-7 --key customer-42"})
 final class CancelJobCommand extends ClientCommand {
 
-    @Parameters(arity = "1..*", paramLabel = "ID", description = "Of a job.")
+    @Parameters(arity = "1..*", paramLabel = "ID", description = "Ids of the jobs.")
     List<String> ids = List.of();
 
-    @Option(names = "--queue", paramLabel = "QUEUE", description = "Default: jobs.")
-    String queue = JobsCommand.QUEUE_DEFAULT;
+    @Mixin
+    JobSelection selection = new JobSelection();
 
     CancelJobCommand(Terminal terminal) {
         super(terminal);
@@ -33,19 +38,15 @@ final class CancelJobCommand extends ClientCommand {
 
     @Override
     protected int run(GqClient client, Duration limit) {
-        List<String> cancelled = new ArrayList<>();
-        List<String> not = new ArrayList<>();
-        for (String id : ids) {
-            (client.jobs(queue).within(limit).cancel(id) ? cancelled : not).add(id);
-        }
+        JobQueue jobs = client.jobs(selection.queue).within(limit);
+        Map<Boolean, List<String>> outcome = selection.change(jobs, ids, id -> jobs.cancel(id, selection.key));
+        List<String> changed = outcome.get(true);
+        List<String> skipped = outcome.get(false);
         Map<String, Object> json = new LinkedHashMap<>();
-        json.put("queue", queue);
-        json.put("cancelled", cancelled);
-        json.put("not_cancelled", not);
-        done(
-                json,
-                "cancelled: " + cancelled.size()
-                        + (not.isEmpty() ? "" : "; ended or unknown: " + String.join(", ", not)));
-        return not.isEmpty() ? ExitCodes.OK : ExitCodes.NOT_FOUND;
+        json.put("queue", selection.queue);
+        json.put("cancelled", changed);
+        json.put("not_cancelled", skipped);
+        done(json, "cancelled: " + changed.size() + JobSelection.skipped("ended or unknown", skipped));
+        return skipped.isEmpty() ? ExitCodes.OK : ExitCodes.NOT_FOUND;
     }
 }

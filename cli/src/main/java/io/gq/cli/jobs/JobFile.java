@@ -1,177 +1,179 @@
 package io.gq.cli.jobs;
 
-import com.fasterxml.jackson.core.JsonLocation;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.json.JsonReadFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.gq.cli.support.Escapes;
-import io.gq.cli.support.InputText;
 import io.gq.cli.support.UsageException;
 import io.gq.client.jobs.NewJob;
-import java.io.BufferedInputStream;
+import io.gq.core.Tags;
+import java.io.Closeable;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.Iterator;
 import java.util.List;
-import java.util.Set;
+import java.util.Objects;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
- * Jobs in a file: an array of them, or one after the other (JSON Lines). Read as a stream, and twice: once to check it, so that nothing is sent of a file
- * with a mistake.
+ * The jobs of one input. The input is read once, since it may be a pipe or may change, and is spooled to disk so that
+ * all of it can be validated before anything is sent.
  */
-final class JobFile {
+final class JobFile implements Closeable {
 
-    private static final ObjectMapper JSON = JsonMapper.builder()
-            .enable(JsonReadFeature.ALLOW_TRAILING_COMMA)
-            .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
-            .build();
+    private static final int IDENTITIES_PER_PASS = 500_000;
 
-    private static final List<String> FIELDS =
-            List.of("id", "payload", "type", "key", "timeout_ms", "delay_ms", "priority", "max_retry", "tags");
-
-    private final Path file;
-    private final String shown;
-
-    /** @param shown by which people know the file */
-    JobFile(Path file, String shown) {
-        this.file = file;
-        this.shown = shown;
-    }
-
-    /**
-     * How many jobs there are.
-     *
-     * @throws UsageException naming line and field of the first mistake
-     */
-    long check(Consumer<String> say) throws IOException {
-        Set<String> seen = new HashSet<>();
-        read(say, (job, line) -> {
-            if (!seen.add(job.id())) {
-                throw new UsageException(
-                        where(line) + "id: '" + job.id() + "' is there twice (expected: one job of each id)");
-            }
-        });
-        if (seen.isEmpty()) {
-            throw new UsageException(shown + ": no jobs (expected: [{\"id\": \"1\", \"payload\": ...}, ...])");
-        }
-        return seen.size();
-    }
-
-    void forEach(Consumer<NewJob> visitor) throws IOException {
-        read(told -> {}, (job, line) -> visitor.accept(job));
-    }
+    private final String source;
+    private final Spool spool;
+    private long count;
+    private long bytes;
 
     private interface Visitor {
-        void visit(NewJob job, int line);
+        /** Returns false to stop. */
+        boolean visit(NewJob job, long index, int line);
     }
 
-    private String where(int line) {
-        return shown + ", line " + line + ": ";
+    /** @param source the input's name in messages */
+    JobFile(String source) throws IOException {
+        this.source = source;
+        this.spool = new Spool();
     }
 
-    private void read(Consumer<String> say, Visitor visitor) throws IOException {
-        try (InputStream bytes = InputText.of(new BufferedInputStream(Files.newInputStream(file)), say);
-                JsonParser parser = JSON.createParser(bytes)) {
-            boolean array = false;
-            for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
-                if (token == JsonToken.START_ARRAY && !array) {
-                    array = true;
-                } else if (token == JsonToken.END_ARRAY) {
-                    array = false;
-                } else {
-                    int line = parser.currentTokenLocation().getLineNr();
-                    visitor.visit(job(parser.readValueAsTree(), line), line);
-                }
+    /** @throws UsageException naming the line and field of the first error */
+    void load(InputStream in) throws IOException {
+        try (DuplicateFinder identities = new DuplicateFinder(IDENTITIES_PER_PASS)) {
+            JobParser parser = new JobParser(in, source);
+            for (NewJob job = parser.next(); job != null; job = parser.next()) {
+                write(job, parser.line());
+                identities.add(key(job), job.id());
+                count++;
+                bytes += size(job);
             }
-        } catch (JsonProcessingException e) {
-            JsonLocation at = e.getLocation();
-            throw new UsageException(where(at == null ? 1 : at.getLineNr()) + "no JSON: " + message(e)
-                    + " (expected: an array of jobs, or one job a line)");
-        }
-    }
-
-    private NewJob job(JsonNode node, int line) {
-        if (!node.isObject()) {
-            throw new UsageException(
-                    where(line) + "'" + Escapes.shown(bounded(node)) + "' (expected: a job, {\"id\": ...})");
-        }
-        for (Iterator<String> names = node.fieldNames(); names.hasNext(); ) {
-            String name = names.next();
-            if (!FIELDS.contains(name)) {
-                throw new UsageException(
-                        where(line) + name + ": unknown (expected: " + String.join(", ", FIELDS) + ")");
+            if (count == 0) {
+                throw new UsageException(source + ": no jobs (expected: [{\"id\": \"1\", \"payload\": ...}, ...])");
+            }
+            OptionalLong repeat = identities.firstRepeat();
+            if (repeat.isPresent()) {
+                read((job, index, line) -> {
+                    if (index == repeat.getAsLong()) {
+                        throw JobParser.error(
+                                source,
+                                line,
+                                "Job '" + job.id() + "' has the same id and key as an earlier job in this input.");
+                    }
+                    return true;
+                });
             }
         }
-        JsonNode id = node.path("id");
-        if (!id.isTextual() && !id.isIntegralNumber()) {
-            throw new UsageException(where(line) + "id: " + (id.isMissingNode() ? "none" : bounded(id))
-                    + " (expected: text or a whole number)");
+    }
+
+    long count() {
+        return count;
+    }
+
+    /** Returns the sum of {@link #size} over all jobs. */
+    long bytes() {
+        return bytes;
+    }
+
+    /** Returns a job's approximate size, for showing progress. */
+    static long size(NewJob job) {
+        return (long) job.id().length() + job.payload().remaining();
+    }
+
+    /** Applies a check that throws {@link IllegalArgumentException}, and adds the line number to its message. */
+    void check(Consumer<NewJob> validator) throws IOException {
+        read((job, index, line) -> {
+            try {
+                validator.accept(job);
+                return true;
+            } catch (IllegalArgumentException e) {
+                throw JobParser.error(source, line, String.valueOf(e.getMessage()));
+            }
+        });
+    }
+
+    /** Visits the jobs in input order until the visitor returns false. */
+    void forEach(Predicate<NewJob> visitor) throws IOException {
+        read((job, index, line) -> visitor.test(job));
+    }
+
+    private static String key(NewJob job) {
+        return Objects.requireNonNullElse(job.key(), job.id());
+    }
+
+    private void write(NewJob job, int line) throws IOException {
+        List<ByteBuffer> fields = List.of(
+                utf8(job.id()),
+                job.payload().duplicate(),
+                utf8(job.type()),
+                utf8(key(job)),
+                utf8(String.join(",", job.tags())));
+        int length = 2 * Long.BYTES + 3 * Integer.BYTES;
+        for (ByteBuffer field : fields) {
+            length += Integer.BYTES + field.remaining();
         }
-        JsonNode payload = node.path("payload");
-        try {
-            NewJob job = NewJob.ofText(
-                            id.asText(),
-                            payload.isTextual()
-                                    ? payload.textValue()
-                                    : payload.isMissingNode() ? "" : payload.toString())
-                    .timeout(Duration.ofMillis(number(node, "timeout_ms", line)))
-                    .delay(Duration.ofMillis(number(node, "delay_ms", line)))
-                    .priority((int) Math.min(Integer.MAX_VALUE, number(node, "priority", line)));
-            job = node.has("type") ? job.type(text(node, "type", line)) : job;
-            job = node.has("key") ? job.key(text(node, "key", line)) : job;
-            job = node.has("tags") ? job.tags(tags(node.get("tags"), line)) : job;
-            return node.has("max_retry")
-                    ? job.attemptsMax(1 + (int) Math.min(1_000_000, number(node, "max_retry", line)))
-                    : job;
-        } catch (IllegalArgumentException e) {
-            throw new UsageException(where(line) + e.getMessage());
+        byte[] frame = new byte[length];
+        ByteBuffer out = ByteBuffer.wrap(frame);
+        fields.forEach(field -> out.putInt(field.remaining()).put(field));
+        out.putLong(job.timeout().toMillis())
+                .putLong(job.delay().toMillis())
+                .putInt(job.priority())
+                .putInt(job.attemptsMax().orElse(0))
+                .putInt(line);
+        spool.out().writeInt(length);
+        spool.out().write(frame);
+    }
+
+    private void read(Visitor visitor) throws IOException {
+        DataInputStream frames = spool.rewind();
+        for (long index = 0; index < count; index++) {
+            byte[] frame = new byte[frames.readInt()];
+            frames.readFully(frame);
+            ByteBuffer in = ByteBuffer.wrap(frame);
+            String id = text(in);
+            ByteBuffer payload = ByteBuffer.wrap(field(in));
+            String type = text(in);
+            String key = text(in);
+            List<String> tags = Tags.in(text(in));
+            Duration timeout = Duration.ofMillis(in.getLong());
+            Duration delay = Duration.ofMillis(in.getLong());
+            int priority = in.getInt();
+            int attempts = in.getInt();
+            NewJob job = new NewJob(
+                    id,
+                    payload,
+                    type,
+                    key,
+                    timeout,
+                    delay,
+                    priority,
+                    attempts == 0 ? OptionalInt.empty() : OptionalInt.of(attempts),
+                    tags);
+            if (!visitor.visit(job, index, in.getInt())) {
+                return;
+            }
         }
     }
 
-    private String[] tags(JsonNode tags, int line) {
-        List<String> names = new ArrayList<>();
-        tags.forEach(tag -> names.add(tag.isTextual() ? tag.textValue() : ""));
-        if (!tags.isArray() || names.contains("")) {
-            throw new UsageException(where(line) + "tags: " + bounded(tags) + " (expected: [\"gpu\", ...])");
-        }
-        return names.toArray(String[]::new);
+    private static ByteBuffer utf8(String text) {
+        return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    private String text(JsonNode node, String field, int line) {
-        if (!node.get(field).isTextual()) {
-            throw new UsageException(where(line) + field + ": " + bounded(node.get(field)) + " (expected: text)");
-        }
-        return node.get(field).textValue();
+    private static byte[] field(ByteBuffer in) {
+        byte[] field = new byte[in.getInt()];
+        in.get(field);
+        return field;
     }
 
-    private long number(JsonNode node, String field, int line) {
-        JsonNode value = node.path(field);
-        if (value.isMissingNode()) {
-            return 0;
-        }
-        if (!value.canConvertToLong() || !value.isIntegralNumber() || value.longValue() < 0) {
-            throw new UsageException(
-                    where(line) + field + ": " + bounded(value) + " (expected: a whole number from 0 on)");
-        }
-        return value.longValue();
+    private static String text(ByteBuffer in) {
+        return new String(field(in), StandardCharsets.UTF_8);
     }
 
-    private static String message(JsonProcessingException e) {
-        return String.valueOf(e.getOriginalMessage()).replaceFirst(" \\(start marker at .*", "");
-    }
-
-    private static String bounded(JsonNode node) {
-        String text = node.toString();
-        return text.length() <= 60 ? text : text.substring(0, 60) + "...";
+    @Override
+    public void close() throws IOException {
+        spool.close();
     }
 }

@@ -1,20 +1,24 @@
 package io.gq.cli.jobs;
 
 import io.gq.cli.support.ClientCommand;
+import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
 import io.gq.cli.support.Table;
 import io.gq.cli.support.Terminal;
+import io.gq.cli.support.UsageException;
 import io.gq.client.GqClient;
 import io.gq.client.jobs.JobQueue;
 import io.gq.client.jobs.JobStatus;
 import io.gq.client.queue.QueueDepth;
+import io.gq.client.queue.QueueDescription;
+import io.gq.core.Feature;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code gq jobs status}. */
@@ -22,16 +26,21 @@ import picocli.CommandLine.Parameters;
         name = "status",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        description = "How jobs stand, each with its attempts and its result; without an ID, how many jobs stand how.")
+        description = {
+            "Show job counts by state, or the details of jobs.",
+            "With ids, shows the state, type, payload, attempts and result of every job that has one of them."
+        })
+@CommandHelp(examples = {"gq jobs status", "gq jobs status invoice-7 --key customer-42"})
 final class JobStatusCommand extends ClientCommand {
 
-    private static final int ASKED_MAX = 1_000;
+    /** Bounds the payloads that are in memory together. */
+    private static final int BATCH = 100;
 
-    @Parameters(arity = "0..*", paramLabel = "ID", description = "Of a job.")
+    @Parameters(arity = "0..*", paramLabel = "ID", description = "Ids of the jobs.")
     List<String> ids = List.of();
 
-    @Option(names = "--queue", paramLabel = "QUEUE", description = "Default: jobs.")
-    String queue = JobsCommand.QUEUE_DEFAULT;
+    @Mixin
+    JobSelection selection = new JobSelection();
 
     JobStatusCommand(Terminal terminal) {
         super(terminal);
@@ -40,38 +49,62 @@ final class JobStatusCommand extends ClientCommand {
     @Override
     protected int run(GqClient client, Duration limit) {
         if (ids.isEmpty()) {
-            all(client.queues().within(limit).depth(queue));
+            if (selection.key != null) {
+                throw new UsageException("--key needs a job id. To see all jobs of a key, use: gq jobs list --key KEY");
+            }
+            counts(client, limit);
             return ExitCodes.OK;
         }
-        JobQueue jobs = client.jobs(queue).within(limit);
-        Map<String, JobStatus> found = new HashMap<>();
-        for (int from = 0; from < ids.size(); from += ASKED_MAX) {
-            jobs.status(ids.subList(from, Math.min(ids.size(), from + ASKED_MAX)))
-                    .forEach(job -> found.putIfAbsent(job.id(), job));
-        }
+        JobQueue jobs = client.jobs(selection.queue).within(limit);
         int code = ExitCodes.OK;
-        for (String id : ids) {
-            JobStatus job = found.get(id);
-            if (job == null) {
-                terminal.say("job: '" + id + "' (expected: one that was enqueued in " + queue + " within a day)");
-                code = ExitCodes.NOT_FOUND;
-            } else {
-                reply(JobText.json(job), JobText.text(job));
+        for (int from = 0; from < ids.size(); from += BATCH) {
+            List<String> batch = ids.subList(from, Math.min(ids.size(), from + BATCH));
+            Map<String, List<JobStatus>> found =
+                    jobs.inspect(batch, selection.key).stream().collect(Collectors.groupingBy(JobStatus::id));
+            for (String id : batch) {
+                if (found.containsKey(id)) {
+                    found.get(id).forEach(job -> reply(JobText.json(job), JobText.text(job)));
+                } else {
+                    terminal.say(selection.notFound(id));
+                    code = ExitCodes.NOT_FOUND;
+                }
             }
         }
         return code;
     }
 
-    private void all(QueueDepth depth) {
+    private void counts(GqClient client, Duration limit) {
+        QueueDescription queue = client.queues().within(limit).describe(selection.queue);
+        QueueDepth depth = client.queues().within(limit).depth(queue.name());
+        // Brokers before 0.3.0 report delayed records only through the schedule service.
+        boolean level3 = client.admin().within(limit).describeCluster().featureLevel() >= Feature.STORED_TABLES.level();
+        long delayed = level3
+                ? depth.delayed()
+                : client.schedules().within(limit).next(queue.topic(), 1).waiting();
         Map<String, Object> json = new LinkedHashMap<>();
-        json.put("queue", queue);
+        json.put("queue", queue.name());
         json.put("pending", depth.ready());
         json.put("in_flight", depth.leased());
         json.put("waiting", depth.waiting());
         json.put("completed", depth.acknowledged());
-        json.put("dead", depth.buried() + depth.dead());
-        Table table = new Table("PENDING", "IN FLIGHT", "WAIT FOR NEXT TRY", "COMPLETED", "DEAD");
-        table.row(depth.ready(), depth.leased(), depth.waiting(), depth.acknowledged(), depth.buried() + depth.dead());
+        json.put("dead", depth.deadLetters());
+        json.put("dead_letters", depth.deadLetters());
+        json.put("delayed", delayed);
+        json.put("cancelled", depth.cancelled());
+        json.put("paused", queue.paused());
+        Table table = new Table(
+                "PENDING", "IN FLIGHT", "WAITING TO RETRY", "COMPLETED", "DEAD LETTERS", "DELAYED", "CANCELLED");
+        table.row(
+                depth.ready(),
+                depth.leased(),
+                depth.waiting(),
+                depth.acknowledged(),
+                depth.deadLetters(),
+                delayed,
+                depth.cancelled());
         reply(json, table.text());
+        if (queue.paused()) {
+            common.remark(terminal, "The queue is paused. Resume it with: gq-admin resume-queue " + queue.name());
+        }
     }
 }

@@ -1,17 +1,47 @@
 package io.gq.cli.jobs;
 
+import io.gq.cli.support.Escapes;
 import io.gq.cli.support.Table;
 import io.gq.client.jobs.JobStatus;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 
-/** Jobs as JSON and as people read them. */
+/** Formats jobs as JSON and as text. */
 final class JobText {
 
+    private static final int PAYLOAD_SHOWN_MAX = 1_000;
+
     private JobText() {}
+
+    /** Escapes line breaks and other control characters, as tables do. */
+    static String oneLine(String text) {
+        return Escapes.shown(text).replace("\n", "\\n");
+    }
+
+    static String shortened(String text, int max) {
+        return text.length() <= max ? text : text.substring(0, max) + "...";
+    }
+
+    /** Returns the payload as text, or nothing if it is not valid UTF-8. */
+    private static Optional<String> decode(ByteBuffer payload) {
+        try {
+            return Optional.of(StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(payload.duplicate())
+                    .toString());
+        } catch (CharacterCodingException e) {
+            return Optional.empty();
+        }
+    }
 
     static String state(JobStatus job) {
         return job.state().name().toLowerCase(Locale.ROOT);
@@ -37,18 +67,43 @@ final class JobText {
         json.put("partition", job.partition());
         json.put("offset", job.offset());
         json.put("history", history);
+        json.put("key", job.key());
+        json.put("type", job.type().isEmpty() ? null : job.type());
+        json.put("dead_letter", job.letter().orElse(null));
+        json.put("priority", job.priority());
+        json.put("retry_at_ms", job.retryAt().map(Instant::toEpochMilli).orElse(null));
+        job.payload()
+                .ifPresent(payload -> decode(payload)
+                        .ifPresentOrElse(
+                                text -> json.put("payload", text),
+                                () -> json.put(
+                                        "payload_base64",
+                                        StandardCharsets.US_ASCII
+                                                .decode(Base64.getEncoder().encode(payload.duplicate()))
+                                                .toString())));
         return json;
     }
 
     static String text(JobStatus job) {
-        StringBuilder text = new StringBuilder("job " + job.id() + ": " + state(job));
+        StringBuilder text = new StringBuilder("job " + oneLine(job.id()) + ": " + state(job));
         text.append(job.attempts() == 0 ? "" : ", attempt " + job.attempts());
-        text.append(job.worker().isEmpty() ? "" : ", with " + job.worker());
-        text.append(job.progress().isEmpty() ? "" : ": " + job.progress());
+        text.append(job.worker().isEmpty() ? "" : ", worker " + oneLine(job.worker()));
+        text.append(job.progress().isEmpty() ? "" : ": " + oneLine(job.progress()));
         job.due().ifPresent(due -> text.append(", due ").append(due));
+        job.letter().ifPresent(letter -> text.append(", dead letter ").append(letter));
+        job.retryAt().ifPresent(time -> text.append(", next attempt at ").append(time));
         text.append('\n');
+        text.append(job.key().equals(job.id()) ? "" : "key: " + oneLine(job.key()) + "\n");
+        text.append(job.type().isEmpty() ? "" : "type: " + oneLine(job.type()) + "\n");
+        text.append(job.priority() == 0 ? "" : "priority: " + job.priority() + "\n");
+        job.payload()
+                .filter(ByteBuffer::hasRemaining)
+                .map(payload -> decode(payload).orElse(payload.remaining() + " bytes of binary data"))
+                .ifPresent(payload -> text.append("payload: ")
+                        .append(oneLine(shortened(payload, PAYLOAD_SHOWN_MAX)))
+                        .append('\n'));
         if (!job.history().isEmpty()) {
-            Table table = new Table("ENDED", "WORKER", "CAME TO");
+            Table table = new Table("ENDED", "WORKER", "RESULT OR CAUSE");
             job.history().forEach(one -> table.row(one.ended(), one.worker(), one.cause()));
             text.append(table.text());
         }

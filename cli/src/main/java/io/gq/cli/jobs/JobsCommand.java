@@ -1,6 +1,8 @@
 package io.gq.cli.jobs;
 
 import io.gq.cli.queue.DeadCommand;
+import io.gq.cli.support.CommandHelp;
+import io.gq.cli.support.Subject;
 import io.gq.cli.support.Terminal;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -8,18 +10,22 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code gq jobs}: work that is done once, whatever breaks meanwhile. */
+/** {@code gq jobs}. */
 @Command(
         name = "jobs",
         mixinStandardHelpOptions = true,
-        synopsisSubcommandLabel = "enqueue|run|status|list|cancel|retry|dead",
+        synopsisSubcommandLabel = "COMMAND",
         description = {
-            "Enqueues jobs, does them, and shows how they stand.",
-            "Each has an id, of which there is one job, however often it is enqueued within a day."
+            "Enqueue, run and inspect jobs.",
+            "A job is identified by its key and id, so enqueuing it again has no effect. Execution is at-least-once."
         })
+@CommandHelp(
+        subject = Subject.JOBS,
+        examples = {"gq jobs enqueue --file jobs.json", "gq jobs run --exec ./send.sh", "gq jobs status"})
 public final class JobsCommand implements Runnable {
 
     static final String QUEUE_DEFAULT = "jobs";
+    static final String QUEUE_HELP = "Name of the queue. Default: jobs.";
 
     @Spec
     CommandSpec spec = CommandSpec.create();
@@ -34,12 +40,16 @@ public final class JobsCommand implements Runnable {
                 .addSubcommand(new ListJobsCommand(terminal))
                 .addSubcommand(new CancelJobCommand(terminal))
                 .addSubcommand(new RetryJobCommand(terminal))
-                .addSubcommand(new DeadCommand(terminal));
+                .addSubcommand(new RunNowCommand(terminal))
+                .addSubcommand(new WaitJobCommand(terminal))
+                .addSubcommand(new ListWorkersCommand(terminal))
+                .addSubcommand(new DeadCommand(terminal).defaultQueue(QUEUE_DEFAULT));
     }
 
     @Override
     public void run() {
         throw new ParameterException(
-                spec.commandLine(), "jobs: no command (expected: enqueue, run, status, list, cancel, retry or dead)");
+                spec.commandLine(),
+                "Specify a subcommand: " + String.join(", ", spec.subcommands().keySet()) + ".");
     }
 }

@@ -3,71 +3,86 @@ package io.gq.cli.jobs;
 import io.gq.client.jobs.JobFailedException;
 import io.gq.client.jobs.JobHandler;
 import io.gq.client.jobs.RunningJob;
-import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Does a job by a program of its own: the payload is its input, its exit code decides, and the end of its output is the result. An interrupt ends it
- * together with all that it has started.
+ * Runs a shell command for each job. The payload is its input, its exit code decides the outcome, and the end of its
+ * output is the result or the cause of the failure.
  */
 final class ProgramJobs implements JobHandler {
 
     private static final int KEPT_MAX = 3_900;
+    /** A background process may keep the output open after the command has exited. */
     private static final long OUTPUT_WAIT_MS = 1_000;
 
+    private final ProgramSupervisor supervisor;
     private final String command;
-    private final boolean ownGroup = onPath("setsid");
+    private final String queue;
+    private final List<Integer> noRetryCodes;
 
-    /** @param command for the shell */
-    ProgramJobs(String command) {
+    ProgramJobs(ProgramSupervisor supervisor, String command, String queue, List<Integer> noRetryCodes) {
+        this.supervisor = supervisor;
         this.command = command;
-    }
-
-    private static boolean onPath(String program) {
-        return Arrays.stream(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
-                .anyMatch(folder -> new File(folder, program).canExecute());
+        this.queue = queue;
+        this.noRetryCodes = noRetryCodes;
     }
 
     @Override
     public String handle(RunningJob job) throws IOException, InterruptedException, JobFailedException {
-        List<String> line = new ArrayList<>(ownGroup ? List.of("setsid") : List.of());
-        line.addAll(List.of("sh", "-c", command));
-        ProcessBuilder builder = new ProcessBuilder(line).redirectErrorStream(true);
-        builder.environment().put("GQ_JOB_ID", job.id());
-        builder.environment().put("GQ_JOB_TYPE", job.type());
-        builder.environment().put("GQ_JOB_ATTEMPT", Integer.toString(job.attempt()));
-        Process process = builder.start();
-        inBackground(() -> write(job.payload(), process));
-        CompletableFuture<String> output = new CompletableFuture<>();
-        inBackground(() -> output.complete(lastOf(process)));
-        try {
-            int code = process.waitFor();
-            String told = told(output);
-            if (code != 0) {
-                throw new JobFailedException("exit code " + code + (told.isEmpty() ? "" : ": " + told));
-            }
-            return told;
-        } catch (InterruptedException e) {
-            end(process);
-            throw e;
-        }
+        // Keys may be binary or very long, which the environment cannot hold.
+        String key = JobText.shortened(job.key(), KEPT_MAX).replace("\0", "");
+        return run(
+                job.payload(),
+                Map.of(
+                        "GQ_JOB_ID",
+                        job.id(),
+                        "GQ_JOB_KEY",
+                        key,
+                        "GQ_JOB_TYPE",
+                        job.type(),
+                        "GQ_JOB_QUEUE",
+                        queue,
+                        "GQ_JOB_ATTEMPT",
+                        Integer.toString(job.attempt())));
     }
 
-    private static void inBackground(Runnable task) {
+    String run(ByteBuffer payload, Map<String, String> environment)
+            throws IOException, InterruptedException, JobFailedException {
+        ProgramSupervisor.Program program = supervisor.start(command, environment);
+        Process process = program.process();
+        AtomicReference<byte[]> tail = new AtomicReference<>(new byte[0]);
+        inBackground(() -> write(payload, process));
+        Thread reader = inBackground(() -> readTail(process, tail));
+        int code;
+        try {
+            code = process.waitFor();
+        } catch (InterruptedException e) {
+            supervisor.kill(program);
+            throw e;
+        }
+        supervisor.release(program);
+        reader.join(OUTPUT_WAIT_MS);
+        String output = decode(tail.get());
+        if (code == 0) {
+            return output;
+        }
+        String cause = "exit code " + code + (output.isEmpty() ? "" : ": " + output);
+        throw noRetryCodes.contains(code) ? JobFailedException.permanent(cause) : new JobFailedException(cause);
+    }
+
+    private static Thread inBackground(Runnable task) {
         Thread thread = new Thread(task, "gq-job-program");
         thread.setDaemon(true);
         thread.start();
+        return thread;
     }
 
     private static void write(ByteBuffer payload, Process process) {
@@ -76,47 +91,31 @@ final class ProgramJobs implements JobHandler {
         try (OutputStream input = process.getOutputStream()) {
             input.write(bytes);
         } catch (IOException e) {
-            // it does not want to know more
+            // A program need not read its input.
         }
     }
 
-    private static String lastOf(Process process) {
-        byte[] kept = new byte[0];
+    private static void readTail(Process process, AtomicReference<byte[]> tail) {
         byte[] buffer = new byte[KEPT_MAX];
         try (InputStream output = process.getInputStream()) {
             for (int read = output.read(buffer); read >= 0; read = output.read(buffer)) {
+                byte[] kept = tail.get();
                 int before = Math.min(kept.length, KEPT_MAX - read);
                 byte[] joined = Arrays.copyOfRange(kept, kept.length - before, kept.length + read);
                 System.arraycopy(buffer, 0, joined, before, read);
-                kept = joined;
+                tail.set(joined);
             }
         } catch (IOException e) {
-            // what came until then
-        }
-        return new String(kept, StandardCharsets.UTF_8).strip();
-    }
-
-    /** What it has left running may hold its output open. */
-    private static String told(CompletableFuture<String> output) throws InterruptedException {
-        try {
-            return output.get(OUTPUT_WAIT_MS, TimeUnit.MILLISECONDS);
-        } catch (ExecutionException | TimeoutException e) {
-            return "";
+            // The output read so far remains the result.
         }
     }
 
-    private void end(Process process) {
-        process.descendants().forEach(ProcessHandle::destroyForcibly);
-        process.destroyForcibly();
-        if (ownGroup) {
-            try {
-                Process unused = new ProcessBuilder("kill", "-KILL", "--", "-" + process.pid())
-                        .redirectErrorStream(true)
-                        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                        .start();
-            } catch (IOException e) {
-                // the ones that were found are dead
-            }
+    /** Skips the remainder of a character whose first byte was cut off. */
+    private static String decode(byte[] tail) {
+        int from = 0;
+        while (from < tail.length && (tail[from] & 0xc0) == 0x80) {
+            from++;
         }
+        return new String(tail, from, tail.length - from, StandardCharsets.UTF_8).strip();
     }
 }

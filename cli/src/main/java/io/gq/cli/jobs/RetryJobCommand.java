@@ -1,20 +1,21 @@
 package io.gq.cli.jobs;
 
-import io.gq.cli.queue.DeadLetters;
-import io.gq.cli.queue.Redrive;
+import io.gq.cli.queue.Letters;
 import io.gq.cli.support.ClientCommand;
+import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
 import io.gq.cli.support.Terminal;
 import io.gq.client.GqClient;
-import io.gq.core.record.BrokerHeaders;
+import io.gq.client.GqException;
+import io.gq.client.jobs.JobQueue;
+import io.gq.client.queue.DeadLetterFilter;
+import io.gq.core.ErrorCode;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code gq jobs retry}. */
@@ -22,14 +23,18 @@ import picocli.CommandLine.Parameters;
         name = "retry",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        description = "Enqueues dead jobs again; gq dead redrive does so with all, or by cause.")
+        description = {
+            "Return dead jobs to their queue.",
+            "Their attempts are reset. To retry all dead jobs, or to select them by cause, use gq jobs dead redrive."
+        })
+@CommandHelp(examples = {"gq jobs retry mail-1", "gq jobs retry invoice-7 --key customer-42"})
 final class RetryJobCommand extends ClientCommand {
 
-    @Parameters(arity = "1..*", paramLabel = "ID", description = "Of a dead job.")
+    @Parameters(arity = "1..*", paramLabel = "ID", description = "Ids of the jobs.")
     List<String> ids = List.of();
 
-    @Option(names = "--queue", paramLabel = "QUEUE", description = "Default: jobs.")
-    String queue = JobsCommand.QUEUE_DEFAULT;
+    @Mixin
+    JobSelection selection = new JobSelection();
 
     RetryJobCommand(Terminal terminal) {
         super(terminal);
@@ -37,14 +42,31 @@ final class RetryJobCommand extends ClientCommand {
 
     @Override
     protected int run(GqClient client, Duration limit) {
-        Set<String> left = new HashSet<>(ids);
-        long sent = new Redrive(client, new DeadLetters(client, limit, queue), 0, left.size())
-                .send(record -> left.remove(record.header(BrokerHeaders.ID).orElse("")));
+        JobQueue jobs = client.jobs(selection.queue).within(limit);
+        Map<Boolean, List<String>> outcome = selection.change(jobs, ids, id -> retry(client, limit, jobs, id));
+        List<String> changed = outcome.get(true);
+        List<String> skipped = outcome.get(false);
         Map<String, Object> json = new LinkedHashMap<>();
-        json.put("queue", queue);
-        json.put("retried", sent);
-        json.put("not_dead", List.copyOf(left));
-        done(json, "retried: " + sent + (left.isEmpty() ? "" : "; not among the dead: " + String.join(", ", left)));
-        return left.isEmpty() ? ExitCodes.OK : ExitCodes.NOT_FOUND;
+        json.put("queue", selection.queue);
+        json.put("retried", changed.size());
+        json.put("not_dead", skipped);
+        done(json, "retried: " + changed.size() + JobSelection.skipped("not dead", skipped));
+        return skipped.isEmpty() ? ExitCodes.OK : ExitCodes.NOT_FOUND;
+    }
+
+    private boolean retry(GqClient client, Duration limit, JobQueue jobs, String id) {
+        try {
+            return jobs.retry(id, selection.key);
+        } catch (GqException e) {
+            if (e.code() != ErrorCode.UNSUPPORTED_VERSION) {
+                throw e;
+            }
+            Letters letters = Letters.of(client, limit, selection.queue, (letter, reason) -> {
+                throw reason;
+            });
+            return letters.redrive(
+                            DeadLetterFilter.ALL.jobId(id).key(selection.key).max(1), 0)
+                    > 0;
+        }
     }
 }

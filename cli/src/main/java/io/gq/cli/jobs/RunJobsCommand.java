@@ -3,20 +3,29 @@ package io.gq.cli.jobs;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.gq.cli.support.ClientCommand;
+import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
 import io.gq.cli.support.Interrupts;
 import io.gq.cli.support.Terminal;
 import io.gq.cli.support.UsageException;
 import io.gq.client.GqClient;
 import io.gq.client.jobs.JobHandler;
+import io.gq.client.jobs.JobQueue;
 import io.gq.client.jobs.JobWorker;
 import io.gq.client.jobs.RunningJob;
-import io.gq.core.Tags;
+import io.gq.client.queue.QueueDescription;
+import io.gq.client.queue.Queues;
+import io.gq.core.TopicName;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -28,59 +37,108 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Does jobs until Ctrl-C, which lets those that run end.",
-            "--exec starts a program for each job: the payload is its input, GQ_JOB_ID, GQ_JOB_TYPE and GQ_JOB_ATTEMPT stand in its environment. Exit code 0:"
-                    + " done, and the end of what it wrote is the result. Else it comes again. When the job's time is over, the program ends with all that it"
-                    + " has started."
+            "Run a worker that executes jobs.",
+            "--exec runs a shell command for each job, with the payload on standard input and GQ_JOB_ID, GQ_JOB_KEY, GQ_JOB_TYPE, GQ_JOB_QUEUE and GQ_JOB_ATTEMPT in its environment. Exit code 0 completes the job, with the end of the output as its result; any other code fails the attempt. A job can run more than once, so the command should be idempotent.",
+            "The worker waits for a queue that does not exist yet. Ctrl-C lets running jobs finish. A second Ctrl-C, a timeout, a cancellation or the death of the worker kills the command and its child processes."
+        })
+@CommandHelp(
+        examples = {
+            "gq jobs run --exec ./send.sh --workers 4",
+            "gq jobs run --exec ./import.sh --until-empty --no-retry-exit-code 65"
         })
 final class RunJobsCommand extends ClientCommand {
 
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final Duration DRAIN_MAX = Duration.ofMinutes(10);
 
-    @Option(names = "--exec", paramLabel = "COMMAND", description = "For the shell (sh -c).")
+    @Option(names = "--exec", paramLabel = "COMMAND", description = "Command to run for each job, with sh -c.")
     @Nullable
     String exec;
 
-    @Option(names = "--sleep", description = "Sleep for sleep_ms of the payload instead: to try things out.")
+    @Option(
+            names = "--sleep",
+            description = "Instead of running a command, sleep for the payload's sleep_ms. Useful for testing.")
     boolean sleep;
 
-    @Option(names = "--workers", paramLabel = "N", description = "So many at a time. Default: 8.")
+    @Option(
+            names = "--queue",
+            paramLabel = "QUEUE",
+            split = ",",
+            description = "Name of the queue. Repeat it to serve several queues. Default: jobs.")
+    List<String> queues = List.of(JobsCommand.QUEUE_DEFAULT);
+
+    @Option(
+            names = "--workers",
+            paramLabel = "N",
+            description = "Number of jobs to run at a time, per queue. Default: 8.")
     @Nullable
     Integer workers;
 
     @Option(
-            names = "--timeout-each",
+            names = "--prefetch",
+            paramLabel = "N",
+            description = "Maximum number of jobs to lease ahead of time, or 0 for none. Default: adaptive.")
+    @Nullable
+    Integer prefetch;
+
+    @Option(
+            names = {"--timeout-each", "--task-timeout"},
             paramLabel = "TIME",
-            description = "For an attempt of a job that does not say it itself. Default: any time.")
+            description = "Timeout of an attempt, for jobs without timeout_ms. Default: none.")
     @Nullable
     Duration timeoutEach;
 
     @Option(
+            names = "--type",
+            paramLabel = "TYPE",
+            description = "Run only jobs of this type. May be repeated. Default: all types.")
+    List<String> types = List.of();
+
+    @Option(
             names = "--tag",
             paramLabel = "TAG",
-            description = "What this worker has: it also gets jobs that ask for it. May be given several times.")
+            description = "Capability of this worker, which then also runs jobs that require it. May be repeated.")
     List<String> tags = List.of();
+
+    @Option(
+            names = "--no-retry-exit-code",
+            paramLabel = "CODE",
+            split = ",",
+            description = "Exit code that turns a job into a dead letter without further attempts. May be repeated.")
+    List<Integer> noRetryCodes = List.of();
+
+    @Option(
+            names = "--name",
+            paramLabel = "NAME",
+            description = "Unique name of this worker. Default: gq-cli with a random suffix.")
+    String name = "";
 
     @Option(
             names = "--config",
             paramLabel = "FILE",
-            description = {
-                "YAML with worker_count, task_timeout and max_retry, at the top or below worker. Options come before it;",
-                "of other keys a line says that they mean nothing here."
-            })
+            description = "YAML file with worker_count, task_timeout and max_retry. Options take precedence over it.")
     @Nullable
     Path config;
 
-    @Option(names = "--max", paramLabel = "N", description = "End after so many attempts. Default: go on.")
+    @Option(names = "--max", paramLabel = "N", description = "Exit after this many attempts. Default: no limit.")
     long max = Long.MAX_VALUE;
 
-    @Option(names = "--quiet", description = "No line for each attempt.")
+    @Option(
+            names = "--until-empty",
+            description =
+                    "Exit when no job is pending, in flight or waiting for a retry. Does not wait for delayed jobs.")
+    boolean untilEmpty;
+
+    @Option(
+            names = "--drain-timeout",
+            paramLabel = "TIME",
+            description =
+                    "How long running jobs may take after Ctrl-C or SIGTERM before they are killed and redelivered. Default: 10m.")
+    Duration drainTimeout = Duration.ofMinutes(10);
+
+    @Option(names = "--quiet", description = "Do not print a line for each attempt.")
     boolean quiet;
 
-    @Option(names = "--queue", paramLabel = "QUEUE", description = "Default: jobs.")
-    String queue = JobsCommand.QUEUE_DEFAULT;
-
+    private final AtomicLong started = new AtomicLong();
     private final AtomicLong completed = new AtomicLong();
     private final AtomicLong failed = new AtomicLong();
 
@@ -90,96 +148,150 @@ final class RunJobsCommand extends ClientCommand {
 
     @Override
     protected int run(GqClient client, Duration limit) {
-        String command = exec;
-        if ((command == null) != sleep) {
-            throw new UsageException("--exec, --sleep: " + (sleep ? "both" : "none") + " given (expected: one)");
-        }
+        checkOptions();
         JobSettings settings = config == null ? JobSettings.NONE : JobSettings.read(config, terminal::say);
-        int atOnce = workers == null ? settings.workers() : workers;
-        if (atOnce < 1 || max < 1) {
-            throw new UsageException("--workers: " + atOnce + ", --max: " + max + " (expected: >= 1)");
-        }
-        JobHandler work = command == null ? RunJobsCommand::sleep : new ProgramJobs(command);
-        try (JobWorker worker = client.jobs(queue)
-                        .within(limit)
-                        .worker()
-                        .concurrency((int) Math.min(atOnce, max))
-                        .timeout(timeoutEach == null ? settings.timeout() : timeoutEach)
-                        .attemptsMax(settings.attemptsMax())
-                        .tags(checked(tags))
-                        .handle(job -> told(job, work))
-                        .build();
-                Interrupts interrupts = Interrupts.listen(() -> drain(worker), () -> {})) {
-            enough = () -> inBackground(worker);
-            worker.run();
-        }
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("queue", queue);
-        json.put("completed", completed.get());
-        json.put("failed", failed.get());
-        done(json, "completed: " + completed + ", failed attempts: " + failed);
-        return ExitCodes.OK;
-    }
-
-    private static List<String> checked(List<String> tags) {
-        try {
-            return Tags.in(Tags.text(tags));
-        } catch (IllegalArgumentException e) {
-            throw new UsageException("--tag: " + e.getMessage());
-        }
-    }
-
-    private volatile Runnable enough = () -> {};
-
-    private static void inBackground(JobWorker worker) {
-        Thread thread = new Thread(() -> drain(worker), "gq-jobs-end");
-        thread.setDaemon(true);
-        thread.start();
-    }
-
-    private static void drain(JobWorker worker) {
-        try {
-            boolean unused = worker.drain(DRAIN_MAX);
+        Queues admin = client.queues().within(limit);
+        try (ProgramSupervisor supervisor =
+                        new ProgramSupervisor(System.getenv().getOrDefault("PATH", "") + ":/usr/bin:/bin");
+                WorkerGroup group = new WorkerGroup();
+                Interrupts interrupts = Interrupts.listen(() -> group.drain(drainTimeout), () -> {})) {
+            Map<String, JobWorker.Builder> waiting = new LinkedHashMap<>();
+            for (String queue : queues) {
+                JobHandler work =
+                        exec == null ? RunJobsCommand::sleep : new ProgramJobs(supervisor, exec, queue, noRetryCodes);
+                waiting.put(
+                        queue,
+                        worker(client.jobs(queue).within(limit), settings, job -> attempt(queue, job, work, group)));
+                if (untilEmpty) {
+                    var unused = admin.describe(queue);
+                }
+            }
+            startExisting(waiting, admin, settings, group);
+            waiting.keySet()
+                    .forEach(queue ->
+                            common.remark(terminal, "Queue " + queue + " does not exist yet; waiting for it."));
+            group.runUntil(() -> {
+                startExisting(waiting, admin, settings, group);
+                return untilEmpty && admin.drained(queues);
+            });
+            Map<String, Object> json = new LinkedHashMap<>();
+            json.put("queue", String.join(",", queues));
+            json.put("completed", completed.get());
+            json.put("failed", failed.get());
+            done(json, "completed: " + completed + ", failed attempts: " + failed);
+            return ExitCodes.OK;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+            return ExitCodes.ERROR;
         }
     }
 
-    private @Nullable String told(RunningJob job, JobHandler work) throws Exception {
-        long began = System.nanoTime();
+    private void checkOptions() {
+        if ((exec == null) != sleep) {
+            throw new UsageException("Specify either --exec or --sleep.");
+        }
+        if (max < 1 || (workers != null && workers < 1)) {
+            throw new UsageException((max < 1 ? "--max: " + max : "--workers: " + workers) + " (expected: >= 1)");
+        }
+        for (int code : noRetryCodes) {
+            if (sleep || code < 1 || code > 255) {
+                throw new UsageException(
+                        "--no-retry-exit-code: " + code + " (expected: 1 to 255, together with --exec)");
+            }
+        }
+        queues.forEach(TopicName::check);
+    }
+
+    private JobWorker.Builder worker(JobQueue queue, JobSettings settings, JobHandler handler) {
+        JobWorker.Builder worker = queue.worker()
+                .worker(name)
+                .concurrency((int) Math.min(workers == null ? settings.workers() : workers, max))
+                .timeout(timeoutEach == null ? settings.timeout() : timeoutEach)
+                .attemptsMax(settings.attemptsMax())
+                .tags(tags);
+        if (prefetch != null) {
+            worker.prefetch(prefetch);
+        }
+        types.forEach(type -> worker.handle(type, handler));
+        return types.isEmpty() ? worker.handle(handler) : worker;
+    }
+
+    /** Starts the workers whose queues now exist. Their settings cannot be checked any earlier. */
+    private void startExisting(
+            Map<String, JobWorker.Builder> waiting, Queues admin, JobSettings settings, WorkerGroup group) {
+        List<QueueDescription> existing = waiting.keySet().stream()
+                .map(admin::find)
+                .flatMap(Optional::stream)
+                .toList();
+        int attempts = settings.attemptsMax();
+        for (QueueDescription queue : existing) {
+            if (attempts != JobSettings.NONE.attemptsMax() && attempts > queue.attemptsMax()) {
+                throw new UsageException(config + ": max_retry: " + (attempts - 1) + " needs " + attempts
+                        + " attempts, but the queue allows " + queue.attemptsMax()
+                        + ". Raise its limit with: gq-admin alter-queue " + queue.name() + " --max-attempts "
+                        + attempts);
+            }
+            if (queue.paused()) {
+                common.remark(terminal, "Queue " + queue.name() + " is paused; waiting for it to be resumed.");
+            }
+        }
+        for (QueueDescription queue : existing) {
+            group.start(waiting.get(queue.name()).build());
+            waiting.remove(queue.name());
+        }
+    }
+
+    private @Nullable String attempt(String queue, RunningJob job, JobHandler work, WorkerGroup group)
+            throws Exception {
+        long number = started.incrementAndGet();
+        if (number >= max) {
+            group.stop();
+        }
+        if (number > max) {
+            throw new InterruptedException("--max reached"); // a stopped worker releases the job
+        }
+        long startedAt = System.nanoTime();
+        String outcome = "failed";
+        String output = "";
         try {
-            String result = work.handle(job);
+            output = Objects.requireNonNullElse(work.handle(job), "");
+            outcome = "completed";
             completed.incrementAndGet();
-            tell(job, "completed", began, result == null ? "" : result);
-            return result;
+            return output;
         } catch (Exception e) {
+            output = e instanceof InterruptedException ? "interrupted" : String.valueOf(e.getMessage());
             failed.incrementAndGet();
-            tell(
-                    job,
-                    "failed",
-                    began,
-                    e instanceof InterruptedException ? "interrupted" : String.valueOf(e.getMessage()));
             throw e;
         } finally {
-            if (completed.get() + failed.get() >= max) {
-                enough.run();
+            try {
+                print(queue, job, outcome, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedAt), output);
+            } catch (UncheckedIOException e) {
+                group.fail(e); // a closed stdout must not change the job's outcome
             }
         }
     }
 
-    private void tell(RunningJob job, String how, long began, String what) {
+    private synchronized void print(String queue, RunningJob job, String outcome, long ms, String output) {
         if (quiet) {
             return;
         }
-        long ms = (System.nanoTime() - began) / 1_000_000;
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("id", job.id());
         json.put("attempt", job.attempt());
-        json.put("outcome", how);
+        json.put("outcome", outcome);
         json.put("ms", ms);
-        json.put("told", what);
-        String line = what.lines().findFirst().orElse("");
-        reply(json, job.id() + "  " + how + "  " + ms + " ms" + (line.isEmpty() ? "" : "  " + line) + "\n");
+        json.put("told", output);
+        json.put("key", job.key());
+        json.put("queue", queue);
+        List<String> lines = output.lines().toList();
+        String summary = lines.size() < 2 ? output : lines.get(0) + " ... " + lines.get(lines.size() - 1);
+        reply(
+                json,
+                JobText.oneLine((queues.size() > 1 ? queue + "  " : "") + job.id() + "  " + outcome + "  " + ms + " ms"
+                                + (summary.isEmpty() ? "" : "  " + summary))
+                        + "\n");
     }
 
     private static String sleep(RunningJob job) throws InterruptedException, JsonProcessingException {

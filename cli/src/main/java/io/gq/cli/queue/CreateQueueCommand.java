@@ -1,17 +1,16 @@
 package io.gq.cli.queue;
 
 import io.gq.cli.support.ClientCommand;
+import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.Subject;
 import io.gq.cli.support.Terminal;
+import io.gq.cli.support.UsageException;
 import io.gq.client.GqClient;
-import io.gq.client.GqException;
-import io.gq.client.admin.NewTopic;
 import io.gq.client.queue.NewQueue;
 import io.gq.client.queue.QueueDescription;
-import io.gq.core.ErrorCode;
+import io.gq.client.queue.Queues;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -24,128 +23,95 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Makes a queue over the records of a topic. Each record is given to one worker at a time, until one of them is done with it;",
-            "the topic can be read as before."
+            "Create a queue.",
+            "A queue leases each record of a topic to one worker at a time, until a worker acknowledges it or it becomes a dead letter. Consumers can still read the topic. By default there are no rate or concurrency limits."
+        })
+@CommandHelp(
+        subject = Subject.QUEUES,
+        examples = {
+            "gq-admin create-queue emails --partitions 3 --max-attempts 10",
+            "gq-admin create-queue billing --topic orders --order key",
+            "gq-admin create-queue reports --jobs --lease 2m"
         })
 public final class CreateQueueCommand extends ClientCommand {
-
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
-
-    @Parameters(paramLabel = "QUEUE", description = "Its name.")
-    String name = "";
-
-    @Option(
-            names = "--topic",
-            paramLabel = "TOPIC",
-            description = "Whose records. Default: the topic of the queue's name, which is made if there is none.")
-    @Nullable
-    String topic;
-
-    @Option(
-            names = "--from-beginning",
-            description = "With the records that are there. Default: only those written from now on.")
-    boolean fromBeginning;
-
-    @Option(
-            names = "--lease",
-            paramLabel = "TIME",
-            description = "How long a worker that falls silent keeps a record. Default: 30s.")
-    Duration lease = Duration.ZERO;
-
-    @Option(
-            names = "--max-attempts",
-            paramLabel = "N",
-            description = "A record that failed so often goes to the dead letters. Default: 5.")
-    int attemptsMax;
-
-    @Option(
-            names = "--retry",
-            paramLabel = "TIME[,TIME...]",
-            split = ",",
-            description = {
-                "One: how long a record waits after its first failure, twice as long after each further one.",
-                "Several: after the first, the second...; the last one repeats. Default: 1s."
-            })
-    List<Duration> retry = List.of();
-
-    @Option(names = "--retry-max", paramLabel = "TIME", description = "But no longer. Default: 10m.")
-    Duration retryMax = Duration.ZERO;
-
-    @Option(
-            names = "--hold",
-            paramLabel = "TIME",
-            description = {
-                "Records that are so old and that no worker is done with go to the dead letters, so that they do not fill the disk.",
-                "Default: no limit."
-            })
-    Duration hold = Duration.ZERO;
-
-    @Option(
-            names = "--dead-letters",
-            paramLabel = "TOPIC",
-            description = "Where dead letters go; made if there is none. Default: QUEUE-dead.")
-    String deadLetters = "";
 
     enum Order {
         NONE,
         KEY
     }
 
+    @Parameters(paramLabel = "QUEUE", description = "Name of the queue.")
+    String name = "";
+
+    @Option(
+            names = "--topic",
+            paramLabel = "TOPIC",
+            description =
+                    "Existing topic to read. Default: the topic with the queue's name, which is created if necessary.")
+    @Nullable
+    String topic;
+
+    @Option(
+            names = "--partitions",
+            paramLabel = "P",
+            description = "Create the topic with this many partitions. Default: the cluster default.")
+    @Nullable
+    Integer partitions;
+
+    @Option(names = "--jobs", description = "Create a job queue, with priorities and with deduplication by job id.")
+    boolean jobs;
+
+    @Option(names = "--from-beginning", description = "Also deliver the records that the topic already holds.")
+    boolean fromBeginning;
+
+    @Option(
+            names = "--dead-letters",
+            paramLabel = "TOPIC",
+            description = "Topic for dead letters, created if necessary. Default: QUEUE-dead.")
+    String deadLetters = "";
+
     @Option(
             names = "--order",
             paramLabel = "none|key",
-            description = {
-                "key: records of a key go to workers in their order, one at a time. The topic gets no more partitions then.",
-                "Default: none."
-            })
+            description = "With key, deliver the records of each key one at a time, in order. Default: none.")
     Order order = Order.NONE;
 
-    @Option(names = "--priorities", description = "Records with a higher gq-priority, 0 to 9, go first.")
+    @Option(names = "--priorities", description = "Deliver records with a higher gq-priority header (0 to 9) first.")
     boolean priorities;
+
+    @Mixin
+    DeliveryOptions delivery = new DeliveryOptions();
 
     @Mixin
     LimitOptions limits = new LimitOptions();
 
     public CreateQueueCommand(Terminal terminal) {
-        super(terminal, TIMEOUT);
+        super(terminal, Duration.ofMinutes(1));
     }
 
     @Override
     protected int run(GqClient client, Duration limit) {
-        if (topic == null) {
-            makeTopic(client, limit);
+        String source = topic == null ? name : topic;
+        if (jobs && !source.equals(name)) {
+            throw new UsageException("A job queue must have the same name as its topic; omit --topic.");
         }
-        reply(client.queues()
-                .within(limit)
-                .create(new NewQueue(
-                        name,
-                        topic == null ? name : topic,
-                        fromBeginning,
-                        lease,
-                        attemptsMax,
-                        retry.size() == 1 ? retry.get(0) : Duration.ZERO,
-                        retryMax,
-                        deadLetters,
-                        order == Order.KEY,
-                        priorities,
-                        retry.size() > 1 ? retry : List.of(),
-                        hold,
-                        false,
-                        limits.limits())));
-        return ExitCodes.OK;
-    }
-
-    private void makeTopic(GqClient client, Duration limit) {
-        try {
-            var unused = client.admin().within(limit).createTopic(new NewTopic(name, 0, 0, Map.of()));
-        } catch (GqException e) {
-            if (e.code() != ErrorCode.TOPIC_EXISTS) {
-                throw e;
-            }
+        NewQueue.Builder settings = NewQueue.builder(name)
+                .topic(source)
+                .jobs(jobs)
+                .fromStart(fromBeginning)
+                .deadLetterTopic(deadLetters)
+                .byKey(order == Order.KEY)
+                .priorities(priorities)
+                .limits(limits.limits());
+        delivery.addTo(settings);
+        if (partitions != null) {
+            PartitionCount.check(client, limit, source, partitions);
         }
-    }
-
-    private void reply(QueueDescription queue) {
+        Queues queues = client.queues().within(limit);
+        QueueDescription queue = topic == null || partitions != null || jobs
+                ? queues.createWithTopic(settings.build(), partitions == null ? 0 : partitions)
+                : queues.create(settings.build());
         reply(QueueText.json(queue), QueueText.of(queue));
+        return ExitCodes.OK;
     }
 }

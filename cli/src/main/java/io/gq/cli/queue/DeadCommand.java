@@ -1,173 +1,240 @@
 package io.gq.cli.queue;
 
 import io.gq.cli.support.ClientCommand;
+import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
-import io.gq.cli.support.Table;
+import io.gq.cli.support.ListOutput;
+import io.gq.cli.support.Subject;
 import io.gq.cli.support.Terminal;
 import io.gq.cli.support.UsageException;
 import io.gq.client.GqClient;
-import io.gq.client.consumer.ConsumedRecord;
+import io.gq.client.queue.DeadLetter;
+import io.gq.client.queue.DeadLetterFilter;
+import io.gq.client.queue.Queues;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code gq dead}: the records of a queue that failed too often. */
+/** {@code gq dead}. */
 @Command(
         name = "dead",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Shows the dead letters of a queue, and sends them back.",
-            "list: each with why it failed; show: one of them whole; redrive: they go to the end of their topic again, oldest first."
+            "List, show, redrive or discard dead letters.",
+            "redrive returns dead letters to their queue with their attempts reset. discard removes them and cancels their jobs. Both are safe to repeat or to run concurrently. A letter that fails is reported and skipped, and the exit code is then 1."
+        })
+@CommandHelp(
+        subject = Subject.QUEUES,
+        examples = {
+            "gq dead list emails",
+            "gq dead show emails 0-17",
+            "gq dead redrive emails --cause timeout --rate 100",
+            "gq dead discard emails --key customer-7"
         })
 public final class DeadCommand extends ClientCommand {
 
     enum Action {
         LIST,
         SHOW,
-        REDRIVE
+        REDRIVE,
+        DISCARD
     }
 
-    @Parameters(index = "0", paramLabel = "list|show|redrive", description = "What to do.")
+    @Parameters(index = "0", paramLabel = "list|show|redrive|discard", description = "Action to perform.")
     Action action = Action.LIST;
 
-    @Parameters(index = "1", paramLabel = "QUEUE", description = "The queue.")
-    String queue = "";
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "QUEUE",
+            description = "Name of the queue. Default under gq jobs: jobs.")
+    @Nullable
+    String queue;
 
-    @Parameters(index = "2", arity = "0..1", paramLabel = "ID", description = "For show and redrive: as list tells it.")
+    @Parameters(
+            index = "2",
+            arity = "0..1",
+            paramLabel = "ID",
+            description = "Select one dead letter by the ID that list shows.")
     @Nullable
     String id;
 
-    @Option(names = "--cause", paramLabel = "TEXT", description = "Only those that failed with this in the cause.")
+    @Option(names = "--queue", paramLabel = "QUEUE", description = "Name of the queue, instead of the QUEUE argument.")
+    @Nullable
+    String queueOption;
+
+    @Option(
+            names = "--cause",
+            paramLabel = "TEXT",
+            description = "Select letters whose last failure contains this text, ignoring case.")
     @Nullable
     String cause;
 
-    @Option(names = "--key", paramLabel = "KEY", description = "Only those with this key.")
+    @Option(names = "--key", paramLabel = "KEY", description = "Select letters with this key.")
     @Nullable
     String key;
 
-    @Option(names = "--max", paramLabel = "N", description = "No more than so many. Default: all.")
+    @Option(names = "--job", paramLabel = "ID", description = "Select letters with this job id.")
+    @Nullable
+    String job;
+
+    @Option(names = "--max", paramLabel = "N", description = "Maximum number of letters. Default: all.")
     long max = Long.MAX_VALUE;
 
-    @Option(names = "--rate", paramLabel = "N", description = "For redrive: so many a second. Default: no limit.")
+    @Option(
+            names = "--rate",
+            paramLabel = "N",
+            description = "Maximum number of letters to redrive per second. Default: no limit.")
     long rate;
 
-    @Option(names = "--dry-run", description = "For redrive: say how many there are, and send none.")
+    @Option(
+            names = "--dry-run",
+            description = "Count the letters that redrive or discard would affect, and change nothing.")
     boolean dryRun;
 
+    @Mixin
+    Confirmation confirmation = new Confirmation();
+
+    private @Nullable String defaultQueue;
+    private long failures;
+
     public DeadCommand(Terminal terminal) {
-        super(terminal);
+        super(terminal, Duration.ofMinutes(1));
     }
 
     @Override
     protected int run(GqClient client, Duration limit) {
-        if (action == Action.SHOW && id == null) {
-            throw new UsageException("ID: none (expected: one that gq dead list " + queue + " shows)");
+        String name = resolveArguments(client.queues().within(limit));
+        DeadLetterFilter filter = new DeadLetterFilter(
+                id == null ? null : DeadLetter.Id.parse(id), job, key, cause, id == null ? max : 1);
+        Letters letters = Letters.of(client, limit, name, (letter, reason) -> {
+            failures++;
+            terminal.say("Dead letter " + letter + " was skipped: " + reason.getMessage());
+        });
+        switch (action) {
+            case LIST -> list(letters, filter);
+            case SHOW -> show(letters, filter, name);
+            case REDRIVE, DISCARD -> resolve(letters, filter, name);
+        }
+        return failures == 0 ? ExitCodes.OK : ExitCodes.ERROR;
+    }
+
+    /** Makes the QUEUE argument optional. */
+    public DeadCommand defaultQueue(String name) {
+        defaultQueue = name;
+        return this;
+    }
+
+    /** Returns the queue's name. If that is implied, a single argument may be the letter's ID. */
+    private String resolveArguments(Queues queues) {
+        String implied = queueOption == null ? defaultQueue : queueOption;
+        if (implied != null
+                && id == null
+                && queue != null
+                && queue.matches("[0-9]+-[0-9]+")
+                && (queueOption != null || queues.find(queue).isEmpty())) {
+            id = queue;
+            queue = null;
+        }
+        String name = queue == null ? implied : queue;
+        if (name == null || (queue != null && queueOption != null)) {
+            throw new UsageException("Specify the queue once, as in: gq dead list QUEUE");
+        }
+        if (action == Action.SHOW && id == null && job == null) {
+            throw new UsageException("Specify the dead letter's ID, as shown by: gq dead list " + name);
         }
         if (max < 1 || rate < 0) {
-            throw new UsageException("--max: " + max + ", --rate: " + rate + " (expected: > 0)");
+            throw new UsageException((max < 1 ? "--max: " + max : "--rate: " + rate) + " (expected: >= 1)");
         }
-        DeadLetters letters = new DeadLetters(client, limit, queue);
-        switch (action) {
-            case LIST -> list(letters);
-            case SHOW -> show(letters);
-            case REDRIVE -> redrive(client, letters);
+        if (rate > 0 && action != Action.REDRIVE) {
+            throw new UsageException("--rate applies only to redrive.");
         }
-        return ExitCodes.OK;
+        return name;
     }
 
-    private void list(DeadLetters letters) {
-        Table table = new Table("ID", "WRITTEN", "ATTEMPTS", "CAUSE");
-        List<Map<String, Object>> json = new ArrayList<>();
-        letters.forEach(record -> {
-            if (!wanted(record)) {
-                return true;
+    private void list(Letters letters, DeadLetterFilter filter) {
+        ListOutput out = new ListOutput(terminal, common.json(), "ID", "WRITTEN", "JOB", "ATTEMPTS", "CAUSE");
+        letters.forEach(
+                filter,
+                common.json(),
+                letter -> out.add(
+                        json(letter),
+                        letter.id(),
+                        Instant.ofEpochMilli(letter.timestampMs()),
+                        letter.jobId().isEmpty() ? "-" : letter.jobId(),
+                        letter.attempts(),
+                        letter.cause()));
+        out.finish();
+    }
+
+    private void show(Letters letters, DeadLetterFilter filter, String name) {
+        AtomicLong shown = new AtomicLong();
+        letters.forEach(filter, true, letter -> {
+            shown.incrementAndGet();
+            reply(
+                    json(letter),
+                    "from " + letter.source() + ", offset " + letter.offset() + ", after " + letter.attempts()
+                            + " attempts:\n" + letter.history() + "\n\nkey: " + letter.keyText() + "\n"
+                            + letter.valueText() + "\n");
+            if (letter.truncated()) {
+                common.remark(terminal, "The record is truncated; consume the dead-letter topic to read all of it.");
             }
-            table.row(
-                    DeadLetters.id(record),
-                    Instant.ofEpochMilli(record.timestampMs()),
-                    DeadLetters.text(record, "attempts"),
-                    DeadLetters.text(record, "cause"));
-            json.add(json(record));
-            return json.size() < max;
         });
-        reply(json, table.text());
+        requireMatch(shown.get(), name);
     }
 
-    private static Map<String, Object> json(ConsumedRecord record) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("id", DeadLetters.id(record));
-        json.put("written_ms", record.timestampMs());
-        for (String what : List.of("topic", "partition", "offset", "attempts", "cause", "history")) {
-            json.put(what, DeadLetters.text(record, what));
+    private void resolve(Letters letters, DeadLetterFilter filter, String name) {
+        String verb = action == Action.REDRIVE ? "redriven" : "discarded";
+        if (action == Action.DISCARD && !dryRun && filter.equals(DeadLetterFilter.ALL)) {
+            confirmation.require(terminal, "This discards all dead letters of queue " + name + ".");
         }
-        json.put("key", record.keyText());
-        json.put("value", record.valueText());
-        return json;
-    }
-
-    private void show(DeadLetters letters) {
-        List<ConsumedRecord> found = new ArrayList<>();
-        letters.forEach(record -> {
-            if (wanted(record)) {
-                found.add(record);
-            }
-            return found.isEmpty();
-        });
-        if (found.isEmpty()) {
-            throw unknownId();
-        }
-        ConsumedRecord record = found.get(0);
-        reply(
-                json(record),
-                "from " + DeadLetters.text(record, "topic") + "-" + DeadLetters.text(record, "partition") + ", offset "
-                        + DeadLetters.text(record, "offset") + ", after " + DeadLetters.text(record, "attempts")
-                        + " attempts:\n" + DeadLetters.text(record, "history") + "\n\nkey: " + record.keyText()
-                        + "\n" + record.valueText() + "\n");
-    }
-
-    private void redrive(GqClient client, DeadLetters letters) {
-        long[] found = new long[1];
+        long count;
         if (dryRun) {
-            letters.forEach(record -> {
-                found[0] += wanted(record) ? 1 : 0;
-                return found[0] < most();
-            });
+            count = letters.count(filter);
         } else {
-            found[0] = new Redrive(client, letters, rate, most()).send(this::wanted);
+            count = action == Action.REDRIVE ? letters.redrive(filter, rate) : letters.discard(filter);
         }
-        if (id != null && found[0] == 0) {
-            throw unknownId();
+        if (id != null) {
+            requireMatch(count, name);
         }
         Map<String, Object> json = new LinkedHashMap<>();
-        json.put("queue", queue);
-        json.put("redriven", dryRun ? 0 : found[0]);
-        json.put("dead", dryRun ? found[0] : null);
-        done(json, dryRun ? found[0] + " dead letters; none was sent" : "sent back: " + found[0]);
+        json.put("queue", name);
+        json.put(verb, dryRun ? 0 : count);
+        json.put("dead", dryRun ? count : null);
+        json.put("failed", failures);
+        done(json, (dryRun ? "would be " : "") + verb + ": " + count + (failures == 0 ? "" : "; failed: " + failures));
     }
 
-    private long most() {
-        return id == null ? max : 1;
+    private void requireMatch(long count, String name) {
+        if (count == 0 && failures == 0) {
+            throw new UsageException(
+                    "ID: " + (id == null ? job : id) + " (expected: one that gq dead list " + name + " shows)");
+        }
     }
 
-    private boolean wanted(ConsumedRecord record) {
-        return (id == null || DeadLetters.id(record).equals(id))
-                && (key == null || key.equals(record.keyText()))
-                && (cause == null
-                        || DeadLetters.text(record, "cause")
-                                .toLowerCase(Locale.ROOT)
-                                .contains(cause.toLowerCase(Locale.ROOT)));
-    }
-
-    private UsageException unknownId() {
-        return new UsageException("ID: " + id + " (expected: one that gq dead list " + queue + " shows)");
+    /** Partition, offset and attempts are strings in the released format. */
+    private static Map<String, Object> json(DeadLetter letter) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("id", letter.id().toString());
+        json.put("written_ms", letter.timestampMs());
+        json.put("topic", letter.source().topic());
+        json.put("partition", Integer.toString(letter.source().partition()));
+        json.put("offset", Long.toString(letter.offset()));
+        json.put("attempts", Integer.toString(letter.attempts()));
+        json.put("cause", letter.cause());
+        json.put("history", letter.history());
+        json.put("key", letter.keyText());
+        json.put("value", letter.valueText());
+        json.put("job_id", letter.jobId().isEmpty() ? null : letter.jobId());
+        json.put("truncated", letter.truncated());
+        return json;
     }
 }

@@ -1,7 +1,9 @@
 package io.gq.cli.queue;
 
 import io.gq.cli.support.ClientCommand;
+import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.Subject;
 import io.gq.cli.support.Terminal;
 import io.gq.client.GqClient;
 import java.time.Duration;
@@ -14,10 +16,16 @@ import picocli.CommandLine.Parameters;
         name = "delete-queue",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        description = "Deletes a queue. The records stay in its topic, the dead letters in theirs.")
+        description = {
+            "Delete a queue.",
+            "The status of its records and jobs is lost. Its topic and dead-letter topic are kept. To change settings, use alter-queue instead."
+        })
+@CommandHelp(
+        subject = Subject.QUEUES,
+        examples = {"gq-admin delete-queue emails"})
 public final class DeleteQueueCommand extends ClientCommand {
 
-    @Parameters(paramLabel = "QUEUE", description = "The queue.")
+    @Parameters(paramLabel = "QUEUE", description = "Name of the queue.")
     String queue = "";
 
     public DeleteQueueCommand(Terminal terminal) {

@@ -1,7 +1,9 @@
 package io.gq.cli.queue;
 
 import io.gq.cli.support.ClientCommand;
+import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.Subject;
 import io.gq.cli.support.Table;
 import io.gq.cli.support.Terminal;
 import io.gq.client.GqClient;
@@ -21,12 +23,15 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "How a queue stands in each partition: records ready to be given out, with workers, waiting for their next attempt, and dead;",
-            "those done with since the queue was made; the age of the oldest that is not; and how many records are to come later."
+            "Show a queue's settings and record counts.",
+            "WAITING records are in retry backoff, and DELAYED records are not yet due. DONE counts acknowledgements since the queue was created. OLDEST is the age of the oldest unacknowledged record."
         })
+@CommandHelp(
+        subject = Subject.QUEUES,
+        examples = {"gq-admin describe-queue emails"})
 public final class DescribeQueueCommand extends ClientCommand {
 
-    @Parameters(paramLabel = "QUEUE", description = "The queue.")
+    @Parameters(paramLabel = "QUEUE", description = "Name of the queue.")
     String name = "";
 
     public DescribeQueueCommand(Terminal terminal) {
@@ -36,7 +41,7 @@ public final class DescribeQueueCommand extends ClientCommand {
     @Override
     protected int run(GqClient client, Duration limit) {
         QueueDescription queue = client.queues().within(limit).describe(name);
-        Table table = new Table("PARTITION", "READY", "LEASED", "WAITING", "DEAD", "DONE", "OLDEST");
+        Table table = new Table("PARTITION", "READY", "LEASED", "WAITING", "DEAD LETTERS", "DONE", "OLDEST", "DELAYED");
         List<Map<String, Object>> partitions = new ArrayList<>();
         client.queues().within(limit).partitionDepths(name).forEach((partition, depth) -> {
             table.row(
@@ -44,9 +49,10 @@ public final class DescribeQueueCommand extends ClientCommand {
                     depth.ready(),
                     depth.leased(),
                     depth.waiting(),
-                    depth.dead() + depth.buried(),
+                    depth.deadLetters(),
                     depth.acknowledged(),
-                    depth.oldest().toSeconds() + " s");
+                    depth.oldest().toSeconds() + " s",
+                    depth.delayed());
             partitions.add(json(partition, depth));
         });
         Map<String, Object> json = QueueText.json(queue);
@@ -57,7 +63,9 @@ public final class DescribeQueueCommand extends ClientCommand {
                 json,
                 QueueText.of(queue)
                         + table.text()
-                        + (delayed == 0 ? "" : delayed + " records of " + queue.topic() + " wait for their time\n"));
+                        + (delayed == 0
+                                ? ""
+                                : delayed + " records of " + queue.topic() + " are delayed or scheduled\n"));
         return ExitCodes.OK;
     }
 

@@ -1,7 +1,9 @@
 package io.gq.cli.queue;
 
 import io.gq.cli.support.ClientCommand;
+import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.Subject;
 import io.gq.cli.support.Table;
 import io.gq.cli.support.Terminal;
 import io.gq.cli.support.Values;
@@ -18,7 +20,10 @@ import picocli.CommandLine.Command;
         name = "list-queues",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        description = "Every queue with its topic and how it treats workers.")
+        description = {"List queues and their settings."})
+@CommandHelp(
+        subject = Subject.QUEUES,
+        examples = {"gq-admin list-queues"})
 public final class ListQueuesCommand extends ClientCommand {
 
     public ListQueuesCommand(Terminal terminal) {
@@ -27,7 +32,7 @@ public final class ListQueuesCommand extends ClientCommand {
 
     @Override
     protected int run(GqClient client, Duration limit) {
-        Table table = new Table("QUEUE", "TOPIC", "LEASE", "ATTEMPTS", "DEAD LETTERS");
+        Table table = new Table("QUEUE", "TOPIC", "LEASE", "ATTEMPTS", "DEAD-LETTER TOPIC", "STATE");
         List<Map<String, Object>> json = new ArrayList<>();
         for (QueueDescription queue : client.queues().within(limit).list()) {
             table.row(
@@ -35,7 +40,8 @@ public final class ListQueuesCommand extends ClientCommand {
                     queue.topic(),
                     Values.text(queue.lease()),
                     queue.attemptsMax(),
-                    queue.deadLetterTopic());
+                    queue.deadLetterTopic(),
+                    queue.paused() ? "paused" : "active");
             json.add(QueueText.json(queue));
         }
         reply(json, table.text());

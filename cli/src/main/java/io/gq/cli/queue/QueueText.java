@@ -35,17 +35,19 @@ final class QueueText {
         json.put("rate", queue.limits().rate().toString());
         json.put("key_running_max", queue.limits().keyRunning());
         json.put("key_rate", queue.limits().keyRate().toString());
+        json.put("paused", queue.paused());
         return json;
     }
 
     static String of(QueueDescription queue) {
-        return "queue " + queue.name() + " over topic " + queue.topic() + ": lease " + Values.text(queue.lease()) + ", "
-                + queue.attemptsMax() + " attempts, " + retries(queue) + " between them, then to "
+        return (queue.jobs() ? "job queue " : "queue ") + queue.name() + " over topic " + queue.topic() + ": lease "
+                + Values.text(queue.lease()) + ", "
+                + queue.attemptsMax() + " attempts, backoff " + retries(queue) + ", dead letters in "
                 + queue.deadLetterTopic()
-                + (queue.byKey() ? "; in order of keys" : "")
+                + (queue.byKey() ? "; ordered by key" : "")
                 + (queue.priorities() ? "; by priority" : "")
                 + (queue.hold().isZero() ? "" : "; holds records for " + Values.text(queue.hold()))
-                + limits(queue.limits()) + "\n";
+                + limits(queue.limits()) + (queue.paused() ? "; PAUSED" : "") + "\n";
     }
 
     private static String limits(QueueLimits limits) {
@@ -57,10 +59,10 @@ final class QueueText {
             parts.add(limits.rate().toString());
         }
         if (limits.keyRunning() > 0) {
-            parts.add(limits.keyRunning() + " of a key at a time");
+            parts.add(limits.keyRunning() + " at a time per key");
         }
         if (limits.keyRate().limits()) {
-            parts.add(limits.keyRate() + " of a key");
+            parts.add(limits.keyRate() + " per key");
         }
         return parts.isEmpty() ? "" : "; at most " + String.join(", ", parts);
     }
@@ -80,6 +82,9 @@ final class QueueText {
         json.put("acknowledged", depth.acknowledged());
         json.put("buried", depth.buried());
         json.put("oldest_ms", depth.oldest().toMillis());
+        json.put("delayed", depth.delayed());
+        json.put("dead_letters", depth.deadLetters());
+        json.put("cancelled", depth.cancelled());
         return json;
     }
 }

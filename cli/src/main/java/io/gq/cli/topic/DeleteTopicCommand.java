@@ -1,13 +1,17 @@
 package io.gq.cli.topic;
 
-import io.gq.cli.support.AdminCommand;
+import io.gq.cli.support.ClientCommand;
 import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
 import io.gq.cli.support.Subject;
 import io.gq.cli.support.Terminal;
+import io.gq.client.GqClient;
 import io.gq.client.GqException;
 import io.gq.client.admin.Admin;
+import io.gq.client.queue.QueueDescription;
+import io.gq.client.queue.Queues;
 import io.gq.core.ErrorCode;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -21,7 +25,7 @@ import picocli.CommandLine.Parameters;
         sortOptions = false,
         description = "Delete a topic and all of its records.")
 @CommandHelp(subject = Subject.TOPICS, examples = "gq-admin delete-topic logs --if-exists")
-public final class DeleteTopicCommand extends AdminCommand {
+public final class DeleteTopicCommand extends ClientCommand {
 
     @Parameters(paramLabel = "NAME", description = "Topic name.")
     String name = "";
@@ -34,8 +38,8 @@ public final class DeleteTopicCommand extends AdminCommand {
     }
 
     @Override
-    protected int run(Admin admin) {
-        try {
+    protected int run(GqClient client, Duration limit) {
+        try (Admin admin = client.admin().within(limit)) {
             admin.deleteTopic(name);
         } catch (GqException e) {
             if (!ifExists || e.code() != ErrorCode.UNKNOWN_TOPIC) {
@@ -44,7 +48,24 @@ public final class DeleteTopicCommand extends AdminCommand {
             done(Collections.singletonMap("deleted", null), "topic " + name + " does not exist");
             return ExitCodes.OK;
         }
+        warnAboutDeadLetters(client.queues().within(limit));
         done(Map.of("deleted", name), "deleted topic " + name);
         return ExitCodes.OK;
+    }
+
+    private void warnAboutDeadLetters(Queues queues) {
+        try {
+            for (QueueDescription queue : queues.list()) {
+                if (queue.deadLetterTopic().equals(name)) {
+                    terminal.say("warning: " + name + " was the dead-letter topic of queue " + queue.name()
+                            + ", whose dead letters can no longer be listed or redriven.");
+                }
+            }
+        } catch (GqException e) {
+            // The topic is already deleted, so the command must not fail. A 0.1.0 broker has no queues.
+            if (e.code() != ErrorCode.UNSUPPORTED_VERSION) {
+                common.remark(terminal, "Could not check whether a queue used the topic: " + e.getMessage());
+            }
+        }
     }
 }

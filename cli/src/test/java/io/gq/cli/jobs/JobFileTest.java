@@ -5,34 +5,30 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gq.cli.support.UsageException;
 import io.gq.client.jobs.NewJob;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class JobFileTest {
 
-    @TempDir
-    Path folder;
-
     private List<NewJob> jobs(String text, Charset charset) throws IOException {
-        Path file = folder.resolve("jobs.json");
-        Files.write(file, text.getBytes(charset));
-        JobFile jobs = new JobFile(file, "jobs.json");
-        long count = jobs.check(said -> {});
-        List<NewJob> all = new ArrayList<>();
-        jobs.forEach(all::add);
-        assertThat(all).hasSize((int) count);
-        return all;
+        try (JobFile jobs = new JobFile("jobs.json")) {
+            jobs.load(new ByteArrayInputStream(text.getBytes(charset)));
+            List<NewJob> all = new ArrayList<>();
+            jobs.forEach(all::add);
+            assertThat(all).hasSize((int) jobs.count());
+            return all;
+        }
     }
 
     private List<NewJob> jobs(String text) throws IOException {
@@ -45,7 +41,7 @@ class JobFileTest {
                 [{"id": "a", "payload": {"n": 1}, "type": "mail", "key": "ada", "timeout_ms": 500, "delay_ms": 60000, "priority": 9,
                   "max_retry": 2}]""").get(0);
         assertThat(StandardCharsets.UTF_8.decode(job.payload().duplicate()).toString())
-                .isEqualTo("{\"n\":1}");
+                .isEqualTo("{\"n\": 1}");
         assertThat(job.type()).isEqualTo("mail");
         assertThat(job.key()).isEqualTo("ada");
         assertThat(job.timeout()).isEqualTo(Duration.ofMillis(500));
@@ -77,21 +73,76 @@ class JobFileTest {
             delimiter = '|',
             quoteCharacter = '`',
             value = {
-                "[{\"id\": 1},~{\"payload\": 2}]|line 2: id: none",
-                "[{\"id\": 1},~{\"id\": \"1\"}]|line 2: id: '1' is there twice",
+                "[{\"id\": 1},~{\"payload\": 2}]|line 2: id: missing",
+                "[{\"id\": 1},~{\"id\": \"1\"}]|line 2: Job '1' has the same id and key",
                 "{\"id\": 1, \"timeout\": 3}|line 1: timeout: unknown",
                 "{\"id\": 1, \"timeout_ms\": -3}|line 1: timeout_ms: -3",
                 "{\"id\": 1, \"priority\": \"high\"}|line 1: priority: \"high\"",
                 "{\"id\": 1, \"priority\": 10}|priority",
                 "{\"id\": \"\"}|line 1: id: ''",
-                "{\"id\": 1}~{\"id\": 2|line 2: no JSON: Unexpected end-of-input",
-                "{\"id\": 1}~17|line 2: '17' (expected: a job",
+                "{\"id\": 1}~{\"id\": 2|line 2: invalid JSON: Unexpected end-of-input",
+                "{\"id\": 1}~17|line 2: job: 17 (expected: an object",
                 "[]|no jobs",
-                "id,payload~1,2|line 1: no JSON"
+                "{\"id\": 1, \"id\": 2}|id appears twice",
+                "{\"id\": 1, \"delay_ms\": 1.5}|delay_ms: 1.5",
+                "{\"id\": 1, \"payload\": \"\\ud800\"}|unpaired surrogate",
+                "{\"id\": 1, \"payload\": [1,|invalid JSON",
+                "id,payload~1,2|line 1: invalid JSON"
             })
     void shouldNameLineAndFieldOfAMistake(String text, String told) {
         assertThatThrownBy(() -> jobs(text.replace('~', '\n')))
                 .isInstanceOf(UsageException.class)
                 .hasMessageContaining(told);
+    }
+
+    private static String payload(NewJob job) {
+        return StandardCharsets.UTF_8.decode(job.payload()).toString();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{\"a\":12345678901234567.89, \"b\":25000000.00,\n \"c\":1e400, \"a\":-0}",
+                "[\"\\u00e9\\/ é😀 ,]\", {}, [ ]]",
+                "1.50",
+                "null"
+            })
+    void shouldCopyPayloadsExactlyAcrossBufferBoundaries(String payload) throws IOException {
+        String text = IntStream.range(0, 3_000)
+                .mapToObj(i -> "{\"payload\":" + " ".repeat(i % 7) + payload + ",\"id\":" + i + "}")
+                .collect(Collectors.joining("\n"));
+        for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
+            assertThat(jobs(text, charset).stream().map(JobFileTest::payload).distinct())
+                    .containsExactly(payload);
+        }
+    }
+
+    @Test
+    void shouldAcceptNullFieldsWholeDecimalsTrailingCommasAndOneIdForSeveralKeys() throws IOException {
+        List<NewJob> jobs = jobs(
+                "{\"id\": 1, \"key\": null, \"timeout_ms\": 5000.0, \"payload\": {\"a\": [1, ],}} {\"id\": 1, \"key\": 42}");
+        assertThat(jobs).extracting(NewJob::key).containsExactly("1", "42");
+        assertThat(jobs.get(0).timeout()).isEqualTo(Duration.ofSeconds(5));
+        assertThat(payload(jobs.get(0))).isEqualTo("{\"a\": [1 ]}");
+    }
+
+    @Test
+    void shouldRejectHugeValuesWithAShortMessage() {
+        assertThatThrownBy(() -> jobs("\n{\"id\": \"big\", \"payload\": \"" + "x".repeat(17 << 20) + "\"}"))
+                .hasMessageContaining("line 2: job 'big': more than");
+        assertThatThrownBy(() -> jobs("{\"id\": \"" + "x".repeat(100_000) + "\"}"))
+                .message()
+                .contains("1 to 255 characters")
+                .hasSizeLessThan(200);
+    }
+
+    @Test
+    void shouldFindTheFirstDuplicateAcrossPasses() throws IOException {
+        try (DuplicateFinder finder = new DuplicateFinder(100)) {
+            for (int i = 0; i < 3_100; i++) {
+                finder.add("key", "job-" + i % 3_000);
+            }
+            assertThat(finder.firstRepeat()).hasValue(3_000);
+        }
     }
 }

@@ -42,7 +42,7 @@ class JobSettingsTest {
                 """, StandardCharsets.UTF_8);
 
         assertThat(settings).isEqualTo(new JobSettings(20, Duration.ofSeconds(10), 4));
-        assertThat(said).singleElement().asString().contains("snapshot.interval_seconds means nothing");
+        assertThat(said).singleElement().asString().contains("snapshot.interval_seconds is not a worker setting");
     }
 
     @Test
@@ -54,14 +54,18 @@ class JobSettingsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "worker_count: many, worker_count: \"many\" (expected: 1 to",
-        "worker_count: 0, worker_count: 0 (expected: 1 to",
+        "worker_count: many, worker_count: 'many' (expected: 1 to",
+        "worker_count: 0, worker_count: '0' (expected: 1 to",
         "task_timeout: 10, task_timeout: '10' (expected: a number with a unit",
         "- 1, no settings",
+        "worker:~\tworker_count: 2, line 2: invalid YAML: a tab",
+        "a: &n 2~worker_count: *n, alias *n",
+        "a: 1~---~worker_count: 2, second YAML document",
+        "max_retry: 1~worker:~  max_retry: 2, line 3: max_retry is set twice",
         "'a: [', line",
     })
     void shouldNameWhatIsWrong(String text, String expected) {
-        assertThatThrownBy(() -> read(text, StandardCharsets.UTF_8))
+        assertThatThrownBy(() -> read(text.replace('~', '\n'), StandardCharsets.UTF_8))
                 .isInstanceOf(UsageException.class)
                 .hasMessageContaining("worker.yaml")
                 .hasMessageContaining(expected);

@@ -178,7 +178,7 @@ class QueuesTest {
                                 "--hold",
                                 "7d")
                         .out())
-                .contains("in order of keys", "10ms, 20ms between them", "holds records for 7d");
+                .contains("ordered by key", "backoff 10ms, 20ms", "holds records for 7d");
         assertThat(tool.run("add-partitions", "accounts", "--partitions", "3").err())
                 .contains("queue 'accounts' keeps the order of keys");
         Map<String, List<Integer>> handled = new ConcurrentHashMap<>();
@@ -240,7 +240,7 @@ class QueuesTest {
     void shouldShowDeadLettersAndSendThemBack(ClusterFixture cluster) {
         AdminTool tool = new AdminTool(cluster);
         assertThat(tool.run("create-queue", "bills", "--max-attempts", "1").out())
-                .contains("queue bills over topic bills", "then to bills-dead");
+                .contains("queue bills over topic bills", "dead letters in bills-dead");
         try (GqClient client = GqClient.connect(cluster.bootstrap());
                 Producer producer = client.producer().build();
                 QueueConsumer worker = client.queueConsumer("bills").build()) {
@@ -259,16 +259,16 @@ class QueuesTest {
                 .contains("0-1")
                 .doesNotContain("0-0", "0-2", "0-3");
         assertThat(tool.gq("dead", "redrive", "bills", "--cause", "timeout").err())
-                .contains("sent back: 1");
-        assertThat(tool.gq("dead", "redrive", "bills", "0-3").err()).contains("sent back: 1");
+                .contains("redriven: 1");
+        assertThat(tool.gq("dead", "redrive", "bills", "0-3").err()).contains("redriven: 1");
         assertThat(tool.gq("dead", "redrive", "bills", "--key", "other", "--dry-run")
                         .err())
-                .contains("1 dead letters; none was sent");
+                .contains("would be redriven: 1");
         assertThat(tool.gq("dead", "list", "bills").out())
                 .contains("0-0", "0-2")
                 .doesNotContain("0-1", "0-3");
         assertThat(tool.gq("consume", "--queue", "bills", "--max", "2").out()).isEqualTo("bill 2\nbill 4\n");
-        assertThat(tool.gq("dead", "redrive", "bills").err()).contains("sent back: 2");
+        assertThat(tool.gq("dead", "redrive", "bills").err()).contains("redriven: 2");
         assertThat(tool.gq("dead", "list", "bills").out()).doesNotContain("0-");
         assertThat(tool.gq("consume", "--queue", "bills", "--max", "2").out()).isEqualTo("bill 1\nbill 3\n");
         assertThat(tool.run("describe-queue", "bills").out()).containsPattern("0 +0 +0 +0 +4 +4 +0 s");

@@ -1,0 +1,27 @@
+package io.gq.cli.queue;
+
+import io.gq.cli.support.UsageException;
+import io.gq.client.GqClient;
+import io.gq.client.admin.Admin;
+import io.gq.client.admin.TopicDescription;
+import java.time.Duration;
+
+/** Rejects a --partitions option that could have no effect. */
+public final class PartitionCount {
+
+    private PartitionCount() {}
+
+    /** @throws UsageException if the topic exists with a different partition count */
+    public static void check(GqClient client, Duration limit, String topic, int partitions) {
+        try (Admin admin = client.admin().within(limit)) {
+            for (TopicDescription existing : admin.listTopics()) {
+                if (existing.name().equals(topic)
+                        && partitions != 0
+                        && existing.partitions().size() != partitions) {
+                    throw new UsageException("--partitions: " + partitions + " (expected: "
+                            + existing.partitions().size() + ", because topic " + topic + " already exists)");
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,39 @@
+package io.gq.cli.queue;
+
+import io.gq.cli.support.ClientCommand;
+import io.gq.cli.support.CommandHelp;
+import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.Subject;
+import io.gq.cli.support.Terminal;
+import io.gq.client.GqClient;
+import java.time.Duration;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code gq-admin pause-queue}. */
+@Command(
+        name = "pause-queue",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = {
+            "Suspend delivery from a queue.",
+            "Producers can still write, and workers finish the records that they already hold."
+        })
+@CommandHelp(
+        subject = Subject.QUEUES,
+        examples = {"gq-admin pause-queue emails"})
+public final class PauseQueueCommand extends ClientCommand {
+
+    @Parameters(paramLabel = "QUEUE", description = "Name of the queue.")
+    String name = "";
+
+    public PauseQueueCommand(Terminal terminal) {
+        super(terminal, Duration.ofMinutes(1));
+    }
+
+    @Override
+    protected int run(GqClient client, Duration limit) {
+        done(QueueText.json(client.queues().within(limit).pause(name)), "paused queue " + name);
+        return ExitCodes.OK;
+    }
+}
