@@ -2,7 +2,7 @@ package io.gq.examples;
 
 import java.time.Duration;
 
-/** Lets a worker end in order when the process is asked to end, by Ctrl-C or SIGTERM. */
+/** Drains a worker on Ctrl-C or SIGTERM. */
 final class CtrlC {
 
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -23,7 +23,7 @@ final class CtrlC {
                 if (!worker.drain(PATIENCE)) {
                     System.out.println("not all was done in " + PATIENCE.toSeconds() + " s; the rest comes again");
                 }
-                runs.join(); // the process ends with its hooks, and the cluster has yet to hear of what is done
+                runs.join(); // keeps the process alive until the last acknowledgements are sent
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }

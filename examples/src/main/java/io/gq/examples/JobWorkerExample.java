@@ -15,7 +15,7 @@ import java.util.HexFormat;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
-/** Does the jobs of {@link JobsExample}, which are of two types, until Ctrl-C. */
+/** Runs both job types of {@link JobsExample} until Ctrl-C. It may start first, and then waits for the queue. */
 public final class JobWorkerExample {
 
     private static final int PIECE_BYTES = 1 << 20;
@@ -24,7 +24,7 @@ public final class JobWorkerExample {
 
     public static void main(String[] args) {
         try (GqClient client = GqClient.connect(args.length > 0 ? args[0] : AdminExample.BOOTSTRAP);
-                JobQueue jobs = client.jobs(JobsExample.QUEUE).create(3);
+                JobQueue jobs = client.jobs(JobsExample.QUEUE);
                 JobWorker worker = jobs.worker()
                         .concurrency(2)
                         .handle(JobsExample.LINES, JobWorkerExample::lines)
@@ -53,17 +53,17 @@ public final class JobWorkerExample {
         return HexFormat.of().formatHex(digest.digest());
     }
 
-    /** Tells how far it is. A channel ends with an interrupt: the job was cancelled, or its time is over. */
+    /** Reports progress. Reading from a channel is interruptible, so a cancellation or timeout stops it. */
     private static void read(RunningJob job, Consumer<ByteBuffer> visitor) throws IOException {
         try (SeekableByteChannel file = Files.newByteChannel(Path.of(job.payloadText()))) {
             ByteBuffer piece = ByteBuffer.allocate(PIECE_BYTES);
-            long told = -1;
+            long reported = -1;
             while (file.read(piece) >= 0) {
                 visitor.accept(piece.flip());
                 piece.clear();
                 long percent = 100 * file.position() / file.size();
-                if (percent / 10 > told) {
-                    told = percent / 10;
+                if (percent / 10 > reported) {
+                    reported = percent / 10;
                     job.progress(percent + " %"); // gq jobs status shows it
                 }
             }

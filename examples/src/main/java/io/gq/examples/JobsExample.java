@@ -1,6 +1,7 @@
 package io.gq.examples;
 
 import io.gq.client.GqClient;
+import io.gq.client.jobs.EnqueueCounts;
 import io.gq.client.jobs.JobQueue;
 import io.gq.client.jobs.JobStatus;
 import io.gq.client.jobs.NewJob;
@@ -12,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Enqueues two jobs for each file in this directory, and tells how they stand. {@link JobWorkerExample} does them. */
+/** Enqueues two jobs for each file in this directory, and prints their status. {@link JobWorkerExample} runs them. */
 public final class JobsExample {
 
     static final String QUEUE = "files";
@@ -31,14 +32,15 @@ public final class JobsExample {
         }
         try (GqClient client = GqClient.connect(args.length > 0 ? args[0] : AdminExample.BOOTSTRAP);
                 JobQueue jobs = client.jobs(QUEUE).create(3)) {
-            jobs.enqueueAll(found);
+            EnqueueCounts counts = jobs.submitAll(found);
+            System.out.println(counts.added() + " new, " + counts.known() + " known");
             for (JobStatus job : jobs.status(found.stream().map(NewJob::id).toList())) {
                 System.out.println(job.id() + ": " + job.state() + " " + job.result());
             }
         }
     }
 
-    /** The id names what is to be done, so running this again makes no second job; a file that has changed gets a new one. */
+    /** The id includes the modification time, so a second run enqueues jobs only for files that have changed. */
     private static NewJob job(String type, Path file) throws IOException {
         String id = type + " " + file.getFileName() + " "
                 + Files.getLastModifiedTime(file).toMillis();

@@ -21,7 +21,7 @@ final class Orders {
         database.commit();
     }
 
-    /** @throws SQLException if the database does not take it: then there is no order, and no job */
+    /** @throws SQLException if the database rejects the order, in which case no job is created */
     void place(String id, int pieces) throws SQLException {
         try (PreparedStatement insert = database.prepareStatement("INSERT INTO orders (id, pieces) VALUES (?, ?)")) {
             Outbox.add(database, "confirm-" + id, pieces + " pieces");

@@ -17,7 +17,7 @@ final class Outbox {
         }
     }
 
-    /** Part of the caller's transaction: there will be a job exactly if that is committed. */
+    /** Joins the caller's transaction, so the job is enqueued if and only if that commits. */
     static void add(Connection transaction, String id, String payload) throws SQLException {
         try (PreparedStatement insert =
                 transaction.prepareStatement("INSERT INTO outbox (id, payload) VALUES (?, ?)")) {

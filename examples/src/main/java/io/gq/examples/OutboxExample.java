@@ -8,7 +8,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.UUID;
 
-/** Places three orders, of which the database refuses one, and tells which of them have a job. */
+/** Places three orders, of which the database rejects one, and prints which of them have a job. */
 public final class OutboxExample {
 
     private static final String DATABASE = "jdbc:h2:mem:shop";
@@ -29,7 +29,7 @@ public final class OutboxExample {
                 } catch (SQLException e) {
                     System.out.println("refused: " + e.getMessage());
                 }
-                // An application does this all the time, in a thread or a process of its own.
+                // A real application runs the relay continuously, in its own thread or process.
                 relay.relay();
                 System.out.println("order of " + pieces + " pieces: "
                         + jobs.status("confirm-" + id)

@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Moves jobs from the outbox to the cluster. Killed at any moment it loses none: a row is deleted only when the cluster has its job. It makes none twice
- * either: what was enqueued and not deleted is enqueued again by its id, and of that there is one job within a day. So several may run at once.
+ * Moves jobs from the outbox to the cluster. A crash loses no job, because a row is deleted only after the broker has
+ * acknowledged it. A row that is sent again is deduplicated by its id, so several relays may run concurrently.
  */
 final class OutboxRelay {
 
@@ -20,20 +20,20 @@ final class OutboxRelay {
     private final Connection database;
     private final JobQueue jobs;
 
-    /** @param database a connection of its own, which commits each statement */
+    /** @param database a dedicated connection in auto-commit mode */
     OutboxRelay(Connection database, JobQueue jobs) {
         this.database = database;
         this.jobs = jobs;
     }
 
     /**
-     * Moves what is there, up to 1,000 rows.
+     * Moves up to 1,000 rows.
      *
-     * @return how many
+     * @return the number of rows moved
      */
     int relay() throws SQLException {
         List<NewJob> found = read();
-        jobs.enqueueAll(found); // returns when all are written down, or throws
+        jobs.enqueueAll(found); // returns when all are acknowledged, or throws
         delete(found);
         return found.size();
     }

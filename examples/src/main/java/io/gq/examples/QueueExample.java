@@ -16,7 +16,11 @@ public final class QueueExample {
     public static void main(String[] args) {
         try (GqClient client = GqClient.connect(args.length > 0 ? args[0] : AdminExample.BOOTSTRAP)) {
             try {
-                client.queues().create(NewQueue.over(AdminExample.TOPIC, QUEUE));
+                client.queues()
+                        .create(NewQueue.builder(QUEUE)
+                                .topic(AdminExample.TOPIC)
+                                .attemptsMax(3)
+                                .build());
             } catch (GqException e) {
                 if (e.code() != ErrorCode.QUEUE_EXISTS) {
                     throw e;
@@ -25,7 +29,7 @@ public final class QueueExample {
             try (QueueConsumer consumer =
                     client.queueConsumer(QUEUE).concurrency(4).build()) {
                 CtrlC.drains(consumer::drain);
-                // A record is done when the handler returns; after an exception it comes again.
+                // Returning acknowledges the record; throwing causes a redelivery after a backoff.
                 consumer.run(record -> System.out.println(record + ": " + record.valueText()));
             }
         }
