@@ -1,5 +1,8 @@
 package io.gq.store;
 
+import org.rocksdb.CompactionOptionsUniversal;
+import org.rocksdb.CompactionStyle;
+import java.time.Duration;
 import java.util.List;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
@@ -18,9 +21,9 @@ final class RocksOptions {
     private static final int CACHE_SHARD_BITS = 4;
     private static final double FILTER_AND_INDEX_SHARE = 0.7;
     private static final int FILTER_BITS_PER_KEY = 10;
-    private static final int TOMBSTONE_WINDOW = 100_000;
-    /** More than a typical checkpoint deletes, so that only accumulated tombstones cause an extra compaction. */
-    private static final int TOMBSTONE_TRIGGER = 75_000;
+    private static final int TOMBSTONE_WINDOW = 600_000;
+    /** High, because such a compaction may rewrite most of the store, whereas a table passes its tombstones only once. */
+    private static final int TOMBSTONE_TRIGGER = 500_000;
 
     private RocksOptions() {}
 
@@ -33,8 +36,9 @@ final class RocksOptions {
         TablePropertiesCollectorFactory tombstones =
                 TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
                         TOMBSTONE_WINDOW, TOMBSTONE_TRIGGER, 0);
+CompactionOptionsUniversal compaction = new CompactionOptionsUniversal().setSizeRatio(50).setMinMergeWidth(4).setMaxSizeAmplificationPercent(200);
         Options options = new Options();
-        natives.addAll(List.of(cache, memory, filter, tombstones, options));
+        natives.addAll(List.of(cache, memory, filter, tombstones, compaction, options));
         BlockBasedTableConfig table = new BlockBasedTableConfig()
                 .setBlockCache(cache)
                 .setCacheIndexAndFilterBlocks(true)
@@ -58,14 +62,17 @@ final class RocksOptions {
                 .setAvoidFlushDuringShutdown(true)
                 .setParanoidChecks(true)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
-                // each checkpoint adds a small file to level 0, and compacting those rewrites the base level
-                .setLevel0FileNumCompactionTrigger(12)
+                // Each checkpoint adds a small file. Leveled compaction would rewrite the base level for every few of them.
+                .setCompactionStyle(CompactionStyle.UNIVERSAL)
+                .setCompactionOptionsUniversal(compaction)
+                .setLevel0FileNumCompactionTrigger(16)
                 .setLevel0SlowdownWritesTrigger(96)
                 .setLevel0StopWritesTrigger(128)
-                .setMaxBytesForLevelBase(32 << 20)
-                .setTargetFileSizeBase(8 << 20)
-                .setTargetFileSizeMultiplier(2)
-                .setMaxBackgroundJobs(2)
+                // frees the space of deleted topics and queues on a broker that writes little
+                .setPeriodicCompactionSeconds(Duration.ofDays(1).toSeconds())
+                .setTargetFileSizeBase(32 << 20)
+                // one flush and two compactions, so that small files are merged while a large compaction runs
+                .setMaxBackgroundJobs(3)
                 .setMaxOpenFiles(config.openFilesMax())
                 .setMaxManifestFileSize(4 << 20)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
