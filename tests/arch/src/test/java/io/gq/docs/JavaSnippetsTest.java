@@ -38,13 +38,24 @@ class JavaSnippetsTest {
                 Producer producer;
                 boolean running;
 
-                abstract String process(Object record);
+                abstract void process(ConsumedRecord record);
+                abstract void bill(String order);
+                abstract String send(String mail);
 
                 void run() throws Exception {
             """;
 
     @ParameterizedTest
-    @ValueSource(strings = {"README.md", "docs/java-sdk.md", "docs/groups.md", "docs/tls.md"})
+    @ValueSource(
+            strings = {
+                "README.md",
+                "docs/java-sdk.md",
+                "docs/groups.md",
+                "docs/queues.md",
+                "docs/jobs.md",
+                "docs/delays.md",
+                "docs/tls.md"
+            })
     void shouldCompile(String page, @TempDir Path directory) throws IOException {
         List<String> blocks = SNIPPET.matcher(Words.read(page))
                 .results()
