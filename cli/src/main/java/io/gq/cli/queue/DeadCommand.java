@@ -37,7 +37,8 @@ import picocli.CommandLine.Parameters;
             "gq dead list emails",
             "gq dead show emails 0-17",
             "gq dead redrive emails --cause timeout --rate 100",
-            "gq dead discard emails --key customer-7"
+            "gq dead discard emails --key customer-7",
+            "gq jobs dead list emails"
         })
 public final class DeadCommand extends ClientCommand {
 
