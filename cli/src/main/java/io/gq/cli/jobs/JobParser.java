@@ -95,6 +95,7 @@ final class JobParser {
             JsonLocation at = e.getLocation();
             String reason = String.valueOf(e.getOriginalMessage())
                     .replaceFirst(" \\((start marker at|for \\w+ starting at|not recognized as one) .*", "");
+            reason = reason.replaceFirst(": enable `.*", "");
             throw error(
                     source,
                     at == null ? line : at.getLineNr(),

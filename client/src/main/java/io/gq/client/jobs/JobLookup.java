@@ -3,15 +3,14 @@ package io.gq.client.jobs;
 import io.gq.client.GqException;
 import io.gq.client.internal.Causes;
 import io.gq.client.internal.ClientRuntime;
-import io.gq.client.internal.LeaderCalls;
 import io.gq.client.internal.Pages;
 import io.gq.client.internal.QueueCalls;
+import io.gq.client.internal.QueueLeaderCalls;
 import io.gq.client.queue.DeadLetter;
 import io.gq.core.ErrorCode;
 import io.gq.proto.v1.JobInfo;
 import io.gq.proto.v1.JobsRequest;
 import io.gq.proto.v1.JobsResponse;
-import io.gq.proto.v1.QueuesGrpc;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -35,7 +34,7 @@ final class JobLookup {
     private final ClientRuntime runtime;
     private final String queue;
     private final Duration timeout;
-    private final LeaderCalls leaders;
+    private final QueueLeaderCalls leaders;
 
     /** @param truncated whether a broker without paging may have omitted jobs before this position */
     private record Position(int partition, long offset, boolean truncated) {}
@@ -44,7 +43,7 @@ final class JobLookup {
         this.runtime = runtime;
         this.queue = queue;
         this.timeout = timeout;
-        this.leaders = new LeaderCalls(runtime, queue, timeout);
+        this.leaders = new QueueLeaderCalls(runtime, queue, timeout);
     }
 
     List<JobStatus> find(List<String> ids, @Nullable String key, boolean payloads) {
@@ -59,8 +58,7 @@ final class JobLookup {
             if (key != null) {
                 request.setKey(key);
             }
-            Deque<JobsResponse> responses = new ArrayDeque<>(
-                    leaders.all(QueuesGrpc.getJobsMethod(), request.build(), JobsResponse::getPartitionsList));
+            Deque<JobsResponse> responses = new ArrayDeque<>(leaders.jobs(request.build()));
             while (!responses.isEmpty()) {
                 JobsResponse response = responses.remove();
                 found.addAll(response.getJobsList());
@@ -146,7 +144,7 @@ final class JobLookup {
     private JobsResponse page(JobsRequest.Builder template, int partition, long offset) {
         JobsRequest request = template.clone().putFromOffsets(partition, offset).build();
         return runtime.retry(timeout, () -> {
-            JobsResponse response = leaders.slow(partition, QueuesGrpc.getJobsMethod(), request);
+            JobsResponse response = leaders.jobs(partition, request);
             if (!response.getPartitionsList().contains(partition)) {
                 throw new GqException(ErrorCode.LEADER_NOT_AVAILABLE, queue + "-" + partition + ": no leader is known");
             }

@@ -4,18 +4,16 @@ import com.google.protobuf.ByteString;
 import io.gq.client.GqException;
 import io.gq.client.internal.ClientRuntime;
 import io.gq.client.internal.Errors;
-import io.gq.client.internal.LeaderCalls;
 import io.gq.client.internal.Pages;
+import io.gq.client.internal.QueueLeaderCalls;
 import io.gq.core.ErrorCode;
 import io.gq.proto.v1.DeadLetterFailure;
 import io.gq.proto.v1.DeadLetterId;
 import io.gq.proto.v1.DeadLetterScan;
 import io.gq.proto.v1.ListDeadLettersRequest;
 import io.gq.proto.v1.ListDeadLettersResponse;
-import io.gq.proto.v1.QueuesGrpc;
 import io.gq.proto.v1.ResolveDeadLettersRequest;
 import io.gq.proto.v1.ResolveDeadLettersResponse;
-import io.grpc.MethodDescriptor;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -25,6 +23,7 @@ import java.util.PriorityQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,13 +40,13 @@ public final class DeadLetters {
 
     private final ClientRuntime runtime;
     private final QueueDescription queue;
-    private final LeaderCalls leaders;
+    private final QueueLeaderCalls leaders;
     private final @Nullable BiConsumer<DeadLetter.Id, GqException> listener;
 
     DeadLetters(
             ClientRuntime runtime,
             QueueDescription queue,
-            LeaderCalls leaders,
+            QueueLeaderCalls leaders,
             @Nullable BiConsumer<DeadLetter.Id, GqException> listener) {
         this.runtime = runtime;
         this.queue = queue;
@@ -97,13 +96,10 @@ public final class DeadLetters {
 
     private Iterator<DeadLetter> letters(DeadLetterScan.Builder scan, boolean payloads, Failures failures) {
         return new Pages<DeadLetter, ByteString>(ByteString.EMPTY, cursor -> {
-            ListDeadLettersResponse page = leaders.slow(
-                    scan.getPartition(),
-                    QueuesGrpc.getListDeadLettersMethod(),
-                    ListDeadLettersRequest.newBuilder()
-                            .setScan(scan.setCursor(cursor))
-                            .setPayloads(payloads)
-                            .build());
+            ListDeadLettersResponse page = leaders.listDeadLetters(ListDeadLettersRequest.newBuilder()
+                    .setScan(scan.setCursor(cursor))
+                    .setPayloads(payloads)
+                    .build());
             page.getFailuresList().forEach(failures::add);
             return new Pages.Page<>(
                     page.getLettersList().stream().map(QueueMessages::letter).toList(),
@@ -113,7 +109,7 @@ public final class DeadLetters {
 
     /** Returns the number of matching letters. */
     public long count(DeadLetterFilter filter) {
-        return resolve(QueuesGrpc.getRedriveMethod(), filter, true, 0);
+        return resolve(leaders::redrive, filter, true, 0);
     }
 
     /** Returns the matching letters to this queue with their attempts reset, and reports how many this call redrove. */
@@ -126,16 +122,16 @@ public final class DeadLetters {
         if (perSecond < 0) {
             throw new IllegalArgumentException("rate: " + perSecond + " (expected: >= 0)");
         }
-        return resolve(QueuesGrpc.getRedriveMethod(), filter, false, perSecond);
+        return resolve(leaders::redrive, filter, false, perSecond);
     }
 
     /** Removes the matching letters, which cancels their jobs, and reports how many this call removed. */
     public long discard(DeadLetterFilter filter) {
-        return resolve(QueuesGrpc.getDiscardMethod(), filter, false, 0);
+        return resolve(leaders::discard, filter, false, 0);
     }
 
     private long resolve(
-            MethodDescriptor<ResolveDeadLettersRequest, ResolveDeadLettersResponse> method,
+            Function<ResolveDeadLettersRequest, ResolveDeadLettersResponse> method,
             DeadLetterFilter filter,
             boolean dryRun,
             long perSecond) {
@@ -148,13 +144,10 @@ public final class DeadLetters {
             do {
                 nextCallAt = waitUntil(nextCallAt);
                 scan.setMax((int) Math.min(step, filter.max() - total));
-                ResolveDeadLettersResponse response = leaders.slow(
-                        partition,
-                        method,
-                        ResolveDeadLettersRequest.newBuilder()
-                                .setScan(scan)
-                                .setDryRun(dryRun)
-                                .build());
+                ResolveDeadLettersResponse response = method.apply(ResolveDeadLettersRequest.newBuilder()
+                        .setScan(scan)
+                        .setDryRun(dryRun)
+                        .build());
                 response.getFailuresList().forEach(failures::add);
                 total += dryRun ? response.getMatched() : response.getResolved();
                 nextCallAt += perSecond == 0 ? 0 : TimeUnit.SECONDS.toNanos(response.getResolved()) / perSecond;

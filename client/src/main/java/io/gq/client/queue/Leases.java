@@ -93,7 +93,7 @@ final class Leases implements LeaseRequests.Listener {
     Leases(QueueSource source, QueueCalls calls, int prefetch, int concurrency) {
         this.source = source;
         this.settlements = new Settlements(source, calls);
-        this.prefetch = new PrefetchSize(prefetch, source.now());
+        this.prefetch = new PrefetchSize(prefetch, source.jobs(), source.now());
         this.concurrency = concurrency;
         this.requests = new LeaseRequests(source, calls, settlements, this);
         tick();
@@ -110,13 +110,7 @@ final class Leases implements LeaseRequests.Listener {
             if (Thread.interrupted()) {
                 throw new InterruptedException();
             }
-            long now = source.now();
-            QueueRecord next = capacity() > 0 ? select(now) : null;
-            if (next != null) {
-                next.lease().startedAt = now;
-                running.add(next);
-            }
-            replenish();
+            QueueRecord next = startNext();
             if (next != null) {
                 return next;
             }
@@ -126,13 +120,39 @@ final class Leases implements LeaseRequests.Listener {
         return null;
     }
 
+    private @Nullable QueueRecord startNext() {
+        long now = source.now();
+        QueueRecord next = capacity() > 0 ? select(now) : null;
+        if (next != null) {
+            next.lease().startedAt = now;
+            running.add(next);
+        }
+        replenish();
+        return next;
+    }
+
     /** Frees the record's handler slot. Repeated calls have no effect. */
     synchronized void finished(QueueRecord record) {
-        boolean blocked = capacity() == 0 || exclusive();
-        if (running.remove(record)) {
-            startCheck.finished(record.lease(), blocked, source.now());
+        free(record);
+        notifyAll();
+    }
+
+    /** Like {@link #finished}, but passes the slot to a record that can start now, which saves two thread switches. */
+    synchronized @Nullable QueueRecord exchange(QueueRecord finished) {
+        QueueRecord next = free(finished) && !stopped ? startNext() : null;
+        if (capacity() > 0) {
             notifyAll();
         }
+        return next;
+    }
+
+    private boolean free(QueueRecord record) {
+        boolean blocked = capacity() == 0 || exclusive();
+        boolean freed = running.remove(record);
+        if (freed) {
+            startCheck.finished(record.lease(), blocked, source.now());
+        }
+        return freed;
     }
 
     synchronized void awaitHandlers() throws InterruptedException {

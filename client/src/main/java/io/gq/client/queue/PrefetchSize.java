@@ -14,13 +14,19 @@ final class PrefetchSize {
     private static final long SPAN_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final int configured;
+    private final int divisor;
     private boolean adaptive;
     private long sinceNs;
     private int taken;
     private int takenBefore;
 
-    /** @param configured a number of records, 0 to disable prefetch, or {@link #ADAPTIVE} */
-    PrefetchSize(int configured, long nowNs) {
+    /**
+     * @param configured a number of records, 0 to disable prefetch, or {@link #ADAPTIVE}
+     * @param jobs whether to prefetch only a third as much, so that short jobs start before {@link StartCheck} requires a
+     *     confirmation
+     */
+    PrefetchSize(int configured, boolean jobs, long nowNs) {
+        this.divisor = jobs ? 3 : 1;
         this.configured = configured == ADAPTIVE ? MAX : configured;
         this.adaptive = configured == ADAPTIVE;
         this.sinceNs = nowNs;
@@ -47,7 +53,7 @@ final class PrefetchSize {
             taken = 0;
             sinceNs = nowNs;
         }
-        int recent = Math.max(taken, takenBefore) * (starved ? 2 : 1);
+        int recent = Math.max(taken, takenBefore) * (starved ? divisor + 1 : 1) / divisor;
         return adaptive ? Math.min(configured, Math.max(1, recent)) : configured;
     }
 }

@@ -65,10 +65,25 @@ final class QueueRun {
 
     private void dispatch(QueueRecord record) {
         try {
-            threads.execute(() -> handle(record));
+            threads.execute(() -> handleFrom(record));
         } catch (RejectedExecutionException e) {
             logFailure(record, consumer.release(record, Duration.ZERO));
             leases.finished(record);
+        }
+    }
+
+    private void handleFrom(QueueRecord first) {
+        QueueRecord record = first;
+        try {
+            while (record != null) {
+                handle(record);
+                boolean unused = Thread.interrupted(); // an interrupt must not carry over to the next record
+                record = leases.exchange(record);
+            }
+        } finally {
+            if (record != null) {
+                leases.finished(record);
+            }
         }
     }
 
@@ -86,7 +101,6 @@ final class QueueRun {
             failed(record, e, aborted);
         } finally {
             active.remove(record);
-            leases.finished(record);
         }
     }
 

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class PrefetchSizeTest {
 
-    private final PrefetchSize size = new PrefetchSize(PrefetchSize.ADAPTIVE, 0);
+    private final PrefetchSize size = new PrefetchSize(PrefetchSize.ADAPTIVE, false, 0);
     private long nowMs;
 
     /** Takes as many as are ready every so often. */
@@ -40,7 +40,7 @@ class PrefetchSizeTest {
 
     @Test
     void shouldKeepAConfiguredSizeUntilItProvesTooLarge() {
-        PrefetchSize fixed = new PrefetchSize(7, 0);
+        PrefetchSize fixed = new PrefetchSize(7, false, 0);
         fixed.took();
         assertThat(fixed.records(0, false)).isEqualTo(7);
         fixed.tooLarge();
