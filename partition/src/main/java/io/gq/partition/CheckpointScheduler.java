@@ -63,11 +63,15 @@ public final class CheckpointScheduler {
 
     void applied(DurableState partition) {
         if (isCandidate(partition) && (isDue(partition) || pressure() > 1) && running.compareAndSet(false, true)) {
-            try {
-                executor.execute(this::run);
-            } catch (RejectedExecutionException e) {
-                running.set(false); // the broker is stopping
-            }
+            inBackground(this::run);
+        }
+    }
+
+    void inBackground(Runnable task) {
+        try {
+            executor.execute(task);
+        } catch (RejectedExecutionException e) {
+            // the broker is stopping
         }
     }
 

@@ -68,6 +68,8 @@ final class DurableState {
         checkpointedOffset = applied.committedOffset();
         openLog = log;
         scheduler.add(this);
+        // Also outside apply: a leader that cannot read would otherwise keep leading and fail every request.
+        rows().onReadFailure(failure -> scheduler.inBackground(() -> listener.storageFailed(failure)));
     }
 
     /** Waits for a checkpoint in progress, so that nothing is stored after the group is deleted or opened again. */

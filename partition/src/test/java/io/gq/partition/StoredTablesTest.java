@@ -153,6 +153,17 @@ class StoredTablesTest {
     }
 
     @Test
+    void shouldReportAFailedReadOutsideApplySoThatAnotherReplicaLeads() throws IOException {
+        DirectGroup group = replica(prompt);
+        append(group, 300);
+        group.store.failReads(true);
+
+        assertThatThrownBy(() -> group.tables.rows().scan(new byte[] {'i'}, 300))
+                .hasMessageContaining("read failed");
+        assertThat(group.troubles).containsExactly("failed: state store: read failed");
+    }
+
+    @Test
     void shouldCopyTheStateAtWhichTheSnapshotWasOpened() throws IOException {
         DirectGroup source = replica(prompt);
         DirectGroup target = replica(prompt);

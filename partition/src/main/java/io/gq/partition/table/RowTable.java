@@ -11,6 +11,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +45,7 @@ public final class RowTable implements Rows, PartitionTable {
     /** The other area holds a replaced table or an incomplete snapshot, which the next checkpoint deletes. */
     private boolean leftovers;
 
+    private Consumer<BrokerException> readFailed = failure -> {};
     private boolean closed;
     private long savingWrites;
     private volatile long unsavedWrites;
@@ -85,8 +88,7 @@ public final class RowTable implements Rows, PartitionTable {
                     ? rows.get(0).value()
                     : null;
         }
-        memory.cacheMissed();
-        byte[] value = store.get(group, stored.key(key));
+        byte[] value = readStore(() -> store.get(group, stored.key(key)));
         if (value != null || access == ReadAhead.Access.REPEATED) {
             cache.add(key, new Chunk(value == null ? List.of() : List.of(new Row(key, value)), Keys.next(key)));
             memory.trimCaches();
@@ -120,11 +122,28 @@ public final class RowTable implements Rows, PartitionTable {
     }
 
     private Chunk fill(byte[] from, byte[] to, int max) {
-        memory.cacheMissed();
-        Chunk chunk = changes.over(saving.over(stored.in(store))).read(from, cache.gapEnd(from, to), max);
+        RowSource current = changes.over(saving.over(stored.in(store)));
+        Chunk chunk = readStore(() -> current.read(from, cache.gapEnd(from, to), max));
         cache.add(from, chunk);
         memory.trimCaches();
         return chunk;
+    }
+
+    private <T extends @Nullable Object> T readStore(Supplier<T> read) {
+        memory.cacheMissed();
+        try {
+            return read.get();
+        } catch (BrokerException e) {
+            if (e.code() == ErrorCode.STORAGE_ERROR) {
+                readFailed.accept(e);
+            }
+            throw e;
+        }
+    }
+
+    /** Sets the listener for reads that the disk could not serve. It is called with the monitor held. */
+    public synchronized void onReadFailure(Consumer<BrokerException> listener) {
+        readFailed = listener;
     }
 
     @Override

@@ -62,6 +62,15 @@ public final class SnapshotFuzzTest {
             whole.write(bytes, 0, bytes.length - CRC_BYTES);
         }
         seeds.put("install/whole", whole.toByteArray());
+        byte[] rowFrame = {0, 12, 1, 'r', 0, 0, 0, 1, '~', 0, 0, 0, 1, 7};
+        int manifestEnd = Short.BYTES + frames.get(0).limit() - CRC_BYTES;
+        byte[] others = whole.toByteArray();
+        seeds.put(
+                "install/rows",
+                Input.concat(
+                        java.util.Arrays.copyOf(others, manifestEnd),
+                        rowFrame,
+                        java.util.Arrays.copyOfRange(others, manifestEnd, others.length)));
         byte[] meta =
                 ByteBuffer.allocate(41).put((byte) 1).putLong(3).putLong(20).array();
         byte[] producer = ProducerStateTable.encode(state);
