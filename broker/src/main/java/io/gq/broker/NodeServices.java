@@ -173,7 +173,9 @@ final class NodeServices {
                 new DiskRoom(runtime.node(), storage.guard()::refusal, state.peers()),
                 stopping,
                 new PartitionProduceService.Delaying(
-                        () -> state.images().has(Feature.DELAYS), state.member()::steadyMs, new CronCalendar()),
+                        () -> state.images().has(Feature.DELAYS),
+                        state.member()::steadyMs,
+                        new CronCalendar().acceptedBy(state.images())),
                 runtime.scheduler());
     }
 
@@ -269,7 +271,10 @@ final class NodeServices {
                         "Delayed records that are not yet delivered, in partitions led by this broker",
                         () -> PartitionMeters.delayed(state.hosted()));
         return new PartitionScheduleService(
-                router, state.hosted(), runtime.threads().reads());
+                router,
+                state.hosted(),
+                new DiskRoom(runtime.node(), storage.guard()::refusal, state.peers()),
+                runtime.threads().reads());
     }
 
     private ProducerIdService producerIds() {

@@ -10,15 +10,18 @@ import io.gq.broker.host.NodeHost;
 import io.gq.broker.host.SyncedStop;
 import io.gq.broker.metrics.PartitionMeters;
 import io.gq.broker.metrics.TableMeters;
+import io.gq.broker.peer.PeerClients;
 import io.gq.broker.peer.PeerSnapshots;
+import io.gq.broker.peer.ReplicaClient;
 import io.gq.broker.service.CronCalendar;
+import io.gq.broker.service.FiringRouter;
 import io.gq.controller.ControllerProposals;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.io.GatedFiles;
 import io.gq.core.io.NioStorageFiles;
 import io.gq.core.io.SyncGate;
-import io.gq.partition.delay.Deliveries;
+import io.gq.partition.delay.leader.DelayedDispatcher;
 import io.gq.partition.table.TableMemory;
 import io.gq.raft.RaftHost;
 import java.io.IOException;
@@ -90,7 +93,11 @@ final class NodeStorage {
 
     /** Listens on the Raft ports. Replicas that may have forgotten something are marked before any group is opened. */
     NodeHost openGroups(
-            NodeState state, ControllerProposals proposals, Supplier<PeerSnapshots> snapshots, NodeEvents events)
+            NodeState state,
+            ControllerProposals proposals,
+            Supplier<PeerSnapshots> snapshots,
+            PeerClients clients,
+            NodeEvents events)
             throws IOException {
         SyncGate syncs = new SyncGate(runtime.config().storage().syncsMax());
         RaftHost.gateSyncs(syncs);
@@ -112,10 +119,18 @@ final class NodeStorage {
                         runtime.threads().raftIo(),
                         tableMemory,
                         new PartitionMeters(runtime.metrics()),
-                        new Deliveries.Outside(
+                        new DelayedDispatcher.Outside(
                                 state.member()::steadyMs,
                                 new CronCalendar(),
-                                runtime.threads().reads())),
+                                runtime.threads().reads(),
+                                new FiringRouter(
+                                        state.images(),
+                                        state.leaders(),
+                                        node -> node.equals(runtime.node())
+                                                ? guard.refusal().isPresent()
+                                                : state.peers().diskFull(node),
+                                        new ReplicaClient(this::clusterId, clients),
+                                        runtime.config().cluster().requestTimeout()))),
                 state.peers(),
                 snapshots,
                 state.images(),

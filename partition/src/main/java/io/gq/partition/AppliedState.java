@@ -6,6 +6,7 @@ import io.gq.core.Invariant;
 import io.gq.core.replication.Entry;
 import io.gq.core.replication.LogPosition;
 import io.gq.core.replication.Outcome;
+import io.gq.partition.delay.DelayChanges;
 import io.gq.partition.delay.DelayedBatch;
 import io.gq.partition.log.CommittedEntries;
 import io.gq.partition.log.SegmentedLog;
@@ -76,10 +77,11 @@ final class AppliedState {
             tables.upgrade(committedOffset);
         }
         return switch (command.kind()) {
-            case APPEND -> append((PartitionCommand.Append) command);
+            case APPEND -> append((PartitionCommand.Append) command, log.startOffset());
             case TRIM -> trim((PartitionCommand.Trim) command, log);
             case QUEUE -> queue((PartitionCommand.Queue) command, index);
             case CANCEL -> cancel((PartitionCommand.Cancel) command);
+            case DELAY -> changeDelays(((PartitionCommand.Delay) command).changes(), log.startOffset());
             case IDS -> {
                 tables.ids().apply(((PartitionCommand.Ids) command).command(), lastTimestampMs, log.startOffset());
                 yield Outcome.DONE;
@@ -87,7 +89,7 @@ final class AppliedState {
         };
     }
 
-    private Outcome append(PartitionCommand.Append append) {
+    private Outcome append(PartitionCommand.Append append, long logStart) {
         Invariant.check(
                 append.baseOffset() == committedOffset,
                 "group %s: entry at offset %d (expected: the high watermark %d)",
@@ -108,6 +110,8 @@ final class AppliedState {
         }
         producers.limit(append.producersMax());
         committedOffset = append.endOffset();
+        // The batches are in the log and cannot be rejected; the appender checked the version.
+        append.delayChanges().forEach(changes -> tables.delays().apply(changes, logStart));
         delay(append);
         if (tables.upgraded()) {
             tables.ids().adopt(append.contents().batches(), append.timestampMs()); // in flight during the upgrade
@@ -120,7 +124,12 @@ final class AppliedState {
     }
 
     private void delay(PartitionCommand.Append append) {
-        tables.delays().apply(append.delays());
+        // A level-2 delivery that was planned before the upgrade can arrive in the form of level 3.
+        if (append.level3() && append.delays().ended().isEmpty()) {
+            tables.delays().appended(append.delays().begun(), append.ids(), append.baseOffset());
+        } else {
+            tables.level2Delays().apply(append.delays());
+        }
         for (DelayedBatch batch : append.delays().begun()) {
             if (batch.offset() >= append.baseOffset()) { // new in the log: so far each of its records waits
                 tables.queues().passed(batch.offset(), batch.offset() + batch.records());
@@ -138,8 +147,15 @@ final class AppliedState {
         return Outcome.done(ByteBuffer.allocate(Long.BYTES).putLong(0, log.startOffset()));
     }
 
+    private Outcome changeDelays(DelayChanges changes, long logStart) {
+        if (!tables.delays().isCurrent(changes) || !tables.delays().apply(changes, logStart)) {
+            return Outcome.rejected(ErrorCode.NOT_READY, "The delayed records have changed; try again.");
+        }
+        return Outcome.DONE;
+    }
+
     private Outcome cancel(PartitionCommand.Cancel cancel) {
-        return tables.delays().cancel(cancel.offset(), cancel.delays())
+        return tables.level2Delays().cancel(cancel.offset(), cancel.delays())
                 ? Outcome.DONE
                 : Outcome.rejected(
                         ErrorCode.UNKNOWN_SCHEDULE,

@@ -5,6 +5,7 @@ import io.gq.core.record.RecordBatch;
 import io.gq.partition.content.Contents;
 import io.gq.partition.content.IdChanges;
 import io.gq.partition.content.IdCommand;
+import io.gq.partition.delay.DelayChanges;
 import io.gq.partition.delay.Delays;
 import io.gq.partition.queue.QueueCommand;
 import io.gq.partition.table.Decoder;
@@ -30,8 +31,9 @@ import org.jspecify.annotations.Nullable;
  *   APPEND_MORE (5), APPEND_MORE_INLINE (6): as APPEND, then {@link Delays} and {@link Contents}, then the payload of the second
  *   CANCEL (7): timestampMs i64, offset i64, {@link Delays}
  *   From feature level 3:
- *   APPEND_3 (8), APPEND_3_INLINE (9): as APPEND, then {@link Delays} and {@link IdChanges}, then the payload of the second
+ *   APPEND_3 (8), APPEND_3_INLINE (9): as APPEND, then {@link Delays}, {@link IdChanges}, a list of {@link DelayChanges}, then the payload of the second
  *   IDS   (10): timestampMs i64, {@link IdCommand}
+ *   DELAY (12): timestampMs i64, {@link DelayChanges}
  * </pre>
  */
 public final class CommandCodec {
@@ -56,7 +58,8 @@ public final class CommandCodec {
         CANCEL(7),
         APPEND_3(8),
         APPEND_3_INLINE(9),
-        IDS(10);
+        IDS(10),
+        DELAY(12);
 
         private final byte code;
 
@@ -107,6 +110,7 @@ public final class CommandCodec {
             case TRIM -> encode((PartitionCommand.Trim) command);
             case QUEUE -> encode((PartitionCommand.Queue) command);
             case CANCEL -> encode((PartitionCommand.Cancel) command);
+            case DELAY -> encode(Form.DELAY, command, ((PartitionCommand.Delay) command).changes()::encode);
             case IDS -> encode(Form.IDS, command, ((PartitionCommand.Ids) command).command()::encode);
         };
     }
@@ -163,6 +167,7 @@ public final class CommandCodec {
         Encoder ids = new Encoder();
         if (append.level3()) {
             append.ids().encode(ids);
+            ids.list(append.delayChanges(), DelayChanges::encode);
             bytes += append.delays().sizeInBytes() + ids.size();
         } else if (append.more()) {
             bytes += append.delays().sizeInBytes() + append.contents().sizeInBytes();
@@ -220,6 +225,7 @@ public final class CommandCodec {
                 case APPEND_MORE_INLINE -> inline(more(append(in), in), in);
                 case APPEND_3 -> level3(append(in), in);
                 case APPEND_3_INLINE -> inline(level3(append(in), in), in);
+                case DELAY -> new PartitionCommand.Delay(in.getLong(), DelayChanges.decode(new Decoder(in)));
                 case IDS -> new PartitionCommand.Ids(in.getLong(), IdCommand.decode(new Decoder(in)));
             };
             if (in.hasRemaining()) {
@@ -252,7 +258,8 @@ public final class CommandCodec {
     }
 
     private static PartitionCommand.Append level3(PartitionCommand.Append append, ByteBuffer in) {
-        PartitionCommand.Append extended = append.with(Delays.decode(in), IdChanges.decode(new Decoder(in)));
+        PartitionCommand.Append extended = append.with(Delays.decode(in), IdChanges.decode(new Decoder(in)))
+                .with(new Decoder(in).list(DelayChanges::decode));
         if (!extended.level3()) {
             throw new IllegalArgumentException("a level-3 append that changes no table");
         }

@@ -3,6 +3,7 @@ package io.gq.partition;
 import io.gq.partition.content.Contents;
 import io.gq.partition.content.IdChanges;
 import io.gq.partition.content.IdCommand;
+import io.gq.partition.delay.DelayChanges;
 import io.gq.partition.delay.Delays;
 import io.gq.partition.log.StoredEntry;
 import io.gq.partition.queue.QueueCommand;
@@ -22,6 +23,7 @@ public sealed interface PartitionCommand {
         TRIM,
         QUEUE,
         CANCEL,
+        DELAY,
         IDS
     }
 
@@ -49,6 +51,7 @@ public sealed interface PartitionCommand {
      * @param contents by which batches that repeat others are known; none unless the topic asks for it
      * @param ids replaces {@code contents} at feature level 3
      * @param delays which batches hold records that wait, from this entry on
+     * @param delayChanges what the leader's own batches change in the delay index, at feature level 3
      * @param payload where the command carries it; null where it is stored beside the Raft log
      */
     record Append(
@@ -63,11 +66,13 @@ public sealed interface PartitionCommand {
             Delays delays,
             Contents contents,
             IdChanges ids,
+            List<DelayChanges> delayChanges,
             @Nullable ByteBuffer payload)
             implements PartitionCommand {
 
         public Append {
             batches = List.copyOf(batches);
+            delayChanges = List.copyOf(delayChanges);
         }
 
         @Override
@@ -97,30 +102,41 @@ public sealed interface PartitionCommand {
                     Delays.NONE,
                     Contents.NONE,
                     IdChanges.NONE,
+                    List.of(),
                     null);
         }
 
         /** The same with its payload in the command. */
         public Append inline(ByteBuffer bytes) {
-            return with(delays, contents, ids, bytes);
+            return with(delays, contents, ids, delayChanges, bytes);
         }
 
         /** The same with what it says of records that wait and of contents. */
         public Append with(Delays changed, Contents taken) {
-            return with(changed, taken, IdChanges.NONE, payload);
+            return with(changed, taken, IdChanges.NONE, List.of(), payload);
         }
 
         /** Adds delays and identities at feature level 3. */
         public Append with(Delays changed, IdChanges newIds) {
-            return with(changed, Contents.NONE, newIds, payload);
+            return with(changed, Contents.NONE, newIds, delayChanges, payload);
+        }
+
+        /** Adds changes of the delay index at feature level 3. */
+        public Append with(List<DelayChanges> changes) {
+            return with(delays, contents, ids, changes, payload);
         }
 
         @Override
         public boolean level3() {
-            return !ids.isEmpty();
+            return !ids.isEmpty() || !delayChanges.isEmpty();
         }
 
-        private Append with(Delays changed, Contents taken, IdChanges newIds, @Nullable ByteBuffer bytes) {
+        private Append with(
+                Delays changed,
+                Contents taken,
+                IdChanges newIds,
+                List<DelayChanges> changes,
+                @Nullable ByteBuffer bytes) {
             return new Append(
                     timestampMs,
                     term,
@@ -133,6 +149,7 @@ public sealed interface PartitionCommand {
                     changed,
                     taken,
                     newIds,
+                    changes,
                     bytes);
         }
 
@@ -202,6 +219,19 @@ public sealed interface PartitionCommand {
         @Override
         public Kind kind() {
             return Kind.IDS;
+        }
+
+        @Override
+        public boolean level3() {
+            return true;
+        }
+    }
+
+    /** Changes the delay index without appending. Rejected unless the index still has the version that the leader saw. */
+    record Delay(long timestampMs, DelayChanges changes) implements PartitionCommand {
+        @Override
+        public Kind kind() {
+            return Kind.DELAY;
         }
 
         @Override

@@ -5,6 +5,7 @@ import io.gq.core.Features;
 import io.gq.core.GroupId;
 import io.gq.core.Invariant;
 import io.gq.core.io.StorageFiles;
+import io.gq.core.record.RecordBatch;
 import io.gq.core.replication.DamagedReplicaException;
 import io.gq.core.replication.Entry;
 import io.gq.core.replication.LogPosition;
@@ -396,6 +397,11 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
     @Override
     public Slice read(long offset, int bytesMax) {
         return log().read(offset, bytesMax);
+    }
+
+    @Override
+    public RecordBatch readNested(long offset, int position, int length) {
+        return log().readNested(offset, position, length);
     }
 
     @Override

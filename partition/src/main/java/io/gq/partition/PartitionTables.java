@@ -8,6 +8,7 @@ import io.gq.partition.content.IdTable;
 import io.gq.partition.content.JobStates;
 import io.gq.partition.content.KnownIds;
 import io.gq.partition.delay.DelayTable;
+import io.gq.partition.level2.BatchDelayTable;
 import io.gq.partition.level2.ContentTable;
 import io.gq.partition.producer.ProducerStateTable;
 import io.gq.partition.producer.StoredProducers;
@@ -40,6 +41,7 @@ final class PartitionTables {
     private final AppendTimes appendTimes;
     private final QueueTable queues;
     private final DelayTable delays;
+    private final BatchDelayTable level2Delays;
     private final ContentTable contents;
     private final JobStates jobs = new PartitionJobs(this);
     private final IdTable ids;
@@ -60,8 +62,9 @@ final class PartitionTables {
         add(new StoredProducers(group, store, producers));
         queues = new QueueTable(group, store);
         add(queues);
-        delays = new DelayTable(group, store);
-        add(delays);
+        level2Delays = new BatchDelayTable(group, store);
+        add(level2Delays);
+        delays = new DelayTable(rows, level2Delays);
         contents = new ContentTable(group, store);
         add(contents);
         ids = new IdTable(rows, jobs);
@@ -94,6 +97,10 @@ final class PartitionTables {
 
     QueueTable queues() {
         return queues;
+    }
+
+    BatchDelayTable level2Delays() {
+        return level2Delays;
     }
 
     DelayTable delays() {
@@ -137,6 +144,7 @@ final class PartitionTables {
                     "tables of feature level " + level[0] + " (expected: <= " + Feature.LEVEL_KNOWN + ")");
         }
         upgraded = level != null;
+        delays.reload();
         ids.reload();
     }
 

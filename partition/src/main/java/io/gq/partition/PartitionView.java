@@ -1,6 +1,7 @@
 package io.gq.partition;
 
 import io.gq.core.GroupId;
+import io.gq.core.record.RecordBatch;
 import io.gq.partition.log.LogScrub;
 import io.gq.partition.log.LogVerdict;
 import io.gq.partition.log.SegmentInfo;
@@ -40,6 +41,13 @@ public interface PartitionView {
      *     STORAGE_ERROR. From the high watermark to the log end the answer is empty
      */
     Slice read(long offset, int bytesMax);
+
+    /**
+     * Reads a batch that is nested in a committed one, without reading the rest, and checks its CRC. Fails like {@link #read}.
+     *
+     * @param position from the start of the outer batch, which contains {@code offset}
+     */
+    RecordBatch readNested(long offset, int position, int length);
 
     /** The first committed record, at or after the log start, whose timestamp is at least {@code timestampMs}. */
     Optional<TimestampOffset> offsetForTimestamp(long timestampMs);

@@ -8,6 +8,7 @@ import io.gq.partition.CommandCodec.MalformedCommandException;
 import io.gq.partition.content.Content;
 import io.gq.partition.content.Contents;
 import io.gq.partition.content.IdCommand;
+import io.gq.partition.delay.DelayChanges;
 import io.gq.partition.delay.DelayedBatch;
 import io.gq.partition.delay.Delays;
 import io.gq.partition.queue.QueueCommand;
@@ -84,6 +85,7 @@ class CommandCodecTest {
             case TRIM -> TRIM;
             case QUEUE -> QUEUE;
             case CANCEL -> CANCEL;
+            case DELAY -> new PartitionCommand.Delay(1, DelayChanges.BARRIER);
             case IDS -> new PartitionCommand.Ids(1, new IdCommand.Sweep(2, 3));
         };
         assertThat(command.kind()).isEqualTo(kind);

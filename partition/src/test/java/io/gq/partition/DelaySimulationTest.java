@@ -4,21 +4,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gq.testing.Seeds;
 import io.gq.testing.SimulatedGroup;
-import org.junit.jupiter.api.Test;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class DelaySimulationTest {
 
-    private static final int SEEDS = Integer.getInteger("gq.delay.seeds", 60);
+    private static final int SEEDS = Integer.getInteger("gq.delay.seeds", 20);
 
-    /** Whatever happens to replicas: each acknowledged record waits or was delivered, once, and all replicas agree. */
-    @Test
-    void shouldDeliverEachRecordOnceThroughCrashesAndLeaderChanges() {
-        int[] delivered = new int[1];
+    @ParameterizedTest
+    @EnumSource
+    void shouldDeliverEachRecordOnceAndNeverEarlyThroughCrashesAndRetention(DelayWorkload.Level level) {
+        List<DelayWorkload.Totals> runs = new ArrayList<>();
         Seeds.check(SEEDS, seeds -> {
-            DelayWorkload workload = new DelayWorkload();
-            new SimulatedGroup(seeds.seed(), 3, workload).run(1500);
-            delivered[0] += workload.delivered();
+            DelayWorkload workload = new DelayWorkload(level);
+            new SimulatedGroup(seeds.seed(), 3, workload).run(2_500);
+            runs.add(workload.totals());
         });
-        assertThat(delivered[0]).as("delivered").isGreaterThan(20 * SEEDS);
+
+        assertThat(runs).anyMatch(run -> run.delivered() > 20 && run.cancelled() > 0 && run.firings() > 0);
+        assertThat(runs.stream().anyMatch(run -> run.outlivedRetention() > 0))
+                .isEqualTo(level != DelayWorkload.Level.TWO);
     }
 }

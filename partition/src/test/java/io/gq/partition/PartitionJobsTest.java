@@ -68,8 +68,8 @@ class PartitionJobsTest {
         }
         ByteBuffer batch = builder.build();
         return direct.append(appender -> TimedBatch.of(
-                        batch.duplicate(), OptionalLong.of(clock.millis()), PartitionDelayTest.NO_CALENDAR)
-                .map(timed -> appender.append(timed, batch.remaining()))
+                        batch.duplicate(), OptionalLong.of(clock.millis()), DelayedPartition.NO_CALENDAR)
+                .map(timed -> appender.append(timed, batch))
                 .orElseGet(() -> appender.append(batch)));
     }
 

@@ -93,6 +93,13 @@ class PartitionWorkload implements SimulatedGroup.Workload {
         return true;
     }
 
+    /** Delayed records keep the replica from trimming up to the offset. */
+    void pinned(int replica, long offset) {}
+
+    PartitionAppender appender(int replica) {
+        return replicas.get(replica).appender;
+    }
+
     int acknowledged() {
         return acknowledged;
     }
@@ -139,7 +146,7 @@ class PartitionWorkload implements SimulatedGroup.Workload {
         }
         clock.advance(Duration.ofMillis(random.nextInt(50)));
         if (++acts % RETENTION_EVERY == 0) {
-            replicas.values().forEach(r -> r.retention.run(agreed));
+            replicas.forEach((id, r) -> r.retention.run(agreed, offset -> pinned(id, offset)));
         }
         List<Replica> up = new ArrayList<>(replicas.values());
         Replica any = up.get(random.nextInt(up.size()));

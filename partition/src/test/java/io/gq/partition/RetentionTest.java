@@ -50,7 +50,7 @@ class RetentionTest {
     }
 
     private void round() {
-        new RetentionProposer(group.machine, group, clocks.clock(1), 0).run(agreed);
+        new RetentionProposer(group.machine, group, clocks.clock(1), 0).run(agreed, pinned -> {});
     }
 
     private void pass(Duration time) {

@@ -1,26 +1,28 @@
 package io.gq.broker.grpc;
 
 import com.google.protobuf.ByteString;
-import io.gq.core.record.DelayedRecords.Delayed;
-import io.gq.core.service.Principal;
 import io.gq.core.service.ScheduleService;
 import io.gq.core.service.TopicSpec;
+import io.gq.proto.v1.CancelByKeyRequest;
+import io.gq.proto.v1.CancelByKeyResponse;
 import io.gq.proto.v1.CancelScheduledRequest;
 import io.gq.proto.v1.CancelScheduledResponse;
+import io.gq.proto.v1.DeleteScheduleRequest;
+import io.gq.proto.v1.DeleteScheduleResponse;
+import io.gq.proto.v1.DeliverNowRequest;
+import io.gq.proto.v1.DeliverNowResponse;
 import io.gq.proto.v1.ListScheduledRequest;
 import io.gq.proto.v1.ListScheduledResponse;
+import io.gq.proto.v1.PutScheduleRequest;
+import io.gq.proto.v1.PutScheduleResponse;
+import io.gq.proto.v1.ScheduledPosition;
 import io.gq.proto.v1.ScheduledRecord;
 import io.gq.proto.v1.SchedulesGrpc;
 import io.grpc.stub.StreamObserver;
 import java.nio.ByteBuffer;
-import java.util.Comparator;
-import java.util.List;
-import java.util.stream.Stream;
 
-/** The Schedules service of the wire, call by call. */
+/** Translates the gRPC service {@code Schedules} into calls of {@link ScheduleService}. */
 public final class SchedulesEndpoint extends SchedulesGrpc.SchedulesImplBase {
-
-    private static final int VALUE_BYTES_SHOWN = 1_000;
 
     private final ScheduleService schedules;
 
@@ -30,44 +32,42 @@ public final class SchedulesEndpoint extends SchedulesGrpc.SchedulesImplBase {
 
     @Override
     public void list(ListScheduledRequest request, StreamObserver<ListScheduledResponse> out) {
-        Principal caller = Connection.currentPrincipal();
+        ScheduledPosition last = request.getAfter();
+        ScheduleService.Position after = request.hasAfter()
+                ? new ScheduleService.Position(last.getDueMs(), last.getPartition(), last.getOffset())
+                : ScheduleService.Position.START;
         CancellableAnswers.answer(
                 out,
-                () -> schedules.list(caller, TopicSpec.named(request.getTopic()), request.getRecordsMax()),
-                partitions -> listed(partitions, request.getRecordsMax()));
+                () -> schedules.list(
+                        Connection.currentPrincipal(),
+                        TopicSpec.named(request.getTopic()),
+                        after,
+                        request.getRecordsMax()),
+                page -> ListScheduledResponse.newBuilder()
+                        .addAllPartitions(page.partitions())
+                        .setWaiting(page.waiting())
+                        .setMore(page.more())
+                        .addAllRecords(page.records().stream()
+                                .map(SchedulesEndpoint::record)
+                                .toList())
+                        .build());
     }
 
-    private static ListScheduledResponse listed(List<ScheduleService.Scheduled> partitions, int max) {
-        ListScheduledResponse.Builder response = ListScheduledResponse.newBuilder();
-        Stream.Builder<ScheduledRecord> records = Stream.builder();
-        long waiting = 0;
-        for (ScheduleService.Scheduled partition : partitions) {
-            response.addPartitions(partition.partition());
-            waiting += partition.waiting();
-            partition.records().forEach(record -> records.add(record(partition.partition(), record)));
-        }
-        records.build()
-                .sorted(Comparator.comparingLong(ScheduledRecord::getDueMs))
-                .limit(max)
-                .forEach(response::addRecords);
-        return response.setWaiting(waiting).build();
-    }
-
-    private static ScheduledRecord record(int partition, Delayed delayed) {
+    private static ScheduledRecord record(ScheduleService.Listed listed) {
         ScheduledRecord.Builder record = ScheduledRecord.newBuilder()
-                .setPartition(partition)
-                .setOffset(delayed.record().offset())
-                .setDueMs(delayed.dueMs());
-        ByteBuffer key = delayed.record().key();
-        if (key != null) {
-            record.setKey(ByteString.copyFrom(key.duplicate()));
+                .setPartition(listed.position().partition())
+                .setOffset(listed.position().offset())
+                .setDueMs(listed.position().dueMs())
+                .setName(listed.name())
+                .setJobId(listed.jobId())
+                .setJobType(listed.jobType());
+        if (listed.key() != null) {
+            record.setKey(ByteString.copyFrom(listed.key().duplicate()));
         }
-        ByteBuffer value = delayed.record().value();
-        if (value != null) {
-            record.setValue(
-                    ByteString.copyFrom(value.slice(value.position(), Math.min(VALUE_BYTES_SHOWN, value.remaining()))));
+        if (listed.value() != null) {
+            record.setValue(ByteString.copyFrom(listed.value().duplicate()));
         }
-        delayed.repeat()
+        listed.repeat()
                 .ifPresent(repeat ->
                         record.setCron(repeat.cron()).setZone(repeat.zone()).setEveryMs(repeat.everyMs()));
         return record.build();
@@ -75,11 +75,69 @@ public final class SchedulesEndpoint extends SchedulesGrpc.SchedulesImplBase {
 
     @Override
     public void cancel(CancelScheduledRequest request, StreamObserver<CancelScheduledResponse> out) {
-        Principal caller = Connection.currentPrincipal();
         CancellableAnswers.answer(
                 out,
                 () -> schedules.cancel(
-                        caller, TopicSpec.named(request.getTopic()), request.getPartition(), request.getOffset()),
-                cancelled -> CancelScheduledResponse.getDefaultInstance());
+                        Connection.currentPrincipal(),
+                        TopicSpec.named(request.getTopic()),
+                        request.getPartition(),
+                        request.getOffset()),
+                done -> CancelScheduledResponse.getDefaultInstance());
+    }
+
+    @Override
+    public void cancelByKey(CancelByKeyRequest request, StreamObserver<CancelByKeyResponse> out) {
+        CancellableAnswers.answer(
+                out,
+                () -> schedules.cancelByKey(
+                        Connection.currentPrincipal(),
+                        TopicSpec.named(request.getTopic()),
+                        request.getPartition(),
+                        request.getKey().asReadOnlyByteBuffer(),
+                        request.getFromOffset()),
+                cancelled -> {
+                    CancelByKeyResponse.Builder response =
+                            CancelByKeyResponse.newBuilder().setCancelled(cancelled.count());
+                    cancelled.nextOffset().ifPresent(response::setNextOffset);
+                    return response.build();
+                });
+    }
+
+    @Override
+    public void deliverNow(DeliverNowRequest request, StreamObserver<DeliverNowResponse> out) {
+        CancellableAnswers.answer(
+                out,
+                () -> schedules.deliverNow(
+                        Connection.currentPrincipal(),
+                        TopicSpec.named(request.getTopic()),
+                        request.getPartition(),
+                        request.getOffset()),
+                done -> DeliverNowResponse.getDefaultInstance());
+    }
+
+    @Override
+    public void put(PutScheduleRequest request, StreamObserver<PutScheduleResponse> out) {
+        CancellableAnswers.answer(
+                out,
+                () -> schedules.put(
+                        Connection.currentPrincipal(),
+                        TopicSpec.named(request.getTopic()),
+                        request.getName(),
+                        request.getPartition(),
+                        ByteBuffer.wrap(request.getBatch().toByteArray())),
+                saved -> PutScheduleResponse.newBuilder()
+                        .setOffset(saved.offset())
+                        .setDueMs(saved.dueMs())
+                        .setReplaced(saved.replaced())
+                        .build());
+    }
+
+    @Override
+    public void delete(DeleteScheduleRequest request, StreamObserver<DeleteScheduleResponse> out) {
+        CancellableAnswers.answer(
+                out,
+                () -> schedules.delete(
+                        Connection.currentPrincipal(), TopicSpec.named(request.getTopic()), request.getName()),
+                done -> DeleteScheduleResponse.getDefaultInstance());
     }
 }

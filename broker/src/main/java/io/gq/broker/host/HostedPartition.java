@@ -16,7 +16,7 @@ import io.gq.partition.PartitionView;
 import io.gq.partition.append.IdMaintenance;
 import io.gq.partition.append.PartitionAppender;
 import io.gq.partition.append.RetentionProposer;
-import io.gq.partition.delay.Deliveries;
+import io.gq.partition.delay.leader.DelayedDispatcher;
 import io.gq.partition.log.LogScrub;
 import io.gq.partition.queue.PartitionQueue;
 import io.gq.partition.queue.QueuePolicy;
@@ -36,7 +36,7 @@ public final class HostedPartition implements ScrubTarget {
     private final PartitionStateMachine machine;
     private final PartitionAppender appender;
     private final RetentionProposer retention;
-    private final Deliveries deliveries;
+    private final DelayedDispatcher deliveries;
     private final IdMaintenance ids;
     private final CommitWaiters waiters;
     private volatile boolean serving;
@@ -48,7 +48,7 @@ public final class HostedPartition implements ScrubTarget {
             PartitionStateMachine machine,
             PartitionAppender appender,
             RetentionProposer retention,
-            Deliveries deliveries,
+            DelayedDispatcher deliveries,
             CommitWaiters waiters) {
         this.id = id;
         this.name = name;
@@ -98,7 +98,7 @@ public final class HostedPartition implements ScrubTarget {
 
     /** Proposes what retention asks for, and lets go of files that nothing needs any more. Any replica; may touch the disk. */
     void keepTidy(ClockAgreement agreed, Duration timeout) {
-        retention.run(agreed);
+        retention.run(agreed, deliveries::relocateBelow);
         long logStart = machine.logStartOffset();
         if (machine.segments().stream().anyMatch(s -> s.endOffset() <= logStart)) {
             group.checkpoint(timeout).join();
@@ -120,7 +120,7 @@ public final class HostedPartition implements ScrubTarget {
     }
 
     /** Gives delayed records to readers when they are due. */
-    public Deliveries deliveries() {
+    public DelayedDispatcher deliveries() {
         return deliveries;
     }
 

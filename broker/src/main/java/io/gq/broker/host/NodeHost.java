@@ -22,7 +22,7 @@ import io.gq.partition.PartitionMachineFactory;
 import io.gq.partition.PartitionMetrics;
 import io.gq.partition.ReplicaListener;
 import io.gq.partition.append.AppenderConfig;
-import io.gq.partition.delay.Deliveries;
+import io.gq.partition.delay.leader.DelayedDispatcher;
 import io.gq.partition.log.DiskFlusher;
 import io.gq.partition.table.TableMemory;
 import io.gq.raft.AddressBook;
@@ -101,7 +101,7 @@ public final class NodeHost implements AutoCloseable {
             IoThreads io,
             TableMemory tableMemory,
             PartitionMetrics metrics,
-            Deliveries.Outside deliveries) {}
+            DelayedDispatcher.Outside deliveries) {}
 
     private final RocksStateStore store;
     private final RaftHost controllerRaft;

@@ -13,6 +13,7 @@ import io.gq.core.replication.SnapshotReader;
 import io.gq.partition.PartitionDigest;
 import io.gq.partition.PartitionView;
 import io.gq.partition.append.Appended;
+import io.gq.partition.delay.leader.Firings;
 import io.gq.proto.v1.BrokerLoad;
 import io.gq.proto.v1.MarkTablesRequest;
 import io.gq.proto.v1.ReplicaStatus;
@@ -103,6 +104,15 @@ public final class NodeReplicas implements Replicas {
     @Override
     public SnapshotReader snapshot(GroupId group, ByteBuffer held) throws IOException {
         return replica(group).snapshot(held);
+    }
+
+    @Override
+    public CompletableFuture<Void> appendFirings(GroupId group, Firings firings) {
+        return hosted.find(group)
+                .orElseThrow(() -> new BrokerException(
+                        ErrorCode.NOT_LEADER, "Group " + group + " is not on node " + self.node() + "."))
+                .deliveries()
+                .receive(firings);
     }
 
     @Override

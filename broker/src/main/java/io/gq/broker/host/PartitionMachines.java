@@ -24,7 +24,7 @@ import io.gq.partition.TimestampType;
 import io.gq.partition.append.AppenderConfig;
 import io.gq.partition.append.PartitionAppender;
 import io.gq.partition.append.RetentionProposer;
-import io.gq.partition.delay.Deliveries;
+import io.gq.partition.delay.leader.DelayedDispatcher;
 import io.gq.partition.log.LogConfig;
 import io.gq.partition.log.RetentionPolicy;
 import io.gq.raft.PayloadExamination;
@@ -61,7 +61,7 @@ public final class PartitionMachines implements StateMachineFactory, PayloadExam
     private final Function<TopicImage, TopicConfig> configInForce;
     private final NodeSettings settings;
     private final InstantSource clock;
-    private final Deliveries.Outside deliveries;
+    private final DelayedDispatcher.Outside deliveries;
     private final Function<GroupId, ReplicaListener> events;
 
     /**
@@ -77,7 +77,7 @@ public final class PartitionMachines implements StateMachineFactory, PayloadExam
             Function<TopicImage, TopicConfig> configInForce,
             NodeSettings settings,
             InstantSource clock,
-            Deliveries.Outside deliveries,
+            DelayedDispatcher.Outside deliveries,
             Function<GroupId, ReplicaListener> events) {
         this.directory = directory;
         this.files = files;
@@ -153,7 +153,7 @@ public final class PartitionMachines implements StateMachineFactory, PayloadExam
                 machine,
                 appender,
                 new RetentionProposer(machine, group, clock, settings.trimBytes()),
-                new Deliveries(machine, group, appender, deliveries, factory.metrics()),
+                new DelayedDispatcher(machine, group, appender, deliveries, factory.metrics()),
                 waiters);
     }
 

@@ -11,6 +11,7 @@ import io.gq.core.NodeId;
 import io.gq.core.PeerId;
 import io.gq.core.replication.LogPosition;
 import io.gq.core.replication.SnapshotReader;
+import io.gq.partition.delay.leader.Firings;
 import io.gq.proto.v1.AcceptFeatureLevelRequest;
 import io.gq.proto.v1.AcceptFeatureLevelResponse;
 import io.gq.proto.v1.AdmitReplicaRequest;
@@ -18,6 +19,8 @@ import io.gq.proto.v1.AdmitReplicaResponse;
 import io.gq.proto.v1.Ages;
 import io.gq.proto.v1.AppendBatchRequest;
 import io.gq.proto.v1.AppendBatchResponse;
+import io.gq.proto.v1.AppendFiringsRequest;
+import io.gq.proto.v1.AppendFiringsResponse;
 import io.gq.proto.v1.ControllerCommand;
 import io.gq.proto.v1.ControllerProposal;
 import io.gq.proto.v1.ControllerProposalResult;
@@ -190,6 +193,24 @@ public final class PeerEndpoint extends PeerGrpc.PeerImplBase {
                 .ifPresent(tooOld -> {
                     throw new BrokerException(ErrorCode.UNSUPPORTED_VERSION, tooOld);
                 });
+    }
+
+    @Override
+    public void appendFirings(AppendFiringsRequest request, StreamObserver<AppendFiringsResponse> out) {
+        answer(
+                out,
+                () -> member(request.getClusterId())
+                        .replicas()
+                        .appendFirings(
+                                GroupId.parse(request.getGroupId()),
+                                new Firings(
+                                        ByteBuffer.wrap(request.getBatch().toByteArray()),
+                                        request.getSequencesList(),
+                                        request.getConfirmedBelow())),
+                done -> AppendFiringsResponse.getDefaultInstance(),
+                error -> AppendFiringsResponse.newBuilder()
+                        .setError(ErrorMapping.toProto(error))
+                        .build());
     }
 
     @Override

@@ -7,12 +7,15 @@ import io.gq.core.GroupId;
 import io.gq.core.NodeId;
 import io.gq.core.PeerId;
 import io.gq.core.replication.LogPosition;
+import io.gq.partition.delay.leader.Firings;
 import io.gq.proto.v1.AcceptFeatureLevelRequest;
 import io.gq.proto.v1.AcceptFeatureLevelResponse;
 import io.gq.proto.v1.AdmitReplicaRequest;
 import io.gq.proto.v1.AdmitReplicaResponse;
 import io.gq.proto.v1.AppendBatchRequest;
 import io.gq.proto.v1.AppendBatchResponse;
+import io.gq.proto.v1.AppendFiringsRequest;
+import io.gq.proto.v1.AppendFiringsResponse;
 import io.gq.proto.v1.DescribeReplicaRequest;
 import io.gq.proto.v1.DismissReplicaRequest;
 import io.gq.proto.v1.DismissReplicaResponse;
@@ -174,6 +177,20 @@ public final class ReplicaClient implements MemberChanges {
         CompletableFuture<HandOverResponse> answer =
                 clients.call(leader, timeout.toMillis() + MARGIN_MS, (stub, out) -> stub.handOver(request, out));
         return answer.thenAccept(r -> check(r.hasError(), r.getError()));
+    }
+
+    /** Appends firings of named schedules at the leader of their partition. Safe to retry. */
+    public CompletableFuture<Void> appendFirings(NodeId leader, GroupId group, Firings firings, Duration timeout) {
+        AppendFiringsRequest request = AppendFiringsRequest.newBuilder()
+                .setClusterId(clusterId.get())
+                .setGroupId(group.toString())
+                .setBatch(ByteString.copyFrom(firings.batch().duplicate()))
+                .addAllSequences(firings.sequences())
+                .setConfirmedBelow(firings.confirmedBelow())
+                .build();
+        CompletableFuture<AppendFiringsResponse> response =
+                clients.call(leader, timeout.toMillis(), (stub, out) -> stub.appendFirings(request, out));
+        return response.thenAccept(r -> check(r.hasError(), r.getError()));
     }
 
     private static void check(boolean failed, Error error) {

@@ -6,6 +6,7 @@ import io.gq.core.NodeId;
 import io.gq.core.PeerId;
 import io.gq.core.replication.LogPosition;
 import io.gq.core.replication.SnapshotReader;
+import io.gq.partition.delay.leader.Firings;
 import io.gq.proto.v1.MarkTablesRequest;
 import io.gq.proto.v1.ReplicaStatus;
 import io.gq.proto.v1.ReplicaVerification;
@@ -30,6 +31,9 @@ public interface Replicas {
 
     /** Leader of the group: hands leadership over; completes when the other node leads. */
     CompletableFuture<Void> handOver(GroupId group, NodeId to, Duration timeout);
+
+    /** Appends firings of named schedules to a group that this broker leads. Safe to retry. */
+    CompletableFuture<Void> appendFirings(GroupId group, Firings firings);
 
     /** Leader of the group: appends a batch that a broker made; one with a producer's id that is there already is not appended again. */
     CompletableFuture<Long> append(GroupId group, ByteBuffer batch);

@@ -68,6 +68,7 @@ public final class MethodTable {
             "gq.v1.Peer/DismissReplica",
             "gq.v1.Peer/AdmitReplica",
             "gq.v1.Peer/HandOver",
+            "gq.v1.Peer/AppendFirings",
             "gq.v1.Peer/CopySnapshot",
             "gq.v1.Peer/DescribeReplica",
             "gq.v1.Peer/TrustReplica",

@@ -1,5 +1,9 @@
 package io.gq.broker.service;
 
+import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
+import io.gq.core.Feature;
+import io.gq.core.Features;
 import io.gq.core.record.Repeat;
 import java.time.Instant;
 import java.time.LocalDateTime;
@@ -24,6 +28,20 @@ public final class CronCalendar implements Repeat.Calendar {
                     .orElse(next);
         }
         return next.toEpochMilli();
+    }
+
+    /** Returns a calendar for new schedules. It rejects syntax that would end the schedule on a leader of version 0.2. */
+    public Repeat.Calendar acceptedBy(Features cluster) {
+        return (cron, zone, afterMs) -> {
+            long nextMs = nextMs(cron, zone, afterMs);
+            if (!cluster.has(Feature.STORED_TABLES) && !CronExpression.isLevel2(cron)) {
+                throw new BrokerException(
+                        ErrorCode.UNSUPPORTED_VERSION,
+                        "The cron expression '" + cron
+                                + "' needs feature level 3; run gq-admin finalize-upgrade once every broker is upgraded.");
+            }
+            return nextMs;
+        };
     }
 
     private static Instant firstOccurrence(CronExpression expression, ZoneId zone, Instant after) {

@@ -68,6 +68,16 @@ final class CronExpression {
         times = parse(String.join(" ", fields));
     }
 
+    /** Whether the library accepts the expression as it is, which feature level 2 requires. */
+    static boolean isLevel2(String text) {
+        try {
+            PARSER.parse(text).validate();
+            return true;
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
+    }
+
     /** A step larger than its field selects only the first value. The library rejects it. */
     private static String withoutOversizedSteps(String field, int index) {
         return STEP.matcher(field)

@@ -92,9 +92,9 @@ public final class PartitionProduceService implements ProduceService {
         Scheduler.Cancellable timer = scheduler.after(
                 timeout, () -> produced.completeExceptionally(late(replica, topic, partition, timeout)));
         PartitionAppender appender = replica.appender();
-        int bytes = batch.remaining();
+
         CompletableFuture<Appended> appending =
-                timed.map(t -> appender.append(t, bytes)).orElseGet(() -> appender.append(batch));
+                timed.map(t -> appender.append(t, batch)).orElseGet(() -> appender.append(batch));
         CompletableFuture<?> unused = appending.whenComplete((appended, failure) -> {
             timer.cancel();
             if (failure != null) {

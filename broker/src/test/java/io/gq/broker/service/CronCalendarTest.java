@@ -95,4 +95,12 @@ class CronCalendarTest {
     void shouldRejectADateThatDoesNotExist() {
         assertThatThrownBy(() -> next("0 0 30 2 *", Instant.EPOCH)).hasMessageContaining("a date that exists");
     }
+
+    @Test
+    void shouldAcceptNewSyntaxOnlyOnceEveryBrokerKnowsIt() {
+        assertThatThrownBy(() -> calendar.acceptedBy(() -> 2).nextMs("@daily", BERLIN, 0))
+                .hasMessageContaining("finalize-upgrade");
+        assertThat(calendar.acceptedBy(() -> 3).nextMs("@daily", BERLIN, 0))
+                .isEqualTo(calendar.acceptedBy(() -> 2).nextMs("0 0 * * *", BERLIN, 0));
+    }
 }

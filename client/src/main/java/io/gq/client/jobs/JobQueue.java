@@ -18,6 +18,7 @@ import io.gq.core.ErrorCode;
 import io.gq.core.QueueLimits;
 import io.gq.proto.v1.SettlementKind;
 import java.time.Duration;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -179,6 +180,25 @@ public final class JobQueue implements AutoCloseable {
     /** Works like {@link #submitAll}, without reporting how many jobs were new. */
     public void enqueueAll(Collection<NewJob> jobs) {
         var unused = submitAll(jobs);
+    }
+
+    /**
+     * Creates or replaces a recurring job, as {@link Schedules#put} does. Each firing is a separate job with the id
+     * {@code ID@DUE-TIME}. The job's delay, if any, sets the first firing.
+     *
+     * @param schedule the name by which {@link Schedules#delete} removes it
+     */
+    public Schedules.Saved schedule(String schedule, NewJob job, Duration every) {
+        return new Schedules(runtime)
+                .within(timeout)
+                .put(schedule, job.record(name, false).every(every));
+    }
+
+    /** Works like {@link #schedule(String, NewJob, Duration)}, with a cron expression. */
+    public Schedules.Saved schedule(String schedule, NewJob job, String cron, ZoneId zone) {
+        return new Schedules(runtime)
+                .within(timeout)
+                .put(schedule, job.record(name, false).cron(cron, zone));
     }
 
     private synchronized Producer producer() {

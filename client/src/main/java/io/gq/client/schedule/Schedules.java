@@ -3,9 +3,8 @@ package io.gq.client.schedule;
 import com.google.protobuf.ByteString;
 import io.gq.client.GqException;
 import io.gq.client.internal.ClientRuntime;
-import io.gq.client.internal.Futures;
-import io.gq.client.internal.LeaderCalls;
 import io.gq.client.internal.Murmur2;
+import io.gq.client.internal.ScheduleCalls;
 import io.gq.client.producer.ProducerRecord;
 import io.gq.core.ErrorCode;
 import io.gq.core.record.Compression;
@@ -18,10 +17,8 @@ import io.gq.proto.v1.CancelScheduledRequest;
 import io.gq.proto.v1.DeleteScheduleRequest;
 import io.gq.proto.v1.DeliverNowRequest;
 import io.gq.proto.v1.ListScheduledRequest;
-import io.gq.proto.v1.ListScheduledResponse;
 import io.gq.proto.v1.PutScheduleRequest;
 import io.gq.proto.v1.PutScheduleResponse;
-import io.gq.proto.v1.SchedulesGrpc;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -38,10 +35,7 @@ public final class Schedules {
     /** The largest page that {@link #list} returns. */
     public static final int PAGE_MAX = 1_000;
 
-    private static final int NAMES_PARTITION = 0;
-
-    private final ClientRuntime runtime;
-    private final Duration timeout;
+    private final ScheduleCalls calls;
 
     /** Use {@link io.gq.client.GqClient#schedules()} instead. */
     public Schedules(ClientRuntime runtime) {
@@ -49,13 +43,12 @@ public final class Schedules {
     }
 
     private Schedules(ClientRuntime runtime, Duration timeout) {
-        this.runtime = runtime;
-        this.timeout = timeout;
+        calls = new ScheduleCalls(runtime, timeout);
     }
 
     /** Returns a copy with another timeout for each request. */
     public Schedules within(Duration limit) {
-        return new Schedules(runtime, limit);
+        return new Schedules(calls.runtime(), limit);
     }
 
     /**
@@ -101,9 +94,7 @@ public final class Schedules {
             builder.setAfter(SchedulePages.position(cursor));
         }
         ListScheduledRequest request = builder.build();
-        return SchedulePages.merge(
-                request,
-                leaders(topic).all(SchedulesGrpc.getListMethod(), request, ListScheduledResponse::getPartitionsList));
+        return SchedulePages.merge(request, calls.list(request));
     }
 
     /**
@@ -117,7 +108,7 @@ public final class Schedules {
      *     {@link ProducerRecord#deliverAt} for the first firing
      */
     public Saved put(String name, ProducerRecord record) {
-        LeaderCalls leaders = leaders(record.topic());
+
         ByteBuffer placement = Objects.requireNonNullElse(record.key(), StandardCharsets.UTF_8.encode(name));
         RecordBatchBuilder batch = new RecordBatchBuilder(Compression.NONE, RecordBatch.HEADER_BYTES);
         batch.append(0, record.key(), record.value(), record.headers());
@@ -126,18 +117,15 @@ public final class Schedules {
                     ErrorCode.MESSAGE_TOO_LARGE,
                     "schedule: " + batch.sizeInBytes() + " bytes (expected: <= " + Repeat.BYTES_MAX + ")");
         }
-        PutScheduleResponse response = leaders.one(
-                NAMES_PARTITION,
-                SchedulesGrpc.getPutMethod(),
-                PutScheduleRequest.newBuilder()
-                        .setTopic(record.topic())
-                        .setName(name)
-                        .setPartition(record.partition()
-                                .orElseGet(() -> Murmur2.partition(placement, partitions(record.topic()))))
-                        .setBatch(ByteString.copyFrom(batch.build()))
-                        .build());
+        PutScheduleResponse response = calls.put(PutScheduleRequest.newBuilder()
+                .setTopic(record.topic())
+                .setName(name)
+                .setPartition(record.partition()
+                        .orElseGet(() -> Murmur2.partition(placement, calls.partitions(record.topic()))))
+                .setBatch(ByteString.copyFrom(batch.build()))
+                .build());
         return new Saved(
-                NAMES_PARTITION,
+                ScheduleCalls.NAMES_PARTITION,
                 response.getOffset(),
                 Instant.ofEpochMilli(response.getDueMs()),
                 response.getReplaced());
@@ -149,14 +137,8 @@ public final class Schedules {
      * @throws GqException UNKNOWN_SCHEDULE if the topic has no schedule of that name
      */
     public void delete(String topic, String name) {
-        var unused = leaders(topic)
-                .one(
-                        NAMES_PARTITION,
-                        SchedulesGrpc.getDeleteMethod(),
-                        DeleteScheduleRequest.newBuilder()
-                                .setTopic(topic)
-                                .setName(name)
-                                .build());
+        calls.delete(
+                DeleteScheduleRequest.newBuilder().setTopic(topic).setName(name).build());
     }
 
     /**
@@ -166,15 +148,11 @@ public final class Schedules {
      * @throws GqException UNKNOWN_SCHEDULE if it is not waiting
      */
     public void cancel(String topic, int partition, long offset) {
-        var unused = leaders(topic)
-                .one(
-                        partition,
-                        SchedulesGrpc.getCancelMethod(),
-                        CancelScheduledRequest.newBuilder()
-                                .setTopic(topic)
-                                .setPartition(partition)
-                                .setOffset(offset)
-                                .build());
+        calls.cancel(CancelScheduledRequest.newBuilder()
+                .setTopic(topic)
+                .setPartition(partition)
+                .setOffset(offset)
+                .build());
     }
 
     /**
@@ -185,7 +163,7 @@ public final class Schedules {
      */
     public long cancelByKey(String topic, byte[] key) {
         long cancelled = 0;
-        int partitions = partitions(topic);
+        int partitions = calls.partitions(topic);
         try {
             for (int partition = 0; partition < partitions; partition++) {
                 CancelByKeyRequest.Builder request = CancelByKeyRequest.newBuilder()
@@ -194,7 +172,7 @@ public final class Schedules {
                         .setKey(ByteString.copyFrom(key));
                 CancelByKeyResponse response;
                 do {
-                    response = leaders(topic).one(partition, SchedulesGrpc.getCancelByKeyMethod(), request.build());
+                    response = calls.cancelByKey(request.build());
                     cancelled += response.getCancelled();
                     request.setFromOffset(response.getNextOffset());
                 } while (response.hasNextOffset());
@@ -232,24 +210,10 @@ public final class Schedules {
      * @throws GqException UNKNOWN_SCHEDULE if it is not waiting; INVALID_REQUEST if it is a schedule
      */
     public void deliverNow(String topic, int partition, long offset) {
-        var unused = leaders(topic)
-                .one(
-                        partition,
-                        SchedulesGrpc.getDeliverNowMethod(),
-                        DeliverNowRequest.newBuilder()
-                                .setTopic(topic)
-                                .setPartition(partition)
-                                .setOffset(offset)
-                                .build());
-    }
-
-    private int partitions(String topic) {
-        return Futures.join(runtime.metadata().topic(topic, timeout), "metadata of " + topic)
-                .partitions()
-                .size();
-    }
-
-    private LeaderCalls leaders(String topic) {
-        return new LeaderCalls(runtime, topic, timeout);
+        calls.deliverNow(DeliverNowRequest.newBuilder()
+                .setTopic(topic)
+                .setPartition(partition)
+                .setOffset(offset)
+                .build());
     }
 }

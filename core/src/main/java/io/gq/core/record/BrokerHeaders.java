@@ -68,6 +68,9 @@ public record BrokerHeaders(
 
     public static final int ID_MAX = 255;
 
+    /** Leaves room for the due time, which each firing adds to the id. */
+    private static final int RECURRING_ID_MAX = 230;
+
     private static final int RETRIES_MAX = 100;
     private static final int SHOWN_MAX = 40;
     private static final String PREFIX = "gq-";
@@ -165,8 +168,8 @@ public record BrokerHeaders(
         if (id.isPresent() && id.get().indexOf('\uFFFD') >= 0) {
             throw refused(ID, id.get(), "text in UTF-8");
         }
-        if (id.isPresent() && repeat.isPresent()) {
-            throw refused(ID, id.get(), "none for a record that comes again and again");
+        if (id.isPresent() && repeat.isPresent() && id.get().length() > RECURRING_ID_MAX) {
+            throw refused(ID, id.get(), "at most " + RECURRING_ID_MAX + " characters for a recurring job");
         }
         OptionalLong attempts = number(given, ATTEMPTS_MAX, 1, ATTEMPTS_MAX_MAX);
         return new BrokerHeaders(
@@ -224,7 +227,8 @@ public record BrokerHeaders(
         return new IllegalArgumentException("header " + key + ": '" + shown + "' (expected: " + expected + ")");
     }
 
-    private static String text(@Nullable ByteBuffer value) {
+    /** Decodes the value of a header; empty for null. */
+    public static String text(@Nullable ByteBuffer value) {
         return value == null
                 ? ""
                 : StandardCharsets.UTF_8.decode(value.duplicate()).toString();

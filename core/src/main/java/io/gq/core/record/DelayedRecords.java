@@ -69,23 +69,42 @@ public final class DelayedRecords {
      * @throws CorruptBatchException where the bytes are wrong
      */
     public static List<Delayed> in(RecordBatch delayed) {
+        if (delayed.baseTimestamp() == RecordBatch.NO_TIMESTAMP) {
+            return List.of(); // a container
+        }
         RecordBatch batch = delayed.wrapped();
         List<Delayed> records = new ArrayList<>();
         for (Record record : batch.records()) {
-            List<RecordHeader> headers = new ArrayList<>(record.headers());
-            headers.removeIf(BrokerHeaders::delays);
-            BrokerHeaders asked = BrokerHeaders.of(record.headers());
-            records.add(new Delayed(
-                    asked.dueMs(delayed.baseTimestamp()),
-                    new Record(
-                            delayed.baseOffset() + record.offset() - batch.baseOffset(),
-                            record.timestampMs(),
-                            record.key(),
-                            record.value(),
-                            headers),
-                    asked.repeat()));
+            records.add(of(delayed, delayed.baseOffset() + record.offset() - batch.baseOffset(), record));
         }
         return records;
+    }
+
+    /** Returns the producer's batch inside a wrapped one. */
+    public static RecordBatch unwrap(RecordBatch delayed) {
+        return delayed.wrapped();
+    }
+
+    /** Interprets one record of {@link #unwrap}, which has the given offset in the log. */
+    public static Delayed of(RecordBatch delayed, long offset, Record record) {
+        List<RecordHeader> headers = new ArrayList<>(record.headers());
+        headers.removeIf(BrokerHeaders::delays);
+        BrokerHeaders options = BrokerHeaders.of(record.headers());
+        return new Delayed(
+                options.dueMs(delayed.baseTimestamp()),
+                new Record(offset, record.timestampMs(), record.key(), record.value(), headers),
+                options.repeat());
+    }
+
+    /**
+     * Wraps single-record batches, end to end, into a container. It takes one offset and has no timestamp. Only the delay
+     * index of feature level 3 knows what it holds.
+     */
+    public static ByteBuffer container(List<ByteBuffer> batches) {
+        ByteBuffer all = ByteBuffer.allocate(
+                batches.stream().mapToInt(ByteBuffer::remaining).sum());
+        batches.forEach(batch -> all.put(batch.duplicate()));
+        return wrap(all.flip(), RecordBatch.NO_TIMESTAMP);
     }
 
     /** How the producer packed them. */

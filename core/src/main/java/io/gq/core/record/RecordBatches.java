@@ -83,11 +83,17 @@ public final class RecordBatches {
 
     /** The batch at the buffer's position without its records: it keeps their places, and the producer's numbers. */
     public static ByteBuffer emptied(ByteBuffer buffer) {
+        return emptied(buffer, RecordBatch.at(buffer, buffer.position()).lastOffsetDelta() + 1);
+    }
+
+    /** Like {@link #emptied(ByteBuffer)}, for consecutive batches of one producer that together have this many offsets. */
+    public static ByteBuffer emptied(ByteBuffer buffer, int offsets) {
         ByteBuffer empty = ByteBuffer.allocate(RecordBatch.HEADER_BYTES);
         empty.put(buffer.slice().limit(RecordBatch.HEADER_BYTES)).clear();
         empty.putInt(RecordBatch.BATCH_LENGTH_AT, RecordBatch.HEADER_BYTES - RecordBatch.LENGTH_PREFIX_BYTES);
         empty.putShort(RecordBatch.ATTRIBUTES_AT, (short) 0);
         empty.putInt(RecordBatch.RECORDS_COUNT_AT, 0);
+        empty.putInt(RecordBatch.LAST_OFFSET_DELTA_AT, offsets - 1);
         RecordBatch.at(empty, 0).writeCrc();
         return empty;
     }

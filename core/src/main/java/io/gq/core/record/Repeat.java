@@ -58,4 +58,9 @@ public record Repeat(String cron, String zone, long everyMs) {
                 ? calendar.nextMs(cron, ZoneId.of(zone), nowMs)
                 : lastMs + ((nowMs - lastMs) / everyMs + 1) * everyMs;
     }
+
+    /** Returns the first due time for an explicit start. A past start is due immediately, and keeps the phase of an interval. */
+    public long firstMs(long startMs, long nowMs) {
+        return startMs >= nowMs || everyMs == 0 ? Math.max(startMs, nowMs) : nowMs - (nowMs - startMs) % everyMs;
+    }
 }

@@ -1,26 +1,79 @@
 package io.gq.core.service;
 
 import io.gq.core.BrokerException;
-import io.gq.core.record.DelayedRecords.Delayed;
+import io.gq.core.record.Repeat;
+import java.nio.ByteBuffer;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Records that wait for their time, in the partitions that this node leads. Results complete exceptionally with a {@link BrokerException}: the retriable
- * codes if nothing was changed. Safe for use by many threads.
+ * Manages delayed records and schedules in the partitions that this broker leads. Futures fail with a
+ * {@link BrokerException}; a retriable code means that nothing was changed. Thread-safe.
  */
 public interface ScheduleService {
 
-    /** @param waiting how many there are, told or not */
-    record Scheduled(int partition, long waiting, List<Delayed> records) {}
+    /** The partition that stores a topic's named schedules, whichever partitions they fire into. */
+    int NAMES_PARTITION = 0;
 
-    /** The next ones of each partition. */
-    CompletableFuture<List<Scheduled>> list(Principal principal, TopicSpec topic, int recordsMax);
+    /** A record's place in the order of lists. */
+    record Position(long dueMs, int partition, long offset) implements Comparable<Position> {
+
+        /** Precedes every record. */
+        public static final Position START = new Position(0, -1, 0);
+
+        private static final Comparator<Position> ORDER = Comparator.comparingLong(Position::dueMs)
+                .thenComparingInt(Position::partition)
+                .thenComparingLong(Position::offset);
+
+        @Override
+        public int compareTo(Position other) {
+            return ORDER.compare(this, other);
+        }
+    }
+
+    /** A delayed record or schedule, with its value truncated. Texts that do not apply are empty. */
+    record Listed(
+            Position position,
+            @Nullable ByteBuffer key,
+            @Nullable ByteBuffer value,
+            Optional<Repeat> repeat,
+            String name,
+            String jobId,
+            String jobType) {}
+
+    /** One page of the {@code waiting} records in {@code partitions}. */
+    record Page(List<Integer> partitions, long waiting, List<Listed> records, boolean more) {}
+
+    /** The result of searching part of a partition. The search continues at {@code nextOffset} if that is present. */
+    record Cancelled(long count, OptionalLong nextOffset) {}
+
+    /** The offset that identifies a named schedule, and its next firing. */
+    record Saved(long offset, long dueMs, boolean replaced) {}
+
+    CompletableFuture<Page> list(Principal principal, TopicSpec topic, Position after, int recordsMax);
+
+    /** Cancels the record or schedule that was acknowledged at the offset. Fails with UNKNOWN_SCHEDULE, also on a retry. */
+    CompletableFuture<Void> cancel(Principal principal, TopicSpec topic, int partition, long offset);
+
+    /** Cancels records and schedules with the key. An empty key also matches an absent one. Safe to retry. */
+    CompletableFuture<Cancelled> cancelByKey(
+            Principal principal, TopicSpec topic, int partition, ByteBuffer key, long fromOffset);
+
+    /** Delivers a delayed record immediately. Fails like {@link #cancel}, and with INVALID_REQUEST for a schedule. */
+    CompletableFuture<Void> deliverNow(Principal principal, TopicSpec topic, int partition, long offset);
 
     /**
-     * Takes a record back.
+     * Creates or replaces a named schedule. Safe to retry.
      *
-     * @param offset that it was given when it was written
+     * @param partition receives the firings
+     * @param batch one uncompressed record with a cron expression or an interval
      */
-    CompletableFuture<Void> cancel(Principal principal, TopicSpec topic, int partition, long offset);
+    CompletableFuture<Saved> put(Principal principal, TopicSpec topic, String name, int partition, ByteBuffer batch);
+
+    /** Deletes a named schedule. Fails like {@link #cancel}. */
+    CompletableFuture<Void> delete(Principal principal, TopicSpec topic, String name);
 }

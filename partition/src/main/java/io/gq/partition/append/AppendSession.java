@@ -143,7 +143,8 @@ final class AppendSession {
         while (!waiting.isEmpty()
                 && batches.size() < config.entryBatchesMax()
                 && (batches.isEmpty()
-                        || (entryBytes + waiting.peek().sizeInBytes() <= config.entryBytesMax()
+                        || (!waiting.peek().isContainer()
+                                && entryBytes + waiting.peek().sizeInBytes() <= config.entryBytesMax()
                                 && commandBytes + waiting.peek().commandBytes() <= COMMAND_BYTES_MAX))) {
             WaitingBatch batch = waiting.remove();
             batches.add(batch);

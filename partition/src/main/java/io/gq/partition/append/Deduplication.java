@@ -102,7 +102,9 @@ final class Deduplication {
     }
 
     private boolean inWindow(KnownIds.Holder holder, long sinceMs) {
-        return holder.timeMs() >= sinceMs && holder.offset() >= machine.logStartOffset();
+        return holder.timeMs() >= sinceMs
+                && (holder.offset() >= machine.logStartOffset()
+                        || machine.delays().waiting(holder.offset()));
     }
 
     private long windowStartMs() {

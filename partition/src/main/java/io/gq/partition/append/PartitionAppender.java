@@ -14,6 +14,7 @@ import io.gq.partition.PartitionStateMachine;
 import io.gq.partition.content.Content;
 import io.gq.partition.content.IdChanges;
 import io.gq.partition.content.RecordIds;
+import io.gq.partition.delay.DelayChanges;
 import io.gq.partition.delay.Delays;
 import io.gq.partition.delay.TimedBatch;
 import io.gq.partition.producer.AppendedBatch;
@@ -40,6 +41,9 @@ public final class PartitionAppender implements AutoCloseable {
 
     /** The limit for dead letters and redriven records: the largest limit that a topic can have, plus room for the broker's headers. */
     public static final int BROKER_BATCH_BYTES_MAX = (2 << 20) - (32 << 10);
+
+    /** Raft allows 256 KB beside the payload. */
+    private static final int COMMAND_BYTES_MAX = 250 << 10;
 
     private static final Logger LOG = LoggerFactory.getLogger(PartitionAppender.class);
 
@@ -151,21 +155,59 @@ public final class PartitionAppender implements AutoCloseable {
     /**
      * As {@link #append(ByteBuffer)}, for a batch with records that are to wait.
      *
-     * @param bytes of the batch as it was produced
+     * @param produced the batch as its producer sent it
      */
-    public CompletableFuture<Appended> append(TimedBatch batch, int bytes) {
-        return append(new WaitingBatch(batch, Delays.NONE, compares()), () -> checkSize(bytes));
+    public CompletableFuture<Appended> append(TimedBatch batch, ByteBuffer produced) {
+        if (batch.recurring() == TimedBatch.Recurring.JOBS && !machine.level3()) {
+            return refused(
+                    new BrokerException(
+                            ErrorCode.UNSUPPORTED_VERSION,
+                            "Recurring jobs need feature level 3; run gq-admin finalize-upgrade once every broker is upgraded."));
+        }
+        // Schedules are exempt, or one that is deleted and created again would never fire.
+        boolean byContent = compares()
+                && machine.level3()
+                && batch.ids().isEmpty()
+                && batch.recurring() == TimedBatch.Recurring.NONE;
+        WaitingBatch waiting = new WaitingBatch(
+                batch,
+                Delays.NONE,
+                compares(),
+                byContent ? Content.of(RecordBatch.at(produced, produced.position())) : null);
+        return append(waiting, () -> {
+            checkSize(produced.remaining());
+            if (waiting.sizeInBytes() > BROKER_BATCH_BYTES_MAX || waiting.commandBytes() > COMMAND_BYTES_MAX) {
+                throw new BrokerException(
+                        ErrorCode.MESSAGE_TOO_LARGE,
+                        "The batch mixes too many delayed and immediate records; send them in separate batches.");
+            }
+        });
     }
 
     /**
-     * Appends delayed records whose time has come.
+     * Appends delivered records or a container together with their changes of the delay index. Needs feature level 3.
+     *
+     * @param term in which the changes were planned; they are rejected if it or the index has changed since
+     */
+    public CompletableFuture<Appended> changeDelays(
+            ByteBuffer batch, List<RecordIds.Id> ids, DelayChanges changes, long term) {
+        return append(WaitingBatch.changingDelays(batch, compares() ? ids : List.of(), changes), () -> {
+            checkBrokerBatch(batch);
+            if (machine.leaderTerm() != term || !machine.delays().isCurrent(changes)) {
+                throw new BrokerException(ErrorCode.NOT_READY, "The delayed records have changed; try again.");
+            }
+        });
+    }
+
+    /**
+     * Appends due records at feature level 2.
      *
      * @param due with those that are to come again
      * @param delivered what becomes of the batches in which they waited; refused if one of those waits no longer
      */
     public CompletableFuture<Appended> deliver(TimedBatch due, Delays delivered) {
-        return append(new WaitingBatch(due, delivered, compares()), () -> {
-            if (!machine.delays().holds(delivered.ended())) {
+        return append(new WaitingBatch(due, delivered, compares(), null), () -> {
+            if (!delivered.ended().stream().allMatch(machine.delays()::isLevel2)) {
                 throw new BrokerException(ErrorCode.NOT_READY, "delayed records: delivered meanwhile");
             }
         });

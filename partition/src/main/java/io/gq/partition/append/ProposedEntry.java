@@ -6,6 +6,7 @@ import io.gq.partition.PartitionCommand;
 import io.gq.partition.PartitionConfig;
 import io.gq.partition.TimestampType;
 import io.gq.partition.content.Contents;
+import io.gq.partition.delay.DelayChanges;
 import io.gq.partition.delay.DelayedBatch;
 import io.gq.partition.delay.Delays;
 import java.nio.ByteBuffer;
@@ -66,12 +67,14 @@ final class ProposedEntry {
         List<BatchDescriptor> descriptors = new ArrayList<>(batches.size());
         List<DelayedBatch> ended = new ArrayList<>();
         List<DelayedBatch> begun = new ArrayList<>();
+        List<DelayChanges> delayChanges = new ArrayList<>();
 
         long offset = baseOffset;
         int bytes = 0;
         for (WaitingBatch batch : batches) {
             descriptors.add(batch.assign(offset, session.term(), logAppendTime ? timestampMs : Appended.NO_TIME));
             batch.changes(offset, ended, begun);
+            batch.delayChanges().ifPresent(delayChanges::add);
             offset += batch.offsets();
             bytes += batch.sizeInBytes();
         }
@@ -89,7 +92,7 @@ final class ProposedEntry {
                 descriptors);
         Delays delays = new Delays(ended, begun);
         append = level3
-                ? append.with(delays, EntryIds.changes(batches))
+                ? append.with(delays, EntryIds.changes(batches)).with(delayChanges)
                 : append.with(delays, new Contents(forgetBeforeMs, EntryIds.level2Contents(batches)));
         return bytes > inlineBytesMax
                 ? new Encoded(CommandCodec.encode(append), payload)

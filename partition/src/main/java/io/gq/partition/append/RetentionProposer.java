@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongConsumer;
 
 /**
  * Notes by when the records were there and, where this node leads, proposes to trim what is too old or too much and to forget silent
@@ -45,8 +46,9 @@ public final class RetentionProposer {
      * Proposes one trim where there is something to trim and none is in flight; the answer is for whoever cares.
      *
      * @param agreed while it tells no time nothing goes by its age
+     * @param relocate receives the offset up to which the log could be trimmed but for delayed records
      */
-    public Optional<CompletableFuture<Outcome>> run(ClockAgreement agreed) {
+    public Optional<CompletableFuture<Outcome>> run(ClockAgreement agreed, LongConsumer relocate) {
         PartitionConfig config = machine.config();
         long tooOldEnd = 0;
         long producersBeforeMs = Long.MIN_VALUE;
@@ -62,8 +64,11 @@ public final class RetentionProposer {
         if (machine.leaderTerm() == PartitionStateMachine.NOT_LEADING) {
             return Optional.empty();
         }
-        OptionalLong start = kept(config.retention()
-                .newStartOffset(machine.segments(), machine.logStartOffset(), machine.highWatermark(), tooOldEnd));
+        OptionalLong start = kept(
+                config.retention()
+                        .newStartOffset(
+                                machine.segments(), machine.logStartOffset(), machine.highWatermark(), tooOldEnd),
+                relocate);
         if (start.isEmpty() && !machine.producers().anyBefore(producersBeforeMs)) {
             return Optional.empty();
         }
@@ -74,16 +79,17 @@ public final class RetentionProposer {
                 .whenComplete((outcome, failure) -> inFlight.set(false)));
     }
 
-    /** What a queue has not settled stays, however old, and what is still to be delivered. */
-    private OptionalLong kept(OptionalLong start) {
+    /** Keeps what a queue has not settled, and delayed records until they are relocated. */
+    private OptionalLong kept(OptionalLong start, LongConsumer relocate) {
         if (start.isEmpty()) {
             return start;
         }
-        long first = Math.min(
-                start.getAsLong(),
-                Math.min(
-                        machine.queues().firstUnsettled().orElse(Long.MAX_VALUE),
-                        machine.delays().firstOffset().orElse(Long.MAX_VALUE)));
+        long settled =
+                Math.min(start.getAsLong(), machine.queues().firstUnsettled().orElse(Long.MAX_VALUE));
+        long first = Math.min(settled, machine.delays().firstOffset().orElse(Long.MAX_VALUE));
+        if (first < settled) {
+            relocate.accept(settled);
+        }
         return first > machine.logStartOffset() ? OptionalLong.of(first) : OptionalLong.empty();
     }
 

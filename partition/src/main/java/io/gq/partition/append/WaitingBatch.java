@@ -7,14 +7,17 @@ import io.gq.partition.content.Content;
 import io.gq.partition.content.Contents;
 import io.gq.partition.content.IdChanges;
 import io.gq.partition.content.RecordIds;
+import io.gq.partition.delay.DelayChanges;
 import io.gq.partition.delay.DelayedBatch;
 import io.gq.partition.delay.Delays;
 import io.gq.partition.delay.TimedBatch;
 import io.gq.partition.producer.AppendedBatch;
+import io.gq.partition.table.Encoder;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -42,6 +45,8 @@ final class WaitingBatch {
     private final @Nullable LongSupplier original;
 
     private boolean deadLetter;
+    private @Nullable DelayChanges delayChanges;
+    private int delayChangesBytes;
     private IdChanges.@Nullable Redrive redrive;
     private long placedAt = -1;
     private final List<Waiter> waiters = new ArrayList<>(1);
@@ -61,8 +66,8 @@ final class WaitingBatch {
      * @param delivered what that changes
      * @param known whether ids of records count
      */
-    WaitingBatch(TimedBatch timed, Delays delivered, boolean known) {
-        this(timed.batches(), timed.delayed(), delivered, null, known ? timed.ids() : List.of(), null);
+    WaitingBatch(TimedBatch timed, Delays delivered, boolean known, @Nullable Content content) {
+        this(timed.batches(), timed.delayed(), delivered, content, known ? timed.ids() : List.of(), null);
     }
 
     private WaitingBatch(
@@ -86,6 +91,14 @@ final class WaitingBatch {
         this.offsets = count;
     }
 
+    /** Delivered records or a container, with what they change in the delay index. */
+    static WaitingBatch changingDelays(ByteBuffer bytes, List<RecordIds.Id> ids, DelayChanges changes) {
+        WaitingBatch batch = new WaitingBatch(bytes, null, ids);
+        batch.delayChanges = changes;
+        batch.delayChangesBytes = changes.encode(new Encoder()).size();
+        return batch;
+    }
+
     /** A dead letter, which is appended once per identity. */
     static WaitingBatch deadLetter(ByteBuffer bytes, Content identity) {
         WaitingBatch batch = new WaitingBatch(bytes, identity, List.of());
@@ -103,7 +116,7 @@ final class WaitingBatch {
     /** Returns the batch without its records, which are already in the log. It still advances the producer's sequence. */
     WaitingBatch repeating(LongSupplier where) {
         WaitingBatch emptied =
-                new WaitingBatch(RecordBatches.emptied(bytes), List.of(), Delays.NONE, null, List.of(), where);
+                new WaitingBatch(RecordBatches.emptied(bytes, offsets), List.of(), Delays.NONE, null, List.of(), where);
         emptied.repeats = ids.stream().map(RecordIds.Id::offset).toList();
         return emptied;
     }
@@ -112,13 +125,23 @@ final class WaitingBatch {
         return original != null;
     }
 
+    /** Valid once the batch has its offset. */
+    Optional<DelayChanges> delayChanges() {
+        return Optional.ofNullable(delayChanges).map(changes -> changes.assigned(placedAt));
+    }
+
+    /** Whether records in it are read by position, which is quickest at the start of an entry. */
+    boolean isContainer() {
+        return delayChanges != null && header.control();
+    }
+
     boolean isDeadLetter() {
         return deadLetter;
     }
 
     /** Whether it is one record that changes no delay, so that it can be emptied if it is a duplicate. */
     boolean isSingleRecord() {
-        return offsets == 1 && !header.control() && delivered.isEmpty();
+        return offsets == 1 && !header.control() && delivered.isEmpty() && delayChanges == null;
     }
 
     IdChanges.@Nullable Redrive redrive() {
@@ -141,6 +164,7 @@ final class WaitingBatch {
         return BATCH_BYTES
                 + places * Contents.PLACED_BYTES
                 + delays * DELAY_BYTES
+                + delayChangesBytes
                 + (redrive == null ? 0 : IdChanges.REDRIVE_BYTES);
     }
 

@@ -1,283 +1,263 @@
 package io.gq.partition.delay;
 
-import io.gq.core.GroupId;
-import io.gq.core.UnsupportedVersionException;
-import io.gq.core.store.StateStore;
-import io.gq.partition.table.PartitionTable;
-import java.io.IOException;
-import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
-import java.util.HashSet;
-import java.util.Iterator;
+import io.gq.partition.content.IdChanges;
+import io.gq.partition.table.Rows;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
 import java.util.List;
-import java.util.NavigableSet;
-import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.Stream;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The batches of a partition with records that wait for their time. Rows, of which each is a frame in snapshots too: {@code d} dueMs offset, the name
- * of a leaf of the {@link DueIndex}: form u8 = 1, then each batch as in {@link Delays}; and {@code d}: form u8 = 2, then the offset of each record that
- * was cancelled, i64. Changed by the thread that applies entries; safe for use by many.
+ * The delayed records and schedules of a partition. Each is in exactly one of four places:
+ *
+ * <pre>
+ *   append at level 2 -- level-2 batches ----+-- index ------------ delivered or cancelled
+ *                                            |     | to cancel or relocate
+ *   append at level 3 -- unindexed batches --+-- uniform batches -- delivered
+ * </pre>
+ *
+ * The records of a uniform batch are all due at the same time, so they need no index entries.
+ *
+ * The thread that applies entries changes it, with the monitor of the rows held. Any thread may read it.
  */
-public final class DelayTable implements PartitionTable {
+public final class DelayTable {
 
-    private static final byte LETTER = 'd';
-    private static final byte LEAF = 1;
-    private static final byte CANCELLED = 2;
-    private static final int BATCH_BYTES = 2 * Long.BYTES + Integer.BYTES;
+    private static final int PAGE = 1_000;
+    private static final byte UNINDEXED = 1;
+    private static final byte UNIFORM = 2;
 
-    private final GroupId group;
-    private final StateStore store;
-    private DueIndex index = new DueIndex(); // guarded by this
-    private Set<DelayedBatch> saved = Set.of(); // guarded by this
-    /** Of batches that still wait, and of some that do not. */
-    private final NavigableSet<Long> cancelled = new TreeSet<>(); // guarded by this
+    private final Rows rows;
+    private final DelayedBatches level2;
+    private final StoredBatches unindexed;
+    private final StoredBatches uniform;
+    private final DelayIndex index;
+    private final ReceivedFirings firings;
+    private volatile Summary summary = new Summary(0, 0, 0, Long.MAX_VALUE);
 
-    private boolean cancelledChanged; // guarded by this
-    private volatile long nextDueMs = Long.MAX_VALUE;
+    /** What timers and metrics read of the rows without waiting for an entry to be applied. */
+    private record Summary(long version, long records, long schedules, long nextDueMs) {}
 
-    public DelayTable(GroupId group, StateStore store) {
-        this.group = group;
-        this.store = store;
+    public DelayTable(Rows rows, DelayedBatches level2) {
+        this.rows = rows;
+        this.level2 = level2;
+        unindexed = new StoredBatches(rows, UNINDEXED);
+        uniform = new StoredBatches(rows, UNIFORM);
+        index = new DelayIndex(rows);
+        firings = new ReceivedFirings(rows);
     }
 
-    // ---- entries
+    /** Rereads what is cached of the rows, after they were loaded or replaced. */
+    public void reload() {
+        unindexed.reload();
+        uniform.reload();
+        index.reload();
+        firings.reload();
+        summarize();
+    }
 
-    public synchronized void apply(Delays delays) {
-        if (!delays.isEmpty()) {
-            delays.ended().forEach(index::remove);
-            delays.begun().forEach(index::add);
-            changed();
+    /** Adds the delayed batches of a level-3 append, without the records that duplicate known jobs. */
+    public void appended(List<DelayedBatch> batches, IdChanges ids, long baseOffset) {
+        if (batches.isEmpty()) {
+            return;
         }
+        BitSet duplicates = new BitSet();
+        ids.skipped().stream()
+                .filter(IdChanges.Skipped::duplicate)
+                .forEach(range -> duplicates.set(range.from(), range.to()));
+        List<DelayedBatch> ranges = new ArrayList<>();
+        for (DelayedBatch batch : batches) {
+            int start = (int) (batch.offset() - baseOffset);
+            int end = start + batch.records();
+            for (int from = duplicates.nextClearBit(start); from < end; ) {
+                int duplicate = duplicates.nextSetBit(from);
+                int to = duplicate < 0 ? end : Math.min(duplicate, end);
+                ranges.add(new DelayedBatch(batch.dueMs(), baseOffset + from, to - from));
+                from = duplicates.nextClearBit(to);
+            }
+        }
+        unindexed.apply(new Delays(List.of(), ranges));
+        summarize(summary.nextDueMs());
     }
 
-    /** False if the record does not wait as the leader thought it did. */
-    public synchronized boolean cancel(long offset, Delays delays) {
-        if (!delays.ended().stream().allMatch(batch -> batch.equals(index.find(batch)))) {
+    /** Whether nothing has changed the index since the leader decided on these changes. */
+    public boolean isCurrent(DelayChanges changes) {
+        return changes.version() == DelayChanges.ANY_VERSION || changes.version() == version();
+    }
+
+    /** Returns false, and changes nothing, if a batch that was to be consumed is no longer there. */
+    public boolean apply(DelayChanges changes, long logStart) {
+        if (!changes.consumed().stream().allMatch(one -> holderOf(one.batch()).contains(one.batch()))) {
             return false;
         }
-        apply(delays);
-        if (!delays.begun().isEmpty()) {
-            cancelled.add(offset);
-            cancelledChanged = true;
+        changes.consumed().forEach(this::consume);
+        changes.removed().forEach(index::remove);
+        for (DelayEntry entry : changes.put()) {
+            if (changes.consumed().isEmpty() || entry.recurring()) { // otherwise it is being indexed, so its id is new
+                index.remove(entry.id());
+            }
+            if (entry.storedAt() >= logStart) {
+                index.add(entry);
+            }
         }
+        if (!changes.received().isEmpty()) {
+            firings.add(changes.received(), changes.confirmedBelow());
+        }
+        index.advanceVersion();
+        summarize();
         return true;
     }
 
-    /** The log begins at the offset now: what waited before it is gone. */
-    public synchronized void trimmed(long logStart) {
-        if (index.firstOffset() < logStart) {
-            index.matching(batch -> batch.offset() < logStart).forEach(index::remove);
-            changed();
-        }
-        if (!cancelled.headSet(logStart).isEmpty()) {
-            cancelled.headSet(logStart).clear();
-            cancelledChanged = true;
+    private void consume(DelayChanges.Consumed consumed) {
+        holderOf(consumed.batch())
+                .apply(new Delays(List.of(consumed.batch()), consumed.uniform() ? List.of() : consumed.rest()));
+        if (consumed.uniform()) {
+            uniform.apply(new Delays(List.of(), consumed.rest()));
         }
     }
 
-    private void changed() {
-        DelayedBatch first = index.first();
-        nextDueMs = first == null ? Long.MAX_VALUE : first.dueMs();
-        if (first == null && !cancelled.isEmpty()) {
-            cancelled.clear();
-            cancelledChanged = true;
+    private DelayedBatches holderOf(DelayedBatch batch) {
+        if (isLevel2(batch)) {
+            return level2;
+        }
+        return unindexed.contains(batch) ? unindexed : uniform;
+    }
+
+    /** Drops records whose payloads are gone. Only an explicit trim causes that: retention stops at {@link #firstOffset}. */
+    public void trimmed(long logStart) {
+        level2.trimmed(logStart);
+        unindexed.trimmed(logStart);
+        uniform.trimmed(logStart);
+        while (index.firstOffset() < logStart) {
+            index.storedBelow(logStart, PAGE).forEach(entry -> index.remove(entry.id()));
+            index.advanceVersion();
+        }
+        summarize();
+    }
+
+    private void summarize() {
+        summarize(Math.min(index.nextDueMs(), uniform.nextDueMs()));
+    }
+
+    private void summarize(long nextIndexedMs) {
+        summary = new Summary(
+                index.version(),
+                index.entries() + unindexed.records() + uniform.records(),
+                index.schedules(),
+                nextIndexedMs);
+    }
+
+    /** Runs a short read, between two entries, of the index and of anything else in this table. */
+    public <T extends @Nullable Object> T read(Function<DelayIndex, T> reader) {
+        synchronized (rows) {
+            return reader.apply(index);
         }
     }
 
-    // ---- readers
+    /** Counts the changes of the index. */
+    public long version() {
+        return summary.version();
+    }
 
-    /** When something is due; {@link Long#MAX_VALUE} if nothing waits. Quick. */
+    /** The number of delayed records and schedules. */
+    public long records() {
+        return summary.records() + level2.records();
+    }
+
+    /** The number of schedules in the index. */
+    public long schedules() {
+        return summary.schedules();
+    }
+
+    /** Nothing is due earlier; {@code Long.MAX_VALUE} if nothing is waiting. */
     public long nextDueMs() {
-        return nextDueMs;
+        return Math.min(summary.nextDueMs(), nextUnindexedMs());
     }
 
-    /** Up to so many that are due by then, in their order. */
-    public synchronized List<DelayedBatch> due(long nowMs, int max) {
-        return index.due(nowMs, max);
-    }
-
-    public synchronized boolean holds(List<DelayedBatch> batches) {
-        return batches.stream().allMatch(batch -> index.find(batch) != null);
-    }
-
-    /** The batch as it stands, by when it is due and its offset. */
-    public synchronized Optional<DelayedBatch> find(long dueMs, long offset) {
-        return Optional.ofNullable(index.find(new DelayedBatch(dueMs, offset, 1)));
-    }
-
-    /** Whether the per-record index holds the record with this offset. */
-    public boolean waiting(long offset) {
-        return false;
+    /** Like {@link #nextDueMs}, for level-2 and unindexed batches. */
+    public long nextUnindexedMs() {
+        return Math.min(level2.nextDueMs(), unindexed.nextDueMs());
     }
 
     /** Whether batches of feature level 2 remain. */
     public boolean migrating() {
-        return records() > 0;
+        return level2.nextDueMs() != Long.MAX_VALUE;
     }
 
-    public synchronized boolean cancelled(long offset) {
-        return cancelled.contains(offset);
+    public boolean isLevel2(DelayedBatch batch) {
+        return migrating() && level2.contains(batch);
     }
 
-    /** How many records wait. */
-    public synchronized long records() {
-        return index.records();
+    /** Whether a record in a level-2 batch was cancelled. */
+    public boolean cancelled(long offset) {
+        return migrating() && level2.cancelled(offset);
     }
 
-    /** The first offset that the log must keep for what waits; empty if nothing does. Slow. */
-    public synchronized OptionalLong firstOffset() {
-        return index.size() == 0 ? OptionalLong.empty() : OptionalLong.of(index.firstOffset());
-    }
-
-    // ---- storage
-
-    @Override
-    public byte letter() {
-        return LETTER;
-    }
-
-    @Override
-    public synchronized void load() {
-        DueIndex loaded = new DueIndex();
-        store.scan(group, new byte[] {LETTER}, (key, value) -> {
-            if (key.length == 1) {
-                cancelled.addAll(offsets(ByteBuffer.wrap(value)));
-            } else {
-                ByteBuffer name = ByteBuffer.wrap(key, 1, key.length - 1);
-                loaded.load(new DelayedBatch(name.getLong(), name.getLong(), 1), leaf(ByteBuffer.wrap(value)));
-            }
-        });
-        index = loaded;
-        changed();
-    }
-
-    @Override
-    public synchronized void save(StateStore.Batch batch) {
-        saved = index.takeChanges();
-        for (DelayedBatch name : saved) {
-            DueLeaf leaf = index.leaf(name);
-            if (leaf == null) {
-                batch.delete(key(name));
-            } else {
-                batch.put(key(name), encode(leaf).array());
-            }
-        }
-        if (cancelledChanged) {
-            batch.put(new byte[] {LETTER}, encode(cancelled).array());
-            cancelledChanged = false;
+    /** Whether the record that was acknowledged at this offset is waiting. Does not cover level-2 batches. */
+    public boolean waiting(long offset) {
+        synchronized (rows) {
+            return index.find(offset) != null || uniform.covers(offset) || unindexed.covers(offset);
         }
     }
 
-    @Override
-    public synchronized void notSaved() {
-        index.putBack(saved);
-        cancelledChanged = true;
-        saved = Set.of();
-    }
-
-    private static byte[] key(DelayedBatch name) {
-        return ByteBuffer.allocate(1 + 2 * Long.BYTES)
-                .put(LETTER)
-                .putLong(name.dueMs())
-                .putLong(name.offset())
-                .array();
-    }
-
-    private static ByteBuffer encode(DueLeaf leaf) {
-        ByteBuffer out = ByteBuffer.allocate(1 + leaf.size() * BATCH_BYTES).put(LEAF);
-        for (int i = 0; i < leaf.size(); i++) {
-            Delays.encode(leaf.get(i), out);
-        }
-        return out.flip();
-    }
-
-    private static ByteBuffer encode(Set<Long> offsets) {
-        ByteBuffer out = ByteBuffer.allocate(1 + offsets.size() * Long.BYTES).put(CANCELLED);
-        offsets.forEach(out::putLong);
-        return out.flip();
-    }
-
-    private static Set<Long> offsets(ByteBuffer in) {
-        check(in.get(), CANCELLED);
-        Set<Long> offsets = new HashSet<>();
-        while (in.hasRemaining()) {
-            offsets.add(in.getLong());
-        }
-        return offsets;
-    }
-
-    private static void check(byte form, byte expected) {
-        if (form != expected) {
-            throw new UnsupportedVersionException("row of delays of form " + form + " (expected: " + expected + ")");
+    /** Whether this partition has already appended the firing, or must no longer do so. */
+    public boolean received(long sequence) {
+        synchronized (rows) {
+            return firings.contains(sequence);
         }
     }
 
-    private static DueLeaf leaf(ByteBuffer in) {
-        check(in.get(), LEAF);
-        if (in.remaining() < BATCH_BYTES || in.remaining() > DueLeaf.BATCHES_MAX * BATCH_BYTES) {
-            throw new IllegalArgumentException("row of delays: " + in.remaining() + " bytes");
+    /** As {@link DelayedBatches#byDue}, for level-2 and unindexed batches. */
+    public List<DelayedBatch> batchesByDue(long dueMs, long offset, int max) {
+        return merged(
+                List.of(level2, unindexed),
+                batches -> batches.byDue(dueMs, offset, max),
+                Comparator.naturalOrder(),
+                max);
+    }
+
+    /** As {@link DelayedBatches#byOffset}, for all kinds of batches. */
+    public List<DelayedBatch> batchesByOffset(long offset, int max) {
+        return merged(
+                List.of(level2, unindexed, uniform),
+                batches -> batches.byOffset(offset, max),
+                Comparator.comparingLong(DelayedBatch::offset),
+                max);
+    }
+
+    /** As {@link DelayedBatches#byDue}, for uniform batches. */
+    public List<DelayedBatch> uniformByDue(long dueMs, long offset, int max) {
+        return read(unused -> uniform.byDue(dueMs, offset, max));
+    }
+
+    /** Returns the first uniform batches that are due at the given time. */
+    public List<DelayedBatch> uniformDue(long nowMs, int max) {
+        return read(unused -> uniform.due(nowMs, max));
+    }
+
+    private List<DelayedBatch> merged(
+            List<DelayedBatches> sets,
+            Function<DelayedBatches, List<DelayedBatch>> query,
+            Comparator<DelayedBatch> order,
+            int max) {
+        synchronized (rows) {
+            return sets.stream()
+                    .flatMap(set -> query.apply(set).stream())
+                    .sorted(order)
+                    .limit(max)
+                    .toList();
         }
-        DueLeaf leaf = new DueLeaf();
-        while (in.hasRemaining()) {
-            leaf.insert(leaf.size(), Delays.batch(in));
+    }
+
+    /** The first offset at which a payload is stored; empty if nothing is waiting. */
+    public OptionalLong firstOffset() {
+        synchronized (rows) {
+            long first = batchesByOffset(0, 1).stream()
+                    .mapToLong(DelayedBatch::offset)
+                    .reduce(index.firstOffset(), Math::min);
+            return first == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(first);
         }
-        return leaf;
-    }
-
-    @Override
-    public synchronized Iterator<ByteBuffer> snapshot() {
-        Stream<ByteBuffer> first = cancelled.isEmpty() ? Stream.of() : Stream.of(encode(cancelled));
-        return Stream.concat(first, index.frozen().stream().map(DelayTable::encode))
-                .iterator();
-    }
-
-    @Override
-    public Incoming receive() {
-        DueIndex received = new DueIndex();
-        Set<Long> receivedCancelled = new HashSet<>();
-        return new Incoming() {
-            @Override
-            public void add(ByteBuffer body) throws IOException {
-                try {
-                    if (body.get(body.position()) == CANCELLED) {
-                        receivedCancelled.addAll(offsets(body));
-                    } else {
-                        DueLeaf leaf = leaf(body);
-                        received.load(leaf.get(0), leaf);
-                    }
-                } catch (BufferUnderflowException | IllegalArgumentException e) {
-                    throw new IOException("snapshot frame: no delays in " + body.limit() + " bytes: " + e, e);
-                }
-            }
-
-            @Override
-            public void adopt() {
-                replace(received, receivedCancelled);
-            }
-        };
-    }
-
-    /** What was stored before goes with the next checkpoint. */
-    private synchronized void replace(DueIndex received, Set<Long> receivedCancelled) {
-        Set<DelayedBatch> names = new HashSet<>(index.names());
-        names.addAll(index.takeChanges());
-        names.addAll(received.names());
-        received.putBack(names);
-        index = received;
-        cancelled.clear();
-        cancelled.addAll(receivedCancelled);
-        cancelledChanged = true;
-        changed();
-    }
-
-    @Override
-    public synchronized String digest() {
-        return index.size() == 0
-                ? ""
-                : "delayed=" + index.size() + "/" + Long.toHexString(index.hash()) + "/" + cancelled;
     }
 }

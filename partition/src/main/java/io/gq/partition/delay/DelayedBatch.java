@@ -3,20 +3,20 @@ package io.gq.partition.delay;
 import java.util.Comparator;
 
 /**
- * A batch of the log with records that wait. Those that are due earlier than {@code dueMs} were delivered.
- *
- * @param dueMs when the next of them is due
- * @param offset of the batch's first record, delivered or not
- * @param records how many still wait
+ * Delayed records in one batch of the log that are not indexed individually: the first {@code records} from {@code offset}
+ * on that are not cancelled and not due before {@code dueMs}. Ordered by due time and offset.
  */
 public record DelayedBatch(long dueMs, long offset, int records) implements Comparable<DelayedBatch> {
 
-    /** A batch stands only once at a time, so its number of records decides nothing. */
     private static final Comparator<DelayedBatch> ORDER =
             Comparator.comparingLong(DelayedBatch::dueMs).thenComparingLong(DelayedBatch::offset);
 
     @Override
     public int compareTo(DelayedBatch other) {
         return ORDER.compare(this, other);
+    }
+
+    public boolean precedes(long otherDueMs, long otherOffset) {
+        return dueMs < otherDueMs || (dueMs == otherDueMs && offset < otherOffset);
     }
 }

@@ -39,11 +39,11 @@ public record Delays(List<DelayedBatch> ended, List<DelayedBatch> begun) {
         begun.forEach(batch -> encode(batch, out));
     }
 
-    static void encode(DelayedBatch batch, ByteBuffer out) {
+    public static void encode(DelayedBatch batch, ByteBuffer out) {
         out.putLong(batch.dueMs()).putLong(batch.offset()).putInt(batch.records());
     }
 
-    static DelayedBatch batch(ByteBuffer in) {
+    public static DelayedBatch batch(ByteBuffer in) {
         DelayedBatch batch = new DelayedBatch(in.getLong(), in.getLong(), in.getInt());
         if (batch.offset() < 0 || batch.records() < 1) {
             throw new IllegalArgumentException("delayed: " + batch + " (expected: records at an offset from 0 on)");

@@ -22,17 +22,25 @@ import java.util.OptionalLong;
  *
  * @param batches end to end
  * @param delayed of these, with offsets counted from the first record
- * @param ids of the records
+ * @param ids of the records, except schedules: only their firings are jobs
  */
-public record TimedBatch(ByteBuffer batches, List<DelayedBatch> delayed, List<RecordIds.Id> ids) {
+public record TimedBatch(ByteBuffer batches, List<DelayedBatch> delayed, List<RecordIds.Id> ids, Recurring recurring) {
+
+    /** Which schedules the batch creates. */
+    public enum Recurring {
+        NONE,
+        RECORDS,
+        /** At least one has an id, which needs feature level 3. */
+        JOBS
+    }
 
     public TimedBatch {
         delayed = List.copyOf(delayed);
         ids = List.copyOf(ids);
     }
 
-    /** When they come they are written twice in one entry: for the readers, and to come again. */
-    private static final int REPEATED_BYTES_MAX = 512 << 10;
+    /** The largest batch that a topic can accept. A delayed record must fit into one when the broker has recompressed it. */
+    private static final int RECOMPRESSED_BYTES_MAX = (2 << 20) - (64 << 10);
 
     private static final int REPEATED_MAX = 2_000;
 
@@ -69,12 +77,13 @@ public record TimedBatch(ByteBuffer batches, List<DelayedBatch> delayed, List<Re
         List<DelayedBatch> delayed = new ArrayList<>();
         List<RecordIds.Id> ids = new ArrayList<>();
         int before = 0;
+        Recurring recurring = runs.stream().anyMatch(run -> run.changed) ? Recurring.RECORDS : Recurring.NONE;
         for (Run run : runs) {
             ByteBuffer part = runs.size() == 1 && !run.changed ? batch : part(header, run.records, before);
-            if (run.changed && part.remaining() > REPEATED_BYTES_MAX) {
+            if (run.changed && part.remaining() > Repeat.BYTES_MAX) {
                 throw new BrokerException(
                         ErrorCode.MESSAGE_TOO_LARGE,
-                        "records that come again: " + part.remaining() + " bytes (expected: <= " + REPEATED_BYTES_MAX
+                        "records that come again: " + part.remaining() + " bytes (expected: <= " + Repeat.BYTES_MAX
                                 + ")");
             }
             if (run.changed && run.records.size() > REPEATED_MAX) {
@@ -88,10 +97,29 @@ public record TimedBatch(ByteBuffer batches, List<DelayedBatch> delayed, List<Re
                 delayed.add(new DelayedBatch(run.dueMs, before, run.records.size()));
             }
             for (Record record : run.records) {
-                RecordIds.add(before++, record, ids);
+                BrokerHeaders options = run.changed ? BrokerHeaders.of(record.headers()) : BrokerHeaders.NONE;
+                if (options.repeat().isEmpty()) {
+                    RecordIds.add(before, record, ids);
+                } else if (options.id().isPresent()) {
+                    recurring = Recurring.JOBS;
+                }
+                before++;
             }
         }
-        return Optional.of(new TimedBatch(join(parts), delayed, ids));
+        return Optional.of(new TimedBatch(join(parts), delayed, ids, recurring));
+    }
+
+    private static void checkDeliverable(RecordBatch batch, Record record, int number) {
+        if (RecordBatchBuilder.recordBytesMax(record.key(), record.value(), record.headers())
+                > RECOMPRESSED_BYTES_MAX) {
+            int bytes = part(batch, List.of(record), 0).remaining();
+            if (bytes > RECOMPRESSED_BYTES_MAX) {
+                throw new BrokerException(
+                        ErrorCode.MESSAGE_TOO_LARGE,
+                        "delayed record " + number + ": " + bytes + " bytes when recompressed (expected: <= "
+                                + RECOMPRESSED_BYTES_MAX + ")");
+            }
+        }
     }
 
     private static List<Run> runs(RecordBatch batch, OptionalLong now, Repeat.Calendar calendar) {
@@ -100,7 +128,10 @@ public record TimedBatch(ByteBuffer batches, List<DelayedBatch> delayed, List<Re
         for (Record record : batch.records()) {
             BrokerHeaders asked = asked(record, number);
             long dueMs = asked.delayed() ? dueMs(asked, now, calendar, number) : Long.MIN_VALUE;
-            boolean waits = asked.delayed() && dueMs > now.orElseThrow();
+            boolean waits = asked.repeat().isPresent() || (asked.delayed() && dueMs > now.orElseThrow());
+            if (waits) {
+                checkDeliverable(batch, record, number);
+            }
             if (runs.isEmpty() || runs.get(runs.size() - 1).waits != waits) {
                 runs.add(new Run(waits));
             }
@@ -138,7 +169,7 @@ public record TimedBatch(ByteBuffer batches, List<DelayedBatch> delayed, List<Re
                             + " (expected: clocks that are right)");
         }
         long dueMs = firstMs(asked, now.getAsLong(), calendar, number);
-        if (dueMs - now.getAsLong() > BrokerHeaders.TIME_MS_MAX) {
+        if (asked.deliverAtMs().isPresent() && dueMs - now.getAsLong() > BrokerHeaders.TIME_MS_MAX) {
             throw new BrokerException(
                     ErrorCode.INVALID_REQUEST,
                     "record " + number + ", header " + BrokerHeaders.DELIVER_AT + ": " + dueMs
@@ -156,7 +187,7 @@ public record TimedBatch(ByteBuffer batches, List<DelayedBatch> delayed, List<Re
         }
         try {
             long firstMs = asked.repeat().get().nextMs(nowMs, nowMs, calendar); // also checks it
-            return dated ? asked.dueMs(nowMs) : firstMs;
+            return dated ? asked.repeat().get().firstMs(asked.dueMs(nowMs), nowMs) : firstMs;
         } catch (IllegalArgumentException e) {
             throw new BrokerException(ErrorCode.INVALID_REQUEST, "record " + number + ", " + e.getMessage(), e);
         }
@@ -164,8 +195,7 @@ public record TimedBatch(ByteBuffer batches, List<DelayedBatch> delayed, List<Re
 
     /** Some of the records as a batch that carries on the producer's numbers. */
     private static ByteBuffer part(RecordBatch whole, List<Record> records, int before) {
-        RecordBatchBuilder builder = new RecordBatchBuilder(
-                whole.compression(), Math.max(RecordBatch.HEADER_BYTES, whole.sizeInBytes() / 2));
+        RecordBatchBuilder builder = new RecordBatchBuilder(whole.compression(), RecordBatch.HEADER_BYTES);
         records.forEach(record ->
                 builder.append(Math.max(0, record.timestampMs()), record.key(), record.value(), record.headers()));
         if (whole.hasProducerId()) {

@@ -1,4 +1,4 @@
-/** Records that readers get later: where they wait in the log, when they are due, and their delivery by the leader. */
+/** The replicated state of delayed records and schedules. Deterministic: it changes only when entries are applied. */
 @NullMarked
 package io.gq.partition.delay;
 

@@ -34,6 +34,39 @@ final class LogReader {
         }
     }
 
+    RecordBatch readNested(long offset, int position, int length) {
+        if (offset >= log.highWatermark()) {
+            throw new BrokerException(ErrorCode.NOT_READY, "Offset " + offset + " is not readable yet.");
+        }
+        List<LogSegment> segments = log.segments();
+        checkRange(offset);
+        try {
+            LogSegment segment = segments.get(floor(segments, offset));
+            long at = positionOf(segment, offset) + position;
+            ByteBuffer bytes = ByteBuffer.allocate(length);
+            segment.file().read(bytes, at);
+            RecordBatch batch = RecordBatch.at(bytes.flip(), 0);
+            if (bytes.limit() < length || batch.sizeInBytes() != length || batch.computeCrc() != batch.crc()) {
+                throw BatchCursor.damaged(segment, at, "checksum is wrong");
+            }
+            return batch;
+        } catch (IOException e) {
+            throw failed(offset, e);
+        }
+    }
+
+    private static long positionOf(LogSegment segment, long offset) throws IOException {
+        EntryRow row = segment.index().row(segment.index().firstEndingAfter(offset, segment.rows()));
+        if (row.baseOffset() == offset) {
+            return row.position();
+        }
+        BatchCursor cursor = new BatchCursor(segment, row.position(), segment.bytes());
+        while (cursor.header().nextOffset() <= offset) {
+            cursor.advance();
+        }
+        return cursor.position();
+    }
+
     private @Nullable Slice readCommitted(long offset, int bytesMax, long highWatermark) throws IOException {
         List<LogSegment> segments = log.segments();
         for (int i = floor(segments, offset); i < segments.size(); i++) {

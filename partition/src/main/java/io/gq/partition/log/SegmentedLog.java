@@ -2,6 +2,7 @@ package io.gq.partition.log;
 
 import io.gq.core.Invariant;
 import io.gq.core.io.StorageFiles;
+import io.gq.core.record.RecordBatch;
 import io.gq.core.replication.DamagedReplicaException;
 import java.io.Closeable;
 import java.io.IOException;
@@ -420,6 +421,11 @@ public final class SegmentedLog implements Closeable {
      */
     public Slice read(long offset, int bytesMax) {
         return reader.read(offset, bytesMax);
+    }
+
+    /** Reads and checks a batch that starts {@code position} bytes into the committed batch at the offset. */
+    public RecordBatch readNested(long offset, int position, int length) {
+        return reader.readNested(offset, position, length);
     }
 
     /** The first committed record whose timestamp is at least {@code timestampMs}. */

@@ -3,11 +3,10 @@ package io.gq.partition.queue;
 import io.gq.core.QueueId;
 import io.gq.core.record.BrokerHeaders;
 import io.gq.core.record.DelayedRecords;
-import io.gq.core.record.RecordBatch;
 import io.gq.partition.PartitionStateMachine;
 import io.gq.partition.content.Content;
 import io.gq.partition.content.KnownIds;
-import io.gq.partition.delay.DelayedBatch;
+import io.gq.partition.delay.leader.WaitingRecords;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -58,33 +57,21 @@ final class Jobs {
     }
 
     private Job job(String id, long offset) {
+        Optional<DelayedRecords.Delayed> waiting = new WaitingRecords(machine, machine.delays()).find(offset);
+        if (waiting.isPresent()) {
+            return scheduled(id, waiting.get());
+        }
         ByteBuffer bytes = batches().with(offset);
         if (bytes != null && Batches.batch(bytes).delayed()) {
-            RecordBatch delayed = Batches.batch(bytes);
-            return waits(delayed, offset)
-                    ? new Job(id, offset, Job.State.SCHEDULED, 0, "", dueMs(delayed, offset), List.of(), "")
-                    : new Job(id, offset, Job.State.CANCELLED, 0, "", 0, List.of(), "");
+            return new Job(id, offset, Job.State.CANCELLED, 0, "", 0, List.of(), "");
         }
         return machine.queues()
                 .look(queue, state -> job(id, offset, state))
                 .orElse(new Job(id, offset, Job.State.PENDING, 0, "", 0, List.of(), ""));
     }
 
-    /** Its id would stand for the record that came of it, if it had come. */
-    private boolean waits(RecordBatch delayed, long offset) {
-        return !machine.delays().cancelled(offset)
-                && DelayedRecords.in(delayed).stream()
-                        .anyMatch(one -> machine.delays()
-                                .find(one.dueMs(), delayed.baseOffset())
-                                .isPresent());
-    }
-
-    private static long dueMs(RecordBatch delayed, long offset) {
-        return DelayedRecords.in(delayed).stream()
-                .filter(one -> one.record().offset() == offset)
-                .mapToLong(DelayedRecords.Delayed::dueMs)
-                .findFirst()
-                .orElse(0);
+    private static Job scheduled(String id, DelayedRecords.Delayed delayed) {
+        return new Job(id, delayed.record().offset(), Job.State.SCHEDULED, 0, "", delayed.dueMs(), List.of(), "");
     }
 
     private Job job(String id, long offset, QueueState state) {
@@ -161,24 +148,10 @@ final class Jobs {
     }
 
     private void scheduled(List<Job> found, int max) {
-        for (DelayedBatch batch : machine.delays().due(Long.MAX_VALUE, max)) {
-            ByteBuffer bytes = batches().with(batch.offset());
-            if (bytes == null || !Batches.batch(bytes).delayed()) {
-                continue;
-            }
-            for (DelayedRecords.Delayed delayed : DelayedRecords.in(Batches.batch(bytes))) {
-                long offset = delayed.record().offset();
-                Optional<String> id =
-                        BrokerHeaders.of(delayed.record().headers()).id();
-                if (found.size() == max) {
-                    return;
-                }
-                if (id.isPresent()
-                        && delayed.dueMs() >= batch.dueMs()
-                        && !machine.delays().cancelled(offset)
-                        && !machine.contents().repeats(offset)) {
-                    found.add(new Job(id.get(), offset, Job.State.SCHEDULED, 0, "", delayed.dueMs(), List.of(), ""));
-                }
+        for (DelayedRecords.Delayed delayed :
+                new WaitingRecords(machine, machine.delays()).fromOffset(0, max - found.size())) {
+            if (!machine.contents().repeats(delayed.record().offset())) {
+                BrokerHeaders.of(delayed.record().headers()).id().ifPresent(id -> found.add(scheduled(id, delayed)));
             }
         }
     }

@@ -2,16 +2,24 @@ package io.gq.features;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
 import io.gq.client.GqClient;
 import io.gq.client.GqException;
 import io.gq.client.consumer.ConsumedRecord;
 import io.gq.client.consumer.Consumer;
+import io.gq.client.jobs.JobQueue;
+import io.gq.client.jobs.JobState;
+import io.gq.client.jobs.JobStatus;
+import io.gq.client.jobs.NewJob;
 import io.gq.client.producer.Producer;
 import io.gq.client.producer.ProducerRecord;
 import io.gq.client.producer.RecordMetadata;
+import io.gq.client.schedule.Scheduled;
+import io.gq.client.schedule.Schedules;
 import io.gq.core.ErrorCode;
+import io.gq.core.TopicPartition;
 import io.gq.it.cluster.AdminTool;
 import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
@@ -22,11 +30,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -167,6 +177,120 @@ class DelaysTest {
             assertThatThrownBy(() -> client.schedules().cancel("wrong", 0, 17))
                     .isInstanceOfSatisfying(
                             GqException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNKNOWN_SCHEDULE));
+        }
+    }
+
+    @Test
+    void shouldKeepANameUniqueAndFireOncePerDueTimeThroughChangesAndALeaderKill(ClusterFixture cluster)
+            throws Exception {
+        Topics topics = new Topics(cluster);
+        topics.create("named", 1, 3);
+        AdminTool tool = new AdminTool(cluster);
+        assertThat(tool.gq(
+                                "schedule",
+                                "create",
+                                "named",
+                                "old",
+                                "--name",
+                                "tick",
+                                "--key",
+                                "old",
+                                "--cron",
+                                "0 0 29 2 *")
+                        .err())
+                .contains("created: named 0-0");
+        try (GqClient client = GqClient.connect(cluster.bootstrap())) {
+            var unused = client.admin().addPartitions("named", 3);
+        }
+        try (GqClient client = GqClient.connect(cluster.bootstrap());
+                Producer producer = client.producer().build();
+                Consumer consumer = client.consumer().build()) {
+            TopicPartition ofKey = producer.sendAndWait(
+                            ProducerRecord.ofText("named", "a", "later").deliverAfter(Duration.ofHours(1)))
+                    .topicPartition();
+            assertThat(ofKey.partition()).isPositive();
+            consumer.assignTopics(List.of("named"));
+            assertThat(client.schedules()
+                            .put(
+                                    "tick",
+                                    ProducerRecord.ofText("named", "a", "new").every(Duration.ofSeconds(1)))
+                            .replaced())
+                    .isTrue();
+            List<ConsumedRecord> fired = new ArrayList<>();
+            Callable<Integer> poll = () -> {
+                consumer.poll(Duration.ofMillis(200)).forEach(fired::add);
+                return fired.size();
+            };
+            int before = await().atMost(LONG).until(poll, count -> count > 0);
+            BrokerProcess leader = topics.leader("named", 0);
+            leader.kill();
+            await().atMost(LONG).until(poll, count -> count > before + 1);
+            leader.start();
+
+            assertThat(fired)
+                    .allMatch(record -> record.topicPartition().equals(ofKey) && "new".equals(record.valueText()));
+            assertThat(fired)
+                    .extracting(record -> record.record().timestampMs())
+                    .doesNotHaveDuplicates();
+            assertThat(tool.gq("schedule", "delete", "named", "--name", "tick").err())
+                    .contains("deleted: 1");
+            assertThat(client.schedules().next("named", 10).next())
+                    .extracting(Scheduled::valueText)
+                    .containsExactly("later");
+        }
+    }
+
+    @Test
+    void shouldPageDeleteByKeyAndDeliverBeyondTheFirstThousand(ClusterFixture cluster) throws Exception {
+        new Topics(cluster).create("paged", 3, 3);
+        AdminTool tool = new AdminTool(cluster);
+        Instant due = Instant.now().plus(Duration.ofHours(1));
+        try (GqClient client = GqClient.connect(cluster.bootstrap());
+                Producer producer = client.producer().build()) {
+            for (int i = 0; i < RECORDS; i++) {
+                var unused = producer.send(ProducerRecord.ofText("paged", i % 1_000 == 0 ? "wanted" : "other", "v" + i)
+                        .toPartition(i % 3)
+                        .deliverAt(due.plusSeconds(i % 7)));
+            }
+            producer.flush();
+            List<Scheduled> listed = new ArrayList<>();
+            String cursor = "";
+            do {
+                Schedules.Page page = client.schedules().list("paged", cursor, 700);
+                listed.addAll(page.records());
+                cursor = page.cursor();
+            } while (!cursor.isEmpty());
+
+            assertThat(listed)
+                    .hasSize(RECORDS)
+                    .doesNotHaveDuplicates()
+                    .extracting(Scheduled::due)
+                    .isSorted();
+            assertThat(tool.gq("schedule", "delete", "paged", "--key", "wanted").err())
+                    .contains("deleted: 3");
+            Scheduled last = listed.get(RECORDS - 1);
+            assertThat(tool.gq("schedule", "deliver", "paged", last.partition() + "-" + last.offset())
+                            .exit())
+                    .isZero();
+            assertThat(tool.gq("consume", "paged", "--from-beginning", "--max", "1")
+                            .out())
+                    .isEqualTo(last.valueText() + "\n");
+        }
+    }
+
+    @Test
+    void shouldEnqueueEachFiringOfARecurringJobUnderItsOwnId(ClusterFixture cluster) {
+        try (GqClient client = GqClient.connect(cluster.bootstrap());
+                JobQueue jobs = client.jobs("recurring").create(2)) {
+            Instant first = jobs.schedule("sweep", NewJob.ofText("sweep", "{}").type("cleanup"), Duration.ofSeconds(1))
+                    .due();
+
+            await().atMost(LONG).until(() -> jobs.list(JobState.PENDING, 10).size() >= 2);
+            assertThat(jobs.status("sweep@" + first)).map(JobStatus::state).hasValue(JobState.PENDING);
+            assertThat(client.schedules().next("recurring", 10).next())
+                    .extracting(Scheduled::name, Scheduled::jobId, Scheduled::jobType)
+                    .containsExactly(tuple("sweep", "sweep", "cleanup"));
+            client.schedules().delete("recurring", "sweep");
         }
     }
 }

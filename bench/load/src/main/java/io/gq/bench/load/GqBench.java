@@ -6,11 +6,14 @@ import io.gq.cli.support.Commands;
 import io.gq.cli.support.CommonOptions;
 import io.gq.cli.support.LateNotice;
 import io.gq.cli.support.Terminal;
+import io.gq.client.GqClient;
 import io.gq.core.Version;
+import io.gq.core.record.Compression;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import picocli.CommandLine;
@@ -32,6 +35,7 @@ import picocli.CommandLine.Option;
 public final class GqBench implements ClusterCommand {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration DELAYS_LEAD = Duration.ofSeconds(20);
     private static final double E2E_RATE = 1000;
 
     private final Terminal terminal;
@@ -208,6 +212,43 @@ public final class GqBench implements ClusterCommand {
         }
         try (BenchRun run = open("groups", options)) {
             return run.report(GroupMembers.hold(run.driver(), run.topic(), groups, members, options.time, run));
+        }
+    }
+
+    @Command(
+            name = "delays",
+            mixinStandardHelpOptions = true,
+            sortOptions = false,
+            description = {
+                "Measure how late delayed records are delivered.",
+                "The records fall due evenly over --time, starting after --delay (default: 20s). A tenth as many are first delivered over --warm-up."
+            })
+    @CommandHelp(examples = "gq bench delays --shuffled --records 100000 --time 20s --size 100")
+    int delays(
+            @Mixin BenchOptions options,
+            @Option(
+                            names = "--records",
+                            paramLabel = "N",
+                            defaultValue = "100000",
+                            description = "Number of records. Default: ${DEFAULT-VALUE}.")
+                    int records,
+            @Option(names = "--shuffled", description = "Send the records in random order instead of by due time.")
+                    boolean shuffled,
+            @Option(
+                            names = "--compression",
+                            paramLabel = "CODEC",
+                            defaultValue = "none",
+                            description = "Compression of the producer. Default: ${DEFAULT-VALUE}.")
+                    Compression compression)
+            throws IOException {
+        if (records < 1) {
+            throw new IllegalArgumentException("--records: " + records + " (expected: 1 or more)");
+        }
+        try (BenchRun run = open("delays", options);
+                GqClient client = common.connect()) {
+            DelayLoad.Plan plan = new DelayLoad.Plan(
+                    records, Objects.requireNonNullElse(options.delay, DELAYS_LEAD), options.time, shuffled);
+            return run.report(DelayLoad.run(client, compression, options.spec(run.topic(), 0, Optional.empty()), plan));
         }
     }
 

@@ -1,13 +1,17 @@
-package io.gq.partition.delay;
+package io.gq.partition.level2;
 
+import io.gq.partition.delay.DelayedBatch;
+import io.gq.partition.delay.DelayedBatches;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,19 +52,42 @@ final class DueIndex {
         return leaf == null || at < 0 ? null : leaf.getValue().get(at);
     }
 
-    /** Up to so many that are due by then, in their order. */
-    List<DelayedBatch> due(long nowMs, int max) {
-        List<DelayedBatch> due = new ArrayList<>();
-        for (DueLeaf leaf : leaves.values()) {
+    /** Returns the first batches that do not precede the given one. */
+    List<DelayedBatch> from(DelayedBatch first, int max) {
+        List<DelayedBatch> found = new ArrayList<>();
+        for (DueLeaf leaf : leaves.tailMap(Objects.requireNonNullElse(leaves.floorKey(first), first))
+                .values()) {
             for (int i = 0; i < leaf.size(); i++) {
-                DelayedBatch batch = leaf.get(i);
-                if (batch.dueMs() > nowMs || due.size() == max) {
-                    return due;
+                if (found.size() == max) {
+                    return found;
                 }
-                due.add(batch);
+                if (leaf.get(i).compareTo(first) >= 0) {
+                    found.add(leaf.get(i));
+                }
             }
         }
-        return due;
+        return found;
+    }
+
+    /** As {@link DelayedBatches#byOffset}. Scans all batches. */
+    List<DelayedBatch> byOffset(long offset, int max) {
+        NavigableMap<Long, DelayedBatch> later = new TreeMap<>();
+        DelayedBatch floor = null;
+        for (DueLeaf leaf : leaves.values()) {
+            for (int i = 0; i < leaf.size(); i++) {
+                if (leaf.offset(i) <= offset) {
+                    floor = floor == null || floor.offset() < leaf.offset(i) ? leaf.get(i) : floor;
+                } else if (later.size() < max || leaf.offset(i) < later.lastKey()) {
+                    later.put(leaf.offset(i), leaf.get(i));
+                    if (later.size() > max) {
+                        later.pollLastEntry();
+                    }
+                }
+            }
+        }
+        return Stream.concat(Stream.ofNullable(floor), later.values().stream())
+                .limit(max)
+                .toList();
     }
 
     void add(DelayedBatch batch) {

@@ -1,4 +1,4 @@
-package io.gq.partition.delay;
+package io.gq.partition.level2;
 
 import io.gq.core.BrokerException;
 import io.gq.core.record.Compression;
@@ -11,8 +11,12 @@ import io.gq.core.record.RecordHeader;
 import io.gq.core.record.Repeat;
 import io.gq.partition.content.KnownIds;
 import io.gq.partition.content.RecordIds;
+import io.gq.partition.delay.DelayedBatch;
+import io.gq.partition.delay.Delays;
+import io.gq.partition.delay.TimedBatch;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -26,7 +30,8 @@ import java.util.OptionalLong;
  * @param firstDueMs when the first of them was due
  * @param delays what becomes of the batches that they waited in
  */
-record DueRecords(ByteBuffer batches, List<DelayedBatch> waits, List<Delayed> ready, long firstDueMs, Delays delays) {
+public record DueRecords(
+        ByteBuffer batches, List<DelayedBatch> waits, List<Delayed> ready, long firstDueMs, Delays delays) {
 
     private static final int BATCHES_MAX = 2_000;
     /** Of the batches that are looked through for one entry; one comes whatever its size, as it came when it was written. */
@@ -44,8 +49,10 @@ record DueRecords(ByteBuffer batches, List<DelayedBatch> waits, List<Delayed> re
      *
      * @throws BrokerException NOT_READY where the log cannot show them now
      */
-    static Optional<DueRecords> of(WaitingRecords records, long nowMs, Repeat.Calendar calendar) {
-        List<DelayedBatch> due = records.table().due(nowMs, BATCHES_MAX + 1);
+    static Optional<DueRecords> of(BatchDelays records, long nowMs, Repeat.Calendar calendar) {
+        List<DelayedBatch> due = records.table().batchesByDue(0, 0, BATCHES_MAX + 1).stream()
+                .takeWhile(batch -> batch.dueMs() <= nowMs)
+                .toList();
         long untilMs = due.size() > BATCHES_MAX ? due.get(BATCHES_MAX).dueMs() : nowMs;
         List<DelayedBatch> ended = new ArrayList<>();
         List<List<Delayed>> waiting = new ArrayList<>();
@@ -53,13 +60,13 @@ record DueRecords(ByteBuffer batches, List<DelayedBatch> waits, List<Delayed> re
         int bytes = 0;
         int count = 0;
         for (DelayedBatch batch : due.subList(0, Math.min(BATCHES_MAX, due.size()))) {
-            RecordBatch stored = records.read(batch.offset());
+            RecordBatch stored = records.log().apply(batch.offset());
             if (bytes > 0 && (bytes + stored.sizeInBytes() > BYTES_MAX || count + batch.records() > RECORDS_MAX)) {
                 untilMs = batch.dueMs(); // what is due later waits until this one was looked at
                 break;
             }
             ended.add(batch);
-            waiting.add(records.left(stored, batch));
+            waiting.add(records.waiting(batch));
             Compression used = DelayedRecords.compression(stored);
             compression = compression == Compression.NONE ? used : compression;
             bytes += stored.sizeInBytes();
@@ -88,14 +95,15 @@ record DueRecords(ByteBuffer batches, List<DelayedBatch> waits, List<Delayed> re
                 left.add(new DelayedBatch(nextMs, ended.get(i).offset(), count));
             }
         }
-        ready.sort(WaitingRecords.ORDER);
+        ready.sort(Comparator.comparingLong(Delayed::dueMs)
+                .thenComparingLong(delayed -> delayed.record().offset()));
         List<ByteBuffer> batches = packing.pack(ready);
         List<DelayedBatch> waits = packing.again(ready, batches);
         return new DueRecords(join(batches), waits, ready, ready.get(0).dueMs(), new Delays(ended, left));
     }
 
     /** As they enter the log. An id goes with the record that it stood for while that one waited. */
-    TimedBatch entering(KnownIds known) {
+    public TimedBatch entering(KnownIds known) {
         List<RecordIds.Id> ids = new ArrayList<>();
         for (int i = 0; i < ready.size(); i++) {
             Record record = ready.get(i).record();
@@ -111,7 +119,7 @@ record DueRecords(ByteBuffer batches, List<DelayedBatch> waits, List<Delayed> re
                 }
             }
         }
-        return new TimedBatch(batches, waits, ids);
+        return new TimedBatch(batches, waits, ids, TimedBatch.Recurring.NONE);
     }
 
     private static ByteBuffer join(List<ByteBuffer> batches) {

@@ -1,5 +1,6 @@
-package io.gq.partition.delay;
+package io.gq.partition.level2;
 
+import io.gq.partition.delay.DelayedBatch;
 import java.util.Arrays;
 
 /** Up to {@link #BATCHES_MAX} batches in their order, twenty bytes each. */

@@ -1,7 +1,8 @@
-package io.gq.partition.delay;
+package io.gq.partition.level2;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gq.partition.delay.DelayedBatch;
 import io.gq.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +37,7 @@ class DueIndexTest {
                 }
             }
 
-            assertThat(index.due(Long.MAX_VALUE, Integer.MAX_VALUE)).isEqualTo(List.copyOf(model));
+            assertThat(index.from(new DelayedBatch(0, 0, 1), Integer.MAX_VALUE)).isEqualTo(List.copyOf(model));
             assertThat(index.size()).isEqualTo(model.size());
             assertThat(index.records())
                     .isEqualTo(model.stream().mapToLong(DelayedBatch::records).sum());
@@ -46,7 +47,7 @@ class DueIndexTest {
             DueIndex copy = new DueIndex();
             index.names().forEach(name -> copy.load(name, index.leaf(name)));
             assertThat(copy.hash()).isEqualTo(index.hash());
-            assertThat(copy.due(Long.MAX_VALUE, Integer.MAX_VALUE)).isEqualTo(List.copyOf(model));
+            assertThat(copy.from(new DelayedBatch(0, 0, 1), Integer.MAX_VALUE)).isEqualTo(List.copyOf(model));
         });
     }
 

@@ -1,0 +1,58 @@
+package io.gq.client.internal;
+
+import io.gq.proto.v1.CancelByKeyRequest;
+import io.gq.proto.v1.CancelByKeyResponse;
+import io.gq.proto.v1.CancelScheduledRequest;
+import io.gq.proto.v1.DeleteScheduleRequest;
+import io.gq.proto.v1.DeliverNowRequest;
+import io.gq.proto.v1.ListScheduledRequest;
+import io.gq.proto.v1.ListScheduledResponse;
+import io.gq.proto.v1.PutScheduleRequest;
+import io.gq.proto.v1.PutScheduleResponse;
+import io.gq.proto.v1.SchedulesGrpc;
+import java.time.Duration;
+import java.util.List;
+
+/** Sends the requests of the gRPC service {@code Schedules} to the right leaders. Thread-safe. */
+public record ScheduleCalls(ClientRuntime runtime, Duration timeout) {
+
+    /** The partition that stores named schedules. */
+    public static final int NAMES_PARTITION = 0;
+
+    /** Returns one response per leader, which together cover all partitions. */
+    public List<ListScheduledResponse> list(ListScheduledRequest request) {
+        return leaders(request.getTopic())
+                .all(SchedulesGrpc.getListMethod(), request, ListScheduledResponse::getPartitionsList);
+    }
+
+    public PutScheduleResponse put(PutScheduleRequest request) {
+        return leaders(request.getTopic()).one(NAMES_PARTITION, SchedulesGrpc.getPutMethod(), request);
+    }
+
+    public void delete(DeleteScheduleRequest request) {
+        var unused = leaders(request.getTopic()).one(NAMES_PARTITION, SchedulesGrpc.getDeleteMethod(), request);
+    }
+
+    public void cancel(CancelScheduledRequest request) {
+        var unused = leaders(request.getTopic()).one(request.getPartition(), SchedulesGrpc.getCancelMethod(), request);
+    }
+
+    public CancelByKeyResponse cancelByKey(CancelByKeyRequest request) {
+        return leaders(request.getTopic()).one(request.getPartition(), SchedulesGrpc.getCancelByKeyMethod(), request);
+    }
+
+    public void deliverNow(DeliverNowRequest request) {
+        var unused =
+                leaders(request.getTopic()).one(request.getPartition(), SchedulesGrpc.getDeliverNowMethod(), request);
+    }
+
+    public int partitions(String topic) {
+        return Futures.join(runtime.metadata().topicNow(topic, timeout), "metadata of " + topic)
+                .partitions()
+                .size();
+    }
+
+    private LeaderCalls leaders(String topic) {
+        return new LeaderCalls(runtime, topic, timeout);
+    }
+}

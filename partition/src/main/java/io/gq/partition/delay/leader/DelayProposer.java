@@ -1,0 +1,166 @@
+package io.gq.partition.delay.leader;
+
+import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
+import io.gq.core.replication.ReplicatedGroup;
+import io.gq.partition.CommandCodec;
+import io.gq.partition.PartitionCommand;
+import io.gq.partition.PartitionMetrics;
+import io.gq.partition.PartitionStateMachine;
+import io.gq.partition.append.Appended;
+import io.gq.partition.append.PartitionAppender;
+import io.gq.partition.delay.DelayChanges;
+import io.gq.partition.delay.DelayEntry;
+import io.gq.partition.level2.BatchDelays;
+import java.nio.ByteBuffer;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Plans and commits the entries that change a partition's delays, one at a time, so that each plan sees the result of all
+ * earlier ones. A delivery cannot be rejected once it is in the log. Therefore a barrier precedes the first plan of a term,
+ * and the first after a failure, to settle any proposal whose outcome is unknown. Thread-safe.
+ */
+final class DelayProposer {
+
+    private final PartitionStateMachine machine;
+    private final ReplicatedGroup group;
+    private final PartitionAppender appender;
+    private final DelayedDispatcher.Outside outside;
+    private final PartitionMetrics metrics;
+    private final SerialTasks tasks;
+    private volatile long settledTerm = PartitionStateMachine.NOT_LEADING;
+
+    /**
+     * The result of a plan whose entry is applied.
+     *
+     * @param offset of the entry's batch; {@link DelayEntry#UNASSIGNED} if it had none
+     */
+    record Committed<T>(T result, long offset) {}
+
+    DelayProposer(
+            PartitionStateMachine machine,
+            ReplicatedGroup group,
+            PartitionAppender appender,
+            DelayedDispatcher.Outside outside,
+            PartitionMetrics metrics) {
+        this.machine = machine;
+        this.group = group;
+        this.appender = appender;
+        this.outside = outside;
+        this.metrics = metrics;
+        this.tasks = new SerialTasks(outside.reads());
+    }
+
+    <T> CompletableFuture<T> submit(Function<DelayDraft, T> plan) {
+        return commit(plan).thenApply(Committed::result);
+    }
+
+    CompletableFuture<Void> run(Consumer<DelayDraft> plan) {
+        return commit(draft -> {
+                    plan.accept(draft);
+                    return draft;
+                })
+                .thenAccept(committed -> {});
+    }
+
+    /** Needs feature level 3. */
+    <T> CompletableFuture<Committed<T>> commit(Function<DelayDraft, T> plan) {
+        return tasks.submit(() -> {
+            long term = leaderTerm();
+            if (!machine.level3()) {
+                throw new BrokerException(
+                        ErrorCode.UNSUPPORTED_VERSION,
+                        "This operation needs feature level 3; run gq-admin finalize-upgrade once every broker is upgraded.");
+            }
+            return settledTerm == term
+                    ? execute(plan, term)
+                    : propose(DelayChanges.BARRIER).thenComposeAsync(settled -> execute(plan, term), outside.reads());
+        });
+    }
+
+    private <T> CompletableFuture<Committed<T>> execute(Function<DelayDraft, T> plan, long term) {
+        settledTerm = term;
+        DelayDraft draft = new DelayDraft(machine.delays().version());
+        T result = plan.apply(draft);
+        if (draft.isEmpty()) {
+            return CompletableFuture.completedFuture(new Committed<>(result, DelayEntry.UNASSIGNED));
+        }
+        settledTerm = PartitionStateMachine.NOT_LEADING;
+        ByteBuffer payload = draft.payload();
+        CompletableFuture<Long> applied = payload == null
+                ? propose(draft.changes()).thenApply(done -> DelayEntry.UNASSIGNED)
+                : appender.changeDelays(payload, draft.ids(), draft.changes(), term)
+                        .thenApply(Appended::baseOffset);
+        return applied.thenApplyAsync(
+                offset -> {
+                    settledTerm = term;
+                    draft.committed(metrics, outside.now().get());
+                    return new Committed<>(result, offset);
+                },
+                outside.reads());
+    }
+
+    /** Delivers due records at feature level 2, and returns whether there were any. */
+    CompletableFuture<Boolean> deliverLevel2(long nowMs) {
+        return atLevel2(batches -> batches.due(nowMs, outside.calendar())
+                .map(due -> appender.deliver(due.entering(machine.contents()), due.delays())
+                        .thenApply(appended -> {
+                            metrics.delivered(
+                                    due.ready().size(), outside.now().get().orElse(nowMs) - due.firstDueMs());
+                            return true;
+                        }))
+                .orElseGet(() -> CompletableFuture.completedFuture(false)));
+    }
+
+    /** Cancels the record that the search finds at feature level 2, and returns its offset. */
+    CompletableFuture<OptionalLong> cancelLevel2(Supplier<OptionalLong> search) {
+        return atLevel2(batches -> {
+            OptionalLong offset = search.get();
+            return offset.isEmpty()
+                    ? CompletableFuture.completedFuture(offset)
+                    : propose(new PartitionCommand.Cancel(
+                                    timestampMs(), offset.getAsLong(), batches.without(offset.getAsLong())))
+                            .thenApply(done -> offset);
+        });
+    }
+
+    private <T> CompletableFuture<T> atLevel2(Function<BatchDelays, CompletableFuture<T>> task) {
+        return tasks.submit(() -> {
+            var unused = leaderTerm();
+            if (machine.level3()) {
+                throw new BrokerException(ErrorCode.NOT_READY, "The partition is being upgraded; try again.");
+            }
+            return task.apply(new BatchDelays(machine.delays(), new PayloadReader(machine)::wrapper));
+        });
+    }
+
+    private long leaderTerm() {
+        long term = machine.leaderTerm();
+        if (term == PartitionStateMachine.NOT_LEADING) {
+            throw new BrokerException(
+                    ErrorCode.NOT_LEADER, "This replica does not lead group " + machine.group() + ".");
+        }
+        return term;
+    }
+
+    private CompletableFuture<Void> propose(DelayChanges changes) {
+        return propose(new PartitionCommand.Delay(timestampMs(), changes));
+    }
+
+    private CompletableFuture<Void> propose(PartitionCommand command) {
+        return group.propose(CommandCodec.encode(command), null).thenAccept(outcome -> {
+            if (outcome.error() != null) {
+                throw new BrokerException(outcome.error(), outcome.message());
+            }
+        });
+    }
+
+    /** A cancelled job's window starts at this time, so the last entry's is too old in an idle partition. */
+    private long timestampMs() {
+        return Math.max(machine.lastTimestampMs(), outside.now().get().orElse(0));
+    }
+}
