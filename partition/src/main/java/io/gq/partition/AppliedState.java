@@ -79,7 +79,7 @@ final class AppliedState {
         return switch (command.kind()) {
             case APPEND -> append((PartitionCommand.Append) command, log.startOffset());
             case TRIM -> trim((PartitionCommand.Trim) command, log);
-            case QUEUE -> queue((PartitionCommand.Queue) command, index);
+            case QUEUE -> queue((PartitionCommand.Queue) command, index, log);
             case CANCEL -> cancel((PartitionCommand.Cancel) command);
             case DELAY -> changeDelays(((PartitionCommand.Delay) command).changes(), log.startOffset());
             case IDS -> {
@@ -162,12 +162,15 @@ final class AppliedState {
                         "offset " + cancel.offset() + ": waits no longer (expected: a record that waits)");
     }
 
-    private Outcome queue(PartitionCommand.Queue queue, long index) {
-        ByteBuffer refused = tables.queues().apply(queue.command(), index, queue.timestampMs(), committedOffset);
-        return Outcome.done(ByteBuffer.allocate(Long.BYTES + refused.remaining())
-                .putLong(index)
-                .put(refused)
-                .flip());
+    private Outcome queue(PartitionCommand.Queue queue, long index, SegmentedLog log) {
+        if (tables.upgraded() && !queue.level3()) {
+            return Outcome.rejected(
+                    ErrorCode.NOT_READY, "The partition was upgraded while the request was in flight; retry it.");
+        }
+        long startMin = queue.level3() ? log.startOffset() : 0;
+        return Outcome.done(tables.queues()
+                .apply(queue.command(), index, queue.timestampMs(), startMin, committedOffset)
+                .encode());
     }
 
     synchronized void skip(LogPosition skipped) {

@@ -7,6 +7,7 @@ import io.gq.partition.content.IdChanges;
 import io.gq.partition.content.IdCommand;
 import io.gq.partition.delay.DelayChanges;
 import io.gq.partition.delay.Delays;
+import io.gq.partition.level2.QueueCommands;
 import io.gq.partition.queue.QueueCommand;
 import io.gq.partition.table.Decoder;
 import io.gq.partition.table.Encoder;
@@ -27,13 +28,14 @@ import org.jspecify.annotations.Nullable;
  *               and where idempotent: producerId i64, producerEpoch i16, baseSequence i32
  *   APPEND_INLINE (3): as APPEND, then the payload
  *   TRIM   (2): timestampMs i64, startOffset i64, producersBeforeMs i64, then zeros, as many as the leader likes
- *   QUEUE  (4): timestampMs i64, {@link QueueCommand}
+ *   QUEUE  (4): timestampMs i64, {@link QueueCommands}
  *   APPEND_MORE (5), APPEND_MORE_INLINE (6): as APPEND, then {@link Delays} and {@link Contents}, then the payload of the second
  *   CANCEL (7): timestampMs i64, offset i64, {@link Delays}
  *   From feature level 3:
  *   APPEND_3 (8), APPEND_3_INLINE (9): as APPEND, then {@link Delays}, {@link IdChanges}, a list of {@link DelayChanges}, then the payload of the second
  *   IDS   (10): timestampMs i64, {@link IdCommand}
  *   DELAY (12): timestampMs i64, {@link DelayChanges}
+ *   QUEUE_3 (11): timestampMs i64, {@link QueueCommand}
  * </pre>
  */
 public final class CommandCodec {
@@ -60,6 +62,7 @@ public final class CommandCodec {
         APPEND_3_INLINE(9),
         IDS(10),
         DELAY(12);
+        QUEUE_3(11);
 
         private final byte code;
 
@@ -140,15 +143,7 @@ public final class CommandCodec {
         return out.flip();
     }
 
-    private static ByteBuffer encode(PartitionCommand.Queue queue) {
-        ByteBuffer command = queue.command().encode();
-        return ByteBuffer.allocate(2 + Long.BYTES + command.remaining())
-                .put(VERSION)
-                .put(Form.QUEUE.code)
-                .putLong(queue.timestampMs())
-                .put(command)
-                .flip();
-    }
+private static ByteBuffer encode(PartitionCommand.Queue queue) { return queue.level3() ? encode(Form.QUEUE_3, queue, queue.command()::encode) : encode(Form.QUEUE, queue, out -> QueueCommands.encode(queue.command(), out)); }
 
     /** The same command, drawn out with zeros to at least so many bytes. */
     public static ByteBuffer encodePadded(PartitionCommand.Trim trim, int bytes) {
@@ -219,7 +214,8 @@ public final class CommandCodec {
                 case APPEND -> append(in);
                 case APPEND_INLINE -> inline(append(in), in);
                 case TRIM -> trim(in);
-                case QUEUE -> new PartitionCommand.Queue(in.getLong(), QueueCommand.decode(in));
+                case QUEUE -> new PartitionCommand.Queue(in.getLong(), QueueCommands.decode(new Decoder(in)), false);
+case QUEUE_3 -> new PartitionCommand.Queue(in.getLong(), QueueCommand.decode(new Decoder(in)), true);
                 case CANCEL -> new PartitionCommand.Cancel(in.getLong(), in.getLong(), Delays.decode(in));
                 case APPEND_MORE -> more(append(in), in);
                 case APPEND_MORE_INLINE -> inline(more(append(in), in), in);

@@ -206,7 +206,7 @@ public sealed interface PartitionCommand {
     }
 
     /** Gives out, settles and takes back records of a queue. */
-    record Queue(long timestampMs, QueueCommand command) implements PartitionCommand {
+    record Queue(long timestampMs, QueueCommand command, boolean level3) implements PartitionCommand {
 
         @Override
         public Kind kind() {

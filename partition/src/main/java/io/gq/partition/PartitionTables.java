@@ -10,6 +10,7 @@ import io.gq.partition.content.KnownIds;
 import io.gq.partition.delay.DelayTable;
 import io.gq.partition.level2.BatchDelayTable;
 import io.gq.partition.level2.ContentTable;
+import io.gq.partition.level2.QueueCheckpoints;
 import io.gq.partition.producer.ProducerStateTable;
 import io.gq.partition.producer.StoredProducers;
 import io.gq.partition.queue.QueueTable;
@@ -65,6 +66,10 @@ final class PartitionTables {
         level2Delays = new BatchDelayTable(group, store);
         add(level2Delays);
         delays = new DelayTable(rows, level2Delays);
+        queues = new QueueTable(rows);
+        add(new QueueCheckpoints(group, store, queues, rows, this::upgraded));
+        delays = new DelayTable(group, store);
+        add(delays);
         contents = new ContentTable(group, store);
         add(contents);
         ids = new IdTable(rows, jobs);
@@ -133,6 +138,7 @@ final class PartitionTables {
         if (contents.moveTo(ids) && (!queues.ids().isEmpty() || delays.records() > 0)) {
             ids.requestBackfill(0, committedOffset); // level 2 may have evicted the ids of open jobs
         }
+        queues.upgrade(rows);
         upgraded = true;
     }
 
@@ -146,6 +152,10 @@ final class PartitionTables {
         upgraded = level != null;
         delays.reload();
         ids.reload();
+        ids.reload();
+        if (upgraded) {
+            queues.reload(rows);
+        }
     }
 
     AppendTimes appendTimes() {

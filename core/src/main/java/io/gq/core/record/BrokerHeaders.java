@@ -184,6 +184,15 @@ public record BrokerHeaders(
                 tags(given.getOrDefault(TAGS, "")));
     }
 
+    /** Like {@link #of}, for a record that is already in the log, whose producer can no longer be told about invalid headers. */
+    public static BrokerHeaders orNone(List<RecordHeader> headers) {
+        try {
+            return of(headers);
+        } catch (IllegalArgumentException e) {
+            return NONE;
+        }
+    }
+
     private static String tags(String text) {
         try {
             return Tags.text(Tags.in(text));

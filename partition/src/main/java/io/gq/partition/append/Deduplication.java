@@ -1,10 +1,10 @@
 package io.gq.partition.append;
 
+import io.gq.core.queue.Job;
 import io.gq.partition.PartitionStateMachine;
 import io.gq.partition.content.Content;
 import io.gq.partition.content.KnownIds;
 import io.gq.partition.content.RecordIds;
-import io.gq.partition.queue.Job;
 import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.List;

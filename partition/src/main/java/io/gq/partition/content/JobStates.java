@@ -1,8 +1,8 @@
 package io.gq.partition.content;
 
 import io.gq.core.QueueId;
+import io.gq.core.queue.Job;
 import io.gq.core.queue.LetterId;
-import io.gq.partition.queue.Job;
 import org.jspecify.annotations.Nullable;
 
 /** What the {@link IdTable} needs from a partition's queues and delays. Deterministic. */

@@ -1,141 +1,112 @@
 package io.gq.partition.queue;
 
-import io.gq.core.UnsupportedVersionException;
-import java.util.ArrayList;
+import io.gq.core.queue.Attempt;
+import io.gq.core.queue.Job;
+import io.gq.core.queue.LetterId;
+import io.gq.partition.table.Decoder;
+import io.gq.partition.table.Encoder;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A record that a worker was given, or that waits for its turn, and that nobody has settled yet.
+ * A queue's row for one record.
  *
  * <pre>
- *   (never given) --entered, in a queue with an order--> READY
- *   (never given) --lease--> LEASED --returned, or its time is over--> READY --lease--> LEASED ...
- *                            LEASED --acknowledged--> (settled)
- *                            LEASED --failed too often--> DEAD --copied--> (settled)
- *   (never given) or READY --its time is over--> DEAD
+ *   (backlog) --enter--> READY --lease--> LEASED --acknowledge--> COMPLETED
+ *                          ^                |  \--last failure--> DEAD --copied--> BURIED --discard--> CANCELLED
+ *                          \-- WAITING <--failure
+ *   READY, WAITING --expired--> DEAD         READY, WAITING, LEASED --cancel--> CANCELLED
  * </pre>
  *
- * <p>Of a settled one is kept, for a while and where there is more to say than that, what became of it: COMPLETED, BURIED or CANCELLED.
+ * Only jobs keep a row once they have ended.
  *
- * @param token of the lease: the index of its entry; of no meaning unless it is leased
- * @param untilMs log time: leased until then, or ready from then on
- * @param call by which its worker asked, 0: it gave none; of no meaning unless it is leased
- * @param alone it is given out by itself, since a worker ended while it had several
- * @param failures the last ones, the oldest first; of one that was completed, last of all, by whom and with what result
- * @param mark of a queue with an order
- * @param progress as its worker told it; else empty
+ * @param timeMs for READY and WAITING the log time from which it may be leased; for an ended record the wall time of its end
+ * @param attempts failed attempts
+ * @param suspicion raised when its lease expires; from {@link #SUSPECT} on it is isolated from other suspects
+ * @param history how many {@link Attempt} rows were ever written for it
+ * @param letter the dead letter of a BURIED job, until retention deletes it
  */
 public record Delivery(
         State state,
-        long token,
-        long untilMs,
+        long timeMs,
         int attempts,
-        boolean alone,
-        String worker,
-        long call,
-        List<Failure> failures,
+        int suspicion,
+        int history,
         Mark mark,
-        String progress) {
+        @Nullable LetterId letter) {
 
-    private static final int FAILURES_KEPT = 10;
+    public static final int SUSPECT = 2;
 
+    /** Stored by ordinal: add constants only at the end. */
     public enum State {
-        READY(1),
-        LEASED(2),
-        DEAD(3),
-        COMPLETED(4),
-        BURIED(5),
-        CANCELLED(6);
+        READY,
+        WAITING,
+        LEASED,
+        DEAD,
+        COMPLETED,
+        BURIED,
+        CANCELLED;
 
-        /** How it is stored; a number that was given stays given. */
-        final byte code;
+        public static final List<State> ALL = List.of(values());
+        public static final List<State> OPEN = List.of(READY, WAITING, LEASED, DEAD);
+        public static final List<State> UNLEASED = List.of(READY, WAITING);
+        public static final List<State> ENDED = List.of(COMPLETED, BURIED, CANCELLED);
 
-        State(int code) {
-            this.code = (byte) code;
+        public Job.State ofJob() {
+            return switch (this) {
+                case READY -> Job.State.PENDING;
+                case WAITING -> Job.State.SCHEDULED;
+                case LEASED -> Job.State.IN_FLIGHT;
+                case DEAD, BURIED -> Job.State.DEAD;
+                case COMPLETED -> Job.State.COMPLETED;
+                case CANCELLED -> Job.State.CANCELLED;
+            };
         }
-
-        static State of(byte code) {
-            for (State state : values()) {
-                if (state.code == code) {
-                    return state;
-                }
-            }
-            throw new UnsupportedVersionException("state of a delivery: " + code);
-        }
     }
 
-    /**
-     * @param timeMs as the leader's clock told it
-     * @param worker empty: none had it
-     */
-    public record Failure(long timeMs, String worker, String cause) {}
-
-    public Delivery {
-        failures = List.copyOf(failures);
+    /** A record without any history. */
+    public static Delivery of(State state, Mark mark) {
+        return new Delivery(state, 0, 0, 0, 0, mark, null);
     }
 
-    static Delivery first(long token, long untilMs, String worker, long call) {
-        return new Delivery(State.LEASED, token, untilMs, 0, false, worker, call, List.of(), Mark.NONE, "");
+    public boolean isSuspect() {
+        return suspicion >= SUSPECT;
     }
 
-    /** Not given to anybody yet, but its turn is looked for. */
-    static Delivery entered(Mark mark) {
-        return new Delivery(State.READY, 0, 0, 0, false, "", 0, List.of(), mark, "");
+    Delivery in(State newState, long newTimeMs) {
+        return new Delivery(newState, newTimeMs, attempts, suspicion, history, mark, letter);
     }
 
-    Delivery leased(long newToken, long newUntilMs, String newWorker, long newCall) {
+    Delivery failed() {
+        return new Delivery(state, timeMs, attempts + 1, suspicion, history, mark, letter);
+    }
+
+    Delivery withSuspicion(int level) {
+        return new Delivery(state, timeMs, attempts, Math.min(SUSPECT, level), history, mark, letter);
+    }
+
+    Delivery withHistory(int count) {
+        return new Delivery(state, timeMs, attempts, suspicion, count, mark, letter);
+    }
+
+    Delivery withMark(Mark newMark) {
+        return new Delivery(state, timeMs, attempts, suspicion, history, newMark, letter);
+    }
+
+    Delivery withLetter(@Nullable LetterId newLetter) {
+        return new Delivery(state, timeMs, attempts, suspicion, history, mark, newLetter);
+    }
+
+    /** The state is part of the row's key. */
+    byte[] encode() {
+        Encoder out = mark.encode(
+                new Encoder().i64(timeMs).i32(attempts).u8(suspicion).i32(history));
+        return (letter == null ? out : out.letter(letter)).toArray();
+    }
+
+    static Delivery decode(State state, byte[] row) {
+        Decoder in = new Decoder(row);
         return new Delivery(
-                State.LEASED, newToken, newUntilMs, attempts, alone, newWorker, newCall, failures, mark, "");
-    }
-
-    /** @param told how far the worker is; empty: as before */
-    Delivery extended(long newUntilMs, String told) {
-        return new Delivery(
-                state,
-                token,
-                newUntilMs,
-                attempts,
-                alone,
-                worker,
-                call,
-                failures,
-                mark,
-                told.isEmpty() ? progress : told);
-    }
-
-    /** Nothing went wrong with it. */
-    Delivery returned(long readyMs, boolean nowAlone) {
-        return new Delivery(State.READY, 0, readyMs, attempts, alone || nowAlone, "", 0, failures, mark, "");
-    }
-
-    Delivery failed(long readyMs, long timeMs, String cause) {
-        return new Delivery(State.READY, 0, readyMs, attempts + 1, alone, "", 0, with(timeMs, cause), mark, "");
-    }
-
-    Delivery buried(long timeMs, String cause) {
-        return new Delivery(State.DEAD, 0, 0, attempts + 1, alone, "", 0, with(timeMs, cause), mark, "");
-    }
-
-    /** Nobody may have it any more, and nobody is to blame. */
-    Delivery givenUp(long timeMs, String cause) {
-        return new Delivery(State.DEAD, 0, 0, attempts, alone, "", 0, with(timeMs, cause), mark, "");
-    }
-
-    /** Nobody has it any more. */
-    Delivery ended(State how) {
-        return new Delivery(how, 0, 0, attempts, alone, "", 0, failures, mark, "");
-    }
-
-    Delivery ended(State how, long timeMs, String told) {
-        return new Delivery(how, 0, 0, attempts, alone, "", 0, with(timeMs, told), mark, "");
-    }
-
-    private List<Failure> with(long timeMs, String cause) {
-        List<Failure> all = new ArrayList<>(failures);
-        if (all.size() == FAILURES_KEPT) {
-            all.remove(0);
-        }
-        all.add(new Failure(timeMs, worker, cause));
-        return all;
+                state, in.i64(), in.i32(), in.u8(), in.i32(), Mark.decode(in), in.hasRemaining() ? in.letter() : null);
     }
 }

@@ -1,13 +1,16 @@
 package io.gq.partition.queue;
 
 /**
- * How many records of one key go at a time.
+ * The limits for the records of one key.
  *
- * @param running with workers; 0: any number
- * @param everyUs one in so many microseconds; 0: no limit
+ * @param running the maximum number leased at a time; 0 for no limit
+ * @param everyUs the interval between deliveries; 0 for no limit
  */
-record KeyLimits(int running, long everyUs) {
+public record KeyLimits(int running, long everyUs) {
 
-    /** One after the other: a record waits until the one before it is settled. */
-    static final KeyLimits IN_ORDER = new KeyLimits(0, 0);
+    public static final KeyLimits NONE = new KeyLimits(0, 0);
+
+    public boolean any() {
+        return running != 0 || everyUs != 0;
+    }
 }

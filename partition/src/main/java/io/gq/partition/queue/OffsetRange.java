@@ -1,5 +1,8 @@
 package io.gq.partition.queue;
 
+import io.gq.partition.table.Decoder;
+import io.gq.partition.table.Encoder;
+
 /** Offsets from {@code from} on, without {@code to}. */
 public record OffsetRange(long from, long to) {
 
@@ -12,5 +15,17 @@ public record OffsetRange(long from, long to) {
 
     public long size() {
         return to - from;
+    }
+
+    public static OffsetRange of(long offset) {
+        return new OffsetRange(offset, offset + 1);
+    }
+
+    Encoder encode(Encoder out) {
+        return out.i64(from).i64(to);
+    }
+
+    static OffsetRange decode(Decoder in) {
+        return new OffsetRange(in.i64(), in.i64());
     }
 }

@@ -1,156 +1,130 @@
 package io.gq.partition.queue;
 
 import io.gq.core.QueueId;
-import io.gq.core.UnsupportedVersionException;
-import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
+import io.gq.core.queue.LetterId;
+import io.gq.partition.table.Decoder;
+import io.gq.partition.table.Encoder;
 import java.util.List;
-import java.util.UUID;
 
 /**
- * Steps of one queue, in their order.
+ * The steps of one queue in one entry. The level-3 encoding is: queue u128, timeMs i64, steps i32, then for each step its kind as u8 and
+ * its components in order, as {@link Encoder} writes them.
  *
- * <pre>
- *   queue u128, timeMs i64, steps i32, then each: kind u8, from i64, to i64, token i64, atMs i64, text (u16 length, UTF-8);
- *     after ENTER: marks i32, then each: key i64, priority u8, tags (u16 length, UTF-8). Its token and atMs are the limits of its keys
- * </pre>
- *
- * @param timeMs log time: goes on with the leader's monotonic clock, never back
+ * @param timeMs the log time, which follows the leader's monotonic clock
  */
 public record QueueCommand(QueueId queue, long timeMs, List<QueueStep> steps) {
 
-    private static final int HEAD_BYTES = 3 * Long.BYTES + Integer.BYTES;
-    private static final int STEP_BYTES = 1 + 4 * Long.BYTES + Short.BYTES;
-    private static final int MARK_BYTES = Long.BYTES + 1 + Short.BYTES;
-    private static final int TEXT_MAX = 500;
-    /** Of a result. */
-    public static final int RESULT_MAX = 4_000;
+    private static final List<QueueStep.Kind> KINDS = List.of(QueueStep.Kind.values());
 
     public QueueCommand {
         steps = List.copyOf(steps);
     }
 
-    /** As much as is kept of a text that somebody else wrote. */
-    static String bounded(QueueStep.Kind kind, String text) {
-        int max = kind == QueueStep.Kind.ACKNOWLEDGE ? RESULT_MAX : TEXT_MAX;
-        return text.length() <= max ? text : text.substring(0, max);
+    public void encode(Encoder out) {
+        out.uuid(queue.value()).i64(timeMs).list(steps, QueueCommand::encode);
     }
 
-    /** About how many bytes it takes. */
-    static int sizeOf(QueueStep step) {
-        return sizeOf(step.kind(), step.text()) + marksBytes(step);
-    }
-
-    static int sizeOf(List<QueueStep> steps) {
-        return steps.stream().mapToInt(QueueCommand::sizeOf).sum();
-    }
-
-    /** The same of a step without marks. */
-    static int sizeOf(QueueStep.Kind kind, String text) {
-        return STEP_BYTES + (text.isEmpty() ? 0 : bounded(kind, text).getBytes(StandardCharsets.UTF_8).length);
-    }
-
-    static int sizeOf(Mark mark) {
-        return MARK_BYTES + mark.tags().length();
-    }
-
-    private static int marksBytes(QueueStep step) {
-        return step.kind() == QueueStep.Kind.ENTER
-                ? Integer.BYTES
-                        + step.marks().stream().mapToInt(QueueCommand::sizeOf).sum()
-                : 0;
-    }
-
-    public ByteBuffer encode() {
-        List<byte[]> texts = new ArrayList<>();
-        int bytes = HEAD_BYTES;
-        for (QueueStep step : steps) {
-            byte[] text = bounded(step.kind(), step.text()).getBytes(StandardCharsets.UTF_8);
-            texts.add(text);
-            bytes += STEP_BYTES + text.length + marksBytes(step);
-        }
-        ByteBuffer out = ByteBuffer.allocate(bytes);
-        out.putLong(queue.value().getMostSignificantBits())
-                .putLong(queue.value().getLeastSignificantBits());
-        out.putLong(timeMs).putInt(steps.size());
-        for (int i = 0; i < steps.size(); i++) {
-            QueueStep step = steps.get(i);
-            out.put(step.kind().code)
-                    .putLong(step.from())
-                    .putLong(step.to())
-                    .putLong(step.token())
-                    .putLong(step.atMs())
-                    .putShort((short) texts.get(i).length)
-                    .put(texts.get(i));
-            if (step.kind() == QueueStep.Kind.ENTER) {
-                out.putInt(step.marks().size());
-                step.marks()
-                        .forEach(mark -> out.putLong(mark.key())
-                                .put((byte) mark.priority())
-                                .putShort((short) mark.tags().length())
-                                .put(mark.tags().getBytes(StandardCharsets.US_ASCII)));
+    public static Encoder encode(QueueStep step, Encoder out) {
+        out.u8(step.kind().ordinal());
+        return switch (step.kind()) {
+            case TICK, FINISH_ADOPTION -> out;
+            case OPEN -> out.i64(((QueueStep.Open) step).start()).i64(((QueueStep.Open) step).metadataVersion());
+            case DROP -> out.i64(((QueueStep.Drop) step).metadataVersion());
+            case CONFIGURE -> ((QueueStep.Configure) step).layout().encode(out);
+            case ENTER -> range(step, out).list(((QueueStep.Enter) step).marks(), Mark::encode);
+            case REINDEX -> {
+                var reindex = (QueueStep.Reindex) step;
+                yield reindex.layout()
+                        .encode(range(step, out))
+                        .list(reindex.marks(), (one, to) -> one.mark().encode(to.i64(one.offset())));
             }
-        }
-        return out.flip();
-    }
-
-    /**
-     * Reads what {@link #encode} wrote, from the buffer's position, which moves behind it.
-     *
-     * @throws IllegalArgumentException where the bytes are none
-     * @throws UnsupportedVersionException where a newer version may know a step of them
-     * @throws BufferUnderflowException where they are cut short
-     */
-    public static QueueCommand decode(ByteBuffer in) {
-        QueueId queue = new QueueId(new UUID(in.getLong(), in.getLong()));
-        long timeMs = in.getLong();
-        int count = in.getInt();
-        if (count < 1 || count > in.remaining() / STEP_BYTES) {
-            throw new IllegalArgumentException("queue: " + count + " steps in " + in.remaining() + " bytes");
-        }
-        List<QueueStep> steps = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            QueueStep.Kind kind = kind(in.get());
-            long from = in.getLong();
-            long to = in.getLong();
-            long token = in.getLong();
-            long atMs = in.getLong();
-            byte[] text = new byte[Short.toUnsignedInt(in.getShort())];
-            in.get(text);
-            if (from < 0 || to < from) {
-                throw new IllegalArgumentException("queue: offsets [" + from + "," + to + ")");
+            case GRANT -> {
+                var grant = (QueueStep.Grant) step;
+                yield range(step, out)
+                        .text(grant.worker())
+                        .i64(grant.call())
+                        .i64(grant.untilMs())
+                        .flag(grant.entered())
+                        .flag(grant.confirmsStart());
             }
-            List<Mark> marks =
-                    kind == QueueStep.Kind.ENTER ? marks(in, to - from, new KeyLimits((int) token, atMs)) : List.of();
-            steps.add(new QueueStep(kind, from, to, token, atMs, new String(text, StandardCharsets.UTF_8), marks));
-        }
-        return new QueueCommand(queue, timeMs, steps);
-    }
-
-    private static List<Mark> marks(ByteBuffer in, long offsets, KeyLimits limits) {
-        int count = in.getInt();
-        if (count < 0 || count > in.remaining() / MARK_BYTES || (count > 0 && count != offsets)) {
-            throw new IllegalArgumentException("queue: " + count + " marks for " + offsets + " offsets");
-        }
-        List<Mark> marks = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            long key = in.getLong();
-            int priority = in.get();
-            byte[] tags = new byte[Short.toUnsignedInt(in.getShort())];
-            in.get(tags);
-            marks.add(new Mark(key, priority, limits, new String(tags, StandardCharsets.US_ASCII).intern()));
-        }
-        return marks;
-    }
-
-    private static QueueStep.Kind kind(byte code) {
-        for (QueueStep.Kind kind : QueueStep.Kind.values()) {
-            if (kind.code == code) {
-                return kind;
+            case ACKNOWLEDGE -> {
+                var acknowledge = (QueueStep.Acknowledge) step;
+                yield range(step, out).i64(acknowledge.token()).text(acknowledge.result());
             }
-        }
-        throw new UnsupportedVersionException("queue: step of kind " + code);
+            case RELEASE -> {
+                var release = (QueueStep.Release) step;
+                yield range(step, out)
+                        .i64(release.token())
+                        .i64(release.readyMs())
+                        .u8(release.suspicion());
+            }
+            case RELEASE_CALL ->
+                out.i64(((QueueStep.ReleaseCall) step).call()).i64(((QueueStep.ReleaseCall) step).readyMs());
+            case RETRY -> {
+                var retry = (QueueStep.Retry) step;
+                yield range(step, out).i64(retry.token()).i64(retry.readyMs()).text(retry.cause());
+            }
+            case EXTEND -> {
+                var extend = (QueueStep.Extend) step;
+                yield range(step, out)
+                        .i64(extend.token())
+                        .i64(extend.untilMs())
+                        .text(extend.progress())
+                        .flag(extend.starts());
+            }
+            case BURY -> range(step, out).i64(((QueueStep.Bury) step).token()).text(((QueueStep.Bury) step).cause());
+            case GIVE_UP -> range(step, out).text(((QueueStep.GiveUp) step).cause());
+            case COPIED -> {
+                LetterId letter = ((QueueStep.Copied) step).letter();
+                range(step, out).flag(letter != null);
+                yield letter == null ? out : out.letter(letter);
+            }
+            case CANCEL, PURGE, RUN_NOW -> range(step, out);
+            case SWEEP -> out.i64(((QueueStep.Sweep) step).beforeMs());
+            case REMOVE_LETTER ->
+                out.letter(((QueueStep.RemoveLetter) step).letter()).flag(((QueueStep.RemoveLetter) step).discarded());
+            case ADOPT_LETTER ->
+                out.letter(((QueueStep.AdoptLetter) step).letter()).i64(((QueueStep.AdoptLetter) step).offset());
+        };
+    }
+
+    private static Encoder range(QueueStep step, Encoder out) {
+        return ((QueueStep.Ranged) step).offsets().encode(out);
+    }
+
+    public static QueueCommand decode(Decoder in) {
+        return new QueueCommand(new QueueId(in.uuid()), in.i64(), in.list(QueueCommand::step));
+    }
+
+    private static QueueStep step(Decoder in) {
+        return switch (in.constant(KINDS)) {
+            case OPEN -> new QueueStep.Open(in.i64(), in.i64());
+            case DROP -> new QueueStep.Drop(in.i64());
+            case TICK -> new QueueStep.Tick();
+            case CONFIGURE -> new QueueStep.Configure(QueueLayout.decode(in));
+            case ENTER -> new QueueStep.Enter(OffsetRange.decode(in), in.list(Mark::decode), KeyLimits.NONE);
+            case REINDEX ->
+                new QueueStep.Reindex(
+                        OffsetRange.decode(in),
+                        QueueLayout.decode(in),
+                        in.list(one -> new QueueStep.Marked(one.i64(), Mark.decode(one))));
+            case GRANT ->
+                new QueueStep.Grant(OffsetRange.decode(in), in.text(), in.i64(), in.i64(), in.flag(), in.flag());
+            case ACKNOWLEDGE -> new QueueStep.Acknowledge(OffsetRange.decode(in), in.i64(), in.text());
+            case RELEASE -> new QueueStep.Release(OffsetRange.decode(in), in.i64(), in.i64(), in.u8());
+            case RELEASE_CALL -> new QueueStep.ReleaseCall(in.i64(), in.i64());
+            case RETRY -> new QueueStep.Retry(OffsetRange.decode(in), in.i64(), in.i64(), in.text());
+            case EXTEND -> new QueueStep.Extend(OffsetRange.decode(in), in.i64(), in.i64(), in.text(), in.flag());
+            case BURY -> new QueueStep.Bury(OffsetRange.decode(in), in.i64(), in.text());
+            case GIVE_UP -> new QueueStep.GiveUp(OffsetRange.decode(in), in.text());
+            case COPIED -> new QueueStep.Copied(OffsetRange.decode(in), in.flag() ? in.letter() : null);
+            case CANCEL -> new QueueStep.Cancel(OffsetRange.decode(in));
+            case PURGE -> new QueueStep.Purge(OffsetRange.decode(in));
+            case RUN_NOW -> new QueueStep.RunNow(OffsetRange.decode(in));
+            case SWEEP -> new QueueStep.Sweep(in.i64());
+            case REMOVE_LETTER -> new QueueStep.RemoveLetter(in.letter(), in.flag());
+            case ADOPT_LETTER -> new QueueStep.AdoptLetter(in.letter(), in.i64());
+            case FINISH_ADOPTION -> new QueueStep.FinishAdoption();
+        };
     }
 }

@@ -1,91 +1,256 @@
 package io.gq.partition.queue;
 
+import io.gq.core.queue.LeaseRequest;
+import io.gq.core.queue.LetterId;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
- * One thing that happens to records of a queue. The leader has chosen everything in it; a replica carries it out as far as it fits what it
- * has, and all come to the same.
- *
- * @param token of the lease that it is about; {@link #EXPIRED}: of any lease whose time is over; of LEASE: the worker's call, or 0; of OPEN and DROP: the
- *     version of the cluster's metadata by which the leader decided; of ENTER: how many of a key may run
- * @param atMs log time; of ENTER: one of a key may begin in so many microseconds
- * @param text the worker of a lease, why something failed, the result of what was acknowledged, or how far a worker is
- * @param marks of ENTER: one for each offset, or none at all
+ * One change to a queue. The leader has made every choice in it; each replica applies it to the records that it still fits, so a step that
+ * lands late or twice does no harm. Times are log times unless stated otherwise.
  */
-public record QueueStep(Kind kind, long from, long to, long token, long atMs, String text, List<Mark> marks) {
+public sealed interface QueueStep {
 
-    public static final long EXPIRED = -1;
+    /** In place of a token: matches any lease that has expired. */
+    long EXPIRED = -1;
 
-    /** A number that was given stays given. */
-    public enum Kind {
-        /** The queue begins at the offset {@code from}. */
-        OPEN(1),
-        /** Given to the worker {@code text} until {@code atMs}. */
-        LEASE(2),
-        ACKNOWLEDGE(3),
-        /** Ready again from {@code atMs} on, and it counts as no failure. */
-        RETURN(4),
-        /** As RETURN, since a worker ended that had others too: each is given out by itself from now on. */
-        RETURN_ALONE(5),
-        /** Failed because of {@code text}, ready again from {@code atMs} on. */
-        RETRY(6),
-        /** Leased until {@code atMs}. */
-        EXTEND(7),
-        /** Failed for the last time. */
-        BURY(8),
-        /** Stands among the dead letters now. */
-        COPIED(9),
-        /** The queue was deleted. Done only by newer metadata than those that brought the queue: older ones do not have it either. */
-        DROP(10),
-        /** Of a queue with an order: each waits for its turn from now on. Without marks: none of the offsets has a record. */
-        ENTER(11),
-        /** As LEASE, of offsets that were entered: if that did not fit, they are given to nobody. */
-        LEASE_ENTERED(12),
-        /** Not with a worker, and given to nobody any more because of {@code text}: a dead letter that did not fail once more. */
-        GIVE_UP(13),
-        /** As RETURN, of all that the call {@code token} was given: its worker never heard of it. */
-        RETURN_CALL(14),
-        /** Nobody gets it any more, whoever has it. */
-        CANCEL(15);
+    /** Stored by ordinal: add constants only at the end. */
+    enum Kind {
+        OPEN,
+        DROP,
+        TICK,
+        CONFIGURE,
+        ENTER,
+        REINDEX,
+        GRANT,
+        ACKNOWLEDGE,
+        RELEASE,
+        RELEASE_CALL,
+        RETRY,
+        EXTEND,
+        BURY,
+        GIVE_UP,
+        COPIED,
+        CANCEL,
+        PURGE,
+        RUN_NOW,
+        SWEEP,
+        REMOVE_LETTER,
+        ADOPT_LETTER,
+        FINISH_ADOPTION
+    }
 
-        final byte code;
+    Kind kind();
 
-        Kind(int code) {
-            this.code = (byte) code;
+    /** A step that reports the offsets it did not fit. */
+    sealed interface Ranged extends QueueStep {
+        OffsetRange offsets();
+    }
+
+    /** Starts the queue at an offset, unless it is open. */
+    record Open(long start, long metadataVersion) implements QueueStep {
+        @Override
+        public Kind kind() {
+            return Kind.OPEN;
         }
     }
 
-    public QueueStep {
-        marks = List.copyOf(marks);
+    /** Deletes the queue, but only by metadata newer than those that opened it: a lagging leader does not know the newest queues. */
+    record Drop(long metadataVersion) implements QueueStep {
+        @Override
+        public Kind kind() {
+            return Kind.DROP;
+        }
     }
 
-    public QueueStep(Kind kind, long from, long to, long token, long atMs, String text) {
-        this(kind, from, to, token, atMs, text, List.of());
+    /** Only advances the log time. */
+    record Tick() implements QueueStep {
+        @Override
+        public Kind kind() {
+            return Kind.TICK;
+        }
     }
 
-    static QueueStep open(long next, long metadataVersion) {
-        return new QueueStep(Kind.OPEN, next, next, metadataVersion, 0, "");
+    record Configure(QueueLayout layout) implements QueueStep {
+        @Override
+        public Kind kind() {
+            return Kind.CONFIGURE;
+        }
     }
 
-    static QueueStep drop(long metadataVersion) {
-        return new QueueStep(Kind.DROP, 0, 0, metadataVersion, 0, "");
+    /**
+     * Takes offsets from the start of the backlog.
+     *
+     * @param marks one per offset; if empty, the offsets are skipped
+     * @param level2Limits the key limits at feature level 2, which has no {@link Configure}
+     */
+    record Enter(OffsetRange offsets, List<Mark> marks, KeyLimits level2Limits) implements Ranged {
+
+        public Enter {
+            marks = List.copyOf(marks);
+            if (!marks.isEmpty() && marks.size() != offsets.size()) {
+                throw new IllegalArgumentException("marks: " + marks.size() + " (expected: " + offsets.size() + ")");
+            }
+        }
+
+        public static Enter skip(long from, long to) {
+            return new Enter(new OffsetRange(from, to), List.of(), KeyLimits.NONE);
+        }
+
+        @Override
+        public Kind kind() {
+            return Kind.ENTER;
+        }
     }
 
-    /** @param kind LEASE or LEASE_ENTERED */
-    static QueueStep lease(Kind kind, OffsetRange range, String worker, long call, long untilMs) {
-        return new QueueStep(kind, range.from(), range.to(), call, untilMs, worker);
+    record Marked(long offset, Mark mark) {}
+
+    /** Replaces the marks of the open records at the start of {@link QueueHead#reindexing}, if the layout is still the queue's. */
+    record Reindex(OffsetRange offsets, QueueLayout layout, List<Marked> marks) implements Ranged {
+        @Override
+        public Kind kind() {
+            return Kind.REINDEX;
+        }
     }
 
-    static QueueStep enter(long from, long to, List<Mark> marks) {
-        KeyLimits limits = marks.isEmpty() ? KeyLimits.IN_ORDER : marks.get(0).limits();
-        return new QueueStep(Kind.ENTER, from, to, limits.running(), limits.everyUs(), "", marks);
+    /**
+     * Leases records to a worker.
+     *
+     * @param entered whether only entered records may be leased, and not the start of the backlog
+     * @param confirmsStart see {@link LeaseRequest#confirmsStart}
+     */
+    record Grant(OffsetRange offsets, String worker, long call, long untilMs, boolean entered, boolean confirmsStart)
+            implements Ranged {
+        @Override
+        public Kind kind() {
+            return Kind.GRANT;
+        }
     }
 
-    static QueueStep giveUp(long from, long to, String cause) {
-        return new QueueStep(Kind.GIVE_UP, from, to, 0, 0, cause);
+    record Acknowledge(OffsetRange offsets, long token, String result) implements Ranged {
+        @Override
+        public Kind kind() {
+            return Kind.ACKNOWLEDGE;
+        }
     }
 
-    static QueueStep of(Kind kind, OffsetRange range, long token, long atMs, String text) {
-        return new QueueStep(kind, range.from(), range.to(), token, atMs, text);
+    /** Ends a lease without counting an attempt, and adds {@code suspicion} to each record's. */
+    record Release(OffsetRange offsets, long token, long readyMs, int suspicion) implements Ranged {
+        @Override
+        public Kind kind() {
+            return Kind.RELEASE;
+        }
+    }
+
+    /** Releases everything that a lease request was granted. */
+    record ReleaseCall(long call, long readyMs) implements QueueStep {
+        @Override
+        public Kind kind() {
+            return Kind.RELEASE_CALL;
+        }
+    }
+
+    record Retry(OffsetRange offsets, long token, long readyMs, String cause) implements Ranged {
+        @Override
+        public Kind kind() {
+            return Kind.RETRY;
+        }
+    }
+
+    record Extend(OffsetRange offsets, long token, long untilMs, String progress, boolean starts) implements Ranged {
+        @Override
+        public Kind kind() {
+            return Kind.EXTEND;
+        }
+    }
+
+    /** Counts the last failed attempt. */
+    record Bury(OffsetRange offsets, long token, String cause) implements Ranged {
+        @Override
+        public Kind kind() {
+            return Kind.BURY;
+        }
+    }
+
+    /** Declares records dead that no worker holds, without counting an attempt. */
+    record GiveUp(OffsetRange offsets, String cause) implements Ranged {
+        @Override
+        public Kind kind() {
+            return Kind.GIVE_UP;
+        }
+    }
+
+    /** Confirms that a dead record is in the dead-letter topic. */
+    record Copied(OffsetRange offsets, @Nullable LetterId letter) implements Ranged {
+        @Override
+        public Kind kind() {
+            return Kind.COPIED;
+        }
+    }
+
+    /** Cancels the first record of the range. */
+    record Cancel(OffsetRange offsets) implements Ranged {
+        @Override
+        public Kind kind() {
+            return Kind.CANCEL;
+        }
+    }
+
+    /** Cancels the ready and waiting records of a range. */
+    record Purge(OffsetRange offsets) implements Ranged {
+        @Override
+        public Kind kind() {
+            return Kind.PURGE;
+        }
+    }
+
+    /** Ends backoffs. */
+    record RunNow(OffsetRange offsets) implements Ranged {
+        @Override
+        public Kind kind() {
+            return Kind.RUN_NOW;
+        }
+    }
+
+    /** Deletes some of the jobs that ended before a wall time. */
+    record Sweep(long beforeMs) implements QueueStep {
+        @Override
+        public Kind kind() {
+            return Kind.SWEEP;
+        }
+    }
+
+    /** @param discarded whether an operator removed it, which cancels its job, rather than retention */
+    record RemoveLetter(LetterId letter, boolean discarded) implements Ranged {
+
+        public RemoveLetter {
+            var unused = OffsetRange.of(letter.offset());
+        }
+
+        /** The letter's offset in its own topic. */
+        @Override
+        public OffsetRange offsets() {
+            return OffsetRange.of(letter.offset());
+        }
+
+        @Override
+        public Kind kind() {
+            return Kind.REMOVE_LETTER;
+        }
+    }
+
+    /** Registers a dead letter that was written at feature level 2 for the record at {@code offset}. */
+    record AdoptLetter(LetterId letter, long offset) implements QueueStep {
+        @Override
+        public Kind kind() {
+            return Kind.ADOPT_LETTER;
+        }
+    }
+
+    record FinishAdoption() implements QueueStep {
+        @Override
+        public Kind kind() {
+            return Kind.FINISH_ADOPTION;
+        }
     }
 }

@@ -1,347 +1,217 @@
 package io.gq.partition.queue;
 
-import io.gq.core.GroupId;
 import io.gq.core.QueueId;
-import io.gq.core.store.StateStore;
-import io.gq.partition.table.PartitionTable;
-import java.io.IOException;
-import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
+import io.gq.core.queue.Attempt;
+import io.gq.core.queue.LetterId;
+import io.gq.partition.queue.Delivery.State;
+import io.gq.partition.table.Decoder;
+import io.gq.partition.table.Row;
+import io.gq.partition.table.Rows;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.Iterator;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.UUID;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The queues over a partition. Rows, in the state store and in snapshots: {@code q} queue: the {@link QueueState.Head}; {@code q} queue offset:
- * a {@link Delivery} that is not settled. Changed by the thread that applies entries; safe for use by many.
- */
-public final class QueueTable implements PartitionTable {
+/** The queues of a partition. The caller of a changing method holds the lock; reading methods take it themselves. */
+public final class QueueTable {
 
-    private static final byte LETTER = 'q';
-    private static final int HEAD_KEY_BYTES = 1 + 2 * Long.BYTES;
-    private static final int FRAME_BYTES = 512 << 10;
+    private final Object lock;
+    private final Map<QueueId, QueueState> queues = new TreeMap<>(Comparator.comparing(QueueId::value));
+    private Rows rows;
+    private Supplier<@Nullable ResultWindow> windows = () -> null;
+    private long changes;
 
-    private final GroupId group;
-    private final StateStore store;
-    private final Map<QueueId, QueueState> queues = new TreeMap<>(QueueTable::compare);
-    private final Map<QueueId, Set<Long>> saved = new HashMap<>();
-    /** Dropped; their rows go with the next checkpoint. */
-    private final Set<QueueId> dropped = new HashSet<>();
-
-    private Set<QueueId> droppedSaved = Set.of();
-
-    public QueueTable(GroupId group, StateStore store) {
-        this.group = group;
-        this.store = store;
+    /** @param rows the partition's rows, whose monitor is the lock */
+    public QueueTable(Rows rows) {
+        this.lock = rows;
+        this.rows = rows;
     }
 
-    private static int compare(QueueId one, QueueId other) {
-        return one.value().compareTo(other.value());
+    /** Replaces all queues by those in the rows, at feature level 3. */
+    public void reload(Rows stored) {
+        reset(stored, () -> null);
+        for (Row row : rows.scan(QueueKeys.HEADS, Integer.MAX_VALUE)) {
+            QueueId id = new QueueId(new Decoder(row.key(), QueueKeys.HEADS.length).uuid());
+            queues.put(id, QueueState.load(id, rows, QueueHead.decode(row.value()), null));
+        }
     }
 
-    // ---- entries
+    /** Forgets all queues, and keeps new ones in other rows. A window selects the behaviour of feature level 2. */
+    public void reset(Rows newRows, Supplier<@Nullable ResultWindow> newWindows) {
+        rows = newRows;
+        windows = newWindows;
+        queues.clear();
+        changes++;
+    }
+
+    /** Moves the queues from feature level 2 into the stored rows. */
+    public void upgrade(Rows stored) {
+        Map<QueueId, QueueState> old = new LinkedHashMap<>(queues);
+        reload(stored);
+        old.forEach((id, queue) -> create(id, queue.head.next, queue.head.timeMs, queue.head.metadataVersion)
+                .migrate(queue));
+    }
+
+    /** Adds an empty queue whose backlog starts at {@code next}. */
+    public QueueImport create(QueueId id, long next, long timeMs, long metadataVersion) {
+        QueueHead head = new QueueHead(
+                queues.values().stream()
+                        .mapToInt(queue -> queue.head.number + 1)
+                        .max()
+                        .orElse(0),
+                metadataVersion);
+        head.next = next;
+        head.timeMs = timeMs;
+        QueueState queue = QueueState.load(id, rows, head, windows.get());
+        queues.put(id, queue);
+        return new QueueImport(queue);
+    }
 
     /**
-     * Carries the steps out, as far as they fit.
-     *
-     * @param entryMs when the leader made the entry
-     * @return for each step the offsets that it did not fit, see {@link #refused}
+     * @param entryMs the leader's wall time
+     * @param startMin the lowest offset at which a queue may start
      */
-    public synchronized ByteBuffer apply(QueueCommand command, long index, long entryMs, long highWatermark) {
-        List<List<OffsetRange>> refused = new ArrayList<>();
+    public QueueResult apply(QueueCommand command, long index, long entryMs, long startMin, long highWatermark) {
+        List<List<OffsetRange>> rejected = new ArrayList<>();
+        QueueId id = command.queue();
+        QueueEntry entry = null;
         for (QueueStep step : command.steps()) {
-            QueueState queue = queues.get(command.queue());
-            if (step.kind() == QueueStep.Kind.OPEN) {
+            QueueState queue = queues.get(id);
+            List<OffsetRange> ofStep = List.of();
+            if (step instanceof QueueStep.Open open) {
                 if (queue == null) {
-                    queues.put(
-                            command.queue(),
-                            new QueueState(
-                                    command.queue(),
-                                    new QueueState.Head(
-                                            Math.min(step.from(), highWatermark),
-                                            command.timeMs(),
-                                            0,
-                                            0,
-                                            step.token())));
+                    create(
+                                    id,
+                                    Math.max(startMin, Math.min(open.start(), highWatermark)),
+                                    command.timeMs(),
+                                    open.metadataVersion())
+                            .finish();
                 }
-                refused.add(List.of());
-            } else if (step.kind() == QueueStep.Kind.DROP) {
-                if (queue != null && step.token() > queue.head().metadataVersion()) {
-                    queues.remove(command.queue());
-                    dropped.add(command.queue());
+            } else if (step instanceof QueueStep.Drop drop) {
+                if (queue != null && drop.metadataVersion() > queue.head.metadataVersion) {
+                    queues.remove(id);
+                    rows.delete(QueueKeys.head(id));
+                    rows.deleteRange(queue.keys.all, Rows.after(queue.keys.all));
+                    entry = null;
                 }
-                refused.add(List.of());
-            } else if (queue == null) {
-                refused.add(step.to() > step.from() ? List.of(new OffsetRange(step.from(), step.to())) : List.of());
+            } else if (queue != null) {
+                entry = entry == null ? new QueueEntry(queue, index, entryMs, command.timeMs(), highWatermark) : entry;
+                ofStep = entry.apply(step);
+            } else if (step instanceof QueueStep.Ranged ranged) {
+                ofStep = List.of(ranged.offsets());
+            }
+            rejected.add(ofStep);
+        }
+        if (queues.containsKey(id)) {
+            queues.get(id).save();
+        }
+        changes++;
+        return new QueueResult(index, rejected);
+    }
+
+    /** Lets queues whose backlog starts with these offsets, which hold no records, move past them. */
+    public void passed(long from, long to) {
+        changeAll(queue -> {
+            if (queue.head.next == from) {
+                queue.advanceBacklog(to);
+            }
+        });
+    }
+
+    public void trimmed(long logStart) {
+        changeAll(queue -> queue.trimmed(logStart));
+    }
+
+    /** Records that a job was cancelled before its delay ended. Needs feature level 3. */
+    public void delayedCancelled(long offset, Mark mark, long entryMs) {
+        changeAll(queue -> {
+            if (mark.isJob() && queue.delivery(offset, State.ALL) == null) {
+                queue.outcomes.end(
+                        offset,
+                        null,
+                        new Delivery(State.CANCELLED, entryMs, 0, 0, 0, mark, null),
+                        new Attempt(entryMs, "", "cancelled"));
+            }
+        });
+    }
+
+    /** Forgets the outcome of a job that a new record has replaced. */
+    public void superseded(long offset) {
+        changeAll(queue -> {
+            Delivery inBacklog = offset < queue.head.next ? null : queue.deliveries.get(offset, State.CANCELLED);
+            if (inBacklog == null) {
+                queue.outcomes.forget(offset);
             } else {
-                refused.add(queue.apply(step, index, entryMs, command.timeMs(), highWatermark));
+                // The row still keeps the record from being delivered. The first sweep after the queue has passed it
+                // deletes it.
+                queue.outcomes.keep(offset, inBacklog, inBacklog.in(State.CANCELLED, 0));
             }
+        });
+    }
+
+    /** Removes a dead letter whose record has been appended again; returns false if it was not dead. */
+    public boolean redrive(QueueId id, LetterId letter) {
+        QueueState queue = queues.get(id);
+        if (queue == null
+                || !queue.outcomes.resolve(letter, (offset, job) -> queue.transitions.move(offset, job, null))) {
+            return false;
         }
-        return encodeRefused(refused);
+        queue.save();
+        return true;
     }
 
-    private static ByteBuffer encodeRefused(List<List<OffsetRange>> refused) {
-        int ranges = refused.stream().mapToInt(List::size).sum();
-        ByteBuffer out = ByteBuffer.allocate(refused.size() * Integer.BYTES + ranges * 2 * Long.BYTES);
-        for (List<OffsetRange> step : refused) {
-            out.putInt(step.size());
-            step.forEach(range -> out.putLong(range.from()).putLong(range.to()));
+    private void changeAll(Consumer<QueueState> change) {
+        for (QueueState queue : queues.values()) {
+            change.accept(queue);
+            queue.save();
+            changes++;
         }
-        return out.flip();
     }
 
-    /** What {@link #apply} answered, step by step. */
-    static List<List<OffsetRange>> refused(ByteBuffer reply) {
-        ByteBuffer in = reply.duplicate();
-        List<List<OffsetRange>> refused = new ArrayList<>();
-        while (in.hasRemaining()) {
-            List<OffsetRange> step = new ArrayList<>();
-            for (int left = in.getInt(); left > 0; left--) {
-                step.add(new OffsetRange(in.getLong(), in.getLong()));
-            }
-            refused.add(step);
+    /** Grows with every change at feature level 2. */
+    public long changes() {
+        synchronized (lock) {
+            return changes;
         }
-        return refused;
     }
-
-    /** Nobody reads these offsets: a queue that has come to them goes on behind them. */
-    public synchronized void passed(long from, long to) {
-        queues.values().forEach(queue -> queue.passed(from, to));
-    }
-
-    public synchronized void trimmed(long logStart) {
-        queues.values().forEach(queue -> queue.trimmed(logStart));
-    }
-
-    // ---- readers
 
     /** The first offset that some queue has not settled; empty without queues. */
-    public synchronized OptionalLong firstUnsettled() {
-        return queues.values().stream().mapToLong(QueueState::firstUnsettled).min();
-    }
-
-    public synchronized Set<QueueId> ids() {
-        return Set.copyOf(queues.keySet());
-    }
-
-    /** The offsets from {@code from} on that the queue is done with; slow. */
-    public synchronized Set<Long> settledFrom(QueueId queue, long from) {
-        return look(queue, state -> {
-                    Set<Long> settled = new HashSet<>();
-                    for (long offset = from; offset < state.next(); offset++) {
-                        if (!state.open().containsKey(offset)) {
-                            settled.add(offset);
-                        }
-                    }
-                    return settled;
-                })
-                .orElse(Set.of());
-    }
-
-    /** Looks at a queue while nothing changes. The function keeps nothing of it. */
-    synchronized <T> Optional<T> look(QueueId queue, Function<QueueState, @Nullable T> function) {
-        QueueState state = queues.get(queue);
-        return state == null ? Optional.empty() : Optional.ofNullable(function.apply(state));
-    }
-
-    // ---- storage
-
-    @Override
-    public byte letter() {
-        return LETTER;
-    }
-
-    @Override
-    public synchronized void load() {
-        Rows rows = new Rows();
-        store.scan(group, new byte[] {LETTER}, (key, value) -> rows.add(key, ByteBuffer.wrap(value)));
-        rows.into(queues);
-        queues.values().forEach(queue -> {
-            var unusedChanges = queue.takeChanges();
-            var unusedHead = queue.takeHeadChange();
-        });
-    }
-
-    @Override
-    public synchronized void save(StateStore.Batch batch) {
-        saved.clear();
-        droppedSaved = Set.copyOf(dropped);
-        dropped.clear();
-        for (QueueId gone : droppedSaved) {
-            store.scan(group, key(gone, null), (key, value) -> batch.delete(key));
+    public OptionalLong firstUnsettled() {
+        synchronized (lock) {
+            return queues.values().stream()
+                    .mapToLong(QueueState::firstUnsettled)
+                    .min();
         }
-        queues.forEach((id, queue) -> {
-            if (queue.takeHeadChange()) {
-                batch.put(key(id, null), QueueRows.encode(queue.head()));
-            }
-            Set<Long> changes = queue.takeChanges();
-            for (long offset : changes) {
-                Delivery delivery = queue.row(offset);
-                if (delivery == null) {
-                    batch.delete(key(id, offset));
-                } else {
-                    batch.put(key(id, offset), QueueRows.encode(delivery));
-                }
-            }
-            saved.put(id, changes);
-        });
     }
 
-    @Override
-    public synchronized void notSaved() {
-        dropped.addAll(droppedSaved);
-        saved.forEach((id, changes) -> {
+    public Set<QueueId> ids() {
+        synchronized (lock) {
+            return Set.copyOf(queues.keySet());
+        }
+    }
+
+    /** Reads a queue between two entries. The function must be short and keep no reference to the view. */
+    public <T> Optional<T> read(QueueId id, Function<QueueView, @Nullable T> function) {
+        synchronized (lock) {
             QueueState queue = queues.get(id);
-            if (queue != null) {
-                queue.putBack(changes);
-            }
-        });
-        saved.clear();
-    }
-
-    private static byte[] key(QueueId queue, @Nullable Long offset) {
-        ByteBuffer key = ByteBuffer.allocate(HEAD_KEY_BYTES + (offset == null ? 0 : Long.BYTES))
-                .put(LETTER)
-                .putLong(queue.value().getMostSignificantBits())
-                .putLong(queue.value().getLeastSignificantBits());
-        return offset == null ? key.array() : key.putLong(offset).array();
-    }
-
-    /** Rows in any order, until they are queues. */
-    private static final class Rows {
-        private final Map<QueueId, QueueState> heads = new HashMap<>();
-        private final Map<QueueId, Map<Long, Delivery>> deliveries = new HashMap<>();
-
-        void add(byte[] key, ByteBuffer value) {
-            ByteBuffer in = ByteBuffer.wrap(key, 1, key.length - 1);
-            QueueId id = new QueueId(new UUID(in.getLong(), in.getLong()));
-            if (in.hasRemaining()) {
-                deliveries.computeIfAbsent(id, i -> new HashMap<>()).put(in.getLong(), QueueRows.delivery(value));
-            } else {
-                heads.put(id, new QueueState(id, QueueRows.head(value)));
-            }
-        }
-
-        void into(Map<QueueId, QueueState> queues) {
-            deliveries.forEach((id, all) -> {
-                QueueState queue = heads.get(id);
-                if (queue == null) {
-                    throw new IllegalArgumentException("queue " + id + ": deliveries without a head");
-                }
-                all.forEach(queue::load);
-            });
-            queues.clear();
-            queues.putAll(heads);
+            return queue == null ? Optional.empty() : Optional.ofNullable(function.apply(queue));
         }
     }
 
-    @Override
-    public synchronized Iterator<ByteBuffer> snapshot() {
-        List<ByteBuffer> frames = new ArrayList<>();
-        List<byte[]> parts = new ArrayList<>();
-        int[] bytes = new int[1];
-        queues.forEach((id, queue) -> {
-            add(key(id, null), QueueRows.encode(queue.head()), parts, bytes, frames);
-            queue.open()
-                    .forEach((offset, delivery) ->
-                            add(key(id, offset), QueueRows.encode(delivery), parts, bytes, frames));
-            queue.ended()
-                    .forEach((offset, delivery) ->
-                            add(key(id, offset), QueueRows.encode(delivery), parts, bytes, frames));
-        });
-        flush(parts, bytes, frames);
-        return frames.iterator();
-    }
-
-    private static void add(byte[] key, byte[] value, List<byte[]> parts, int[] bytes, List<ByteBuffer> frames) {
-        byte[] row = ByteBuffer.allocate(2 * Integer.BYTES + key.length + value.length)
-                .putInt(key.length)
-                .put(key)
-                .putInt(value.length)
-                .put(value)
-                .array();
-        parts.add(row);
-        bytes[0] += row.length;
-        if (bytes[0] >= FRAME_BYTES) {
-            flush(parts, bytes, frames);
+    /** Like {@link #read}, for every queue in the order of their ids. */
+    public void forEach(BiConsumer<QueueId, QueueView> visitor) {
+        synchronized (lock) {
+            queues.forEach(visitor);
         }
-    }
-
-    private static void flush(List<byte[]> parts, int[] bytes, List<ByteBuffer> frames) {
-        if (!parts.isEmpty()) {
-            ByteBuffer frame = ByteBuffer.allocate(bytes[0]);
-            parts.forEach(frame::put);
-            frames.add(frame.flip());
-            parts.clear();
-            bytes[0] = 0;
-        }
-    }
-
-    @Override
-    public Incoming receive() {
-        Rows rows = new Rows();
-        return new Incoming() {
-            @Override
-            public void add(ByteBuffer body) throws IOException {
-                try {
-                    while (body.hasRemaining()) {
-                        byte[] key = bytes(body);
-                        rows.add(key, ByteBuffer.wrap(bytes(body)));
-                    }
-                } catch (BufferUnderflowException | IllegalArgumentException | NegativeArraySizeException e) {
-                    throw new IOException("snapshot frame: no queues in " + body.limit() + " bytes: " + e, e);
-                }
-            }
-
-            @Override
-            public void adopt() {
-                replace(rows);
-            }
-        };
-    }
-
-    private static byte[] bytes(ByteBuffer in) {
-        int length = in.getInt();
-        if (length < 0 || length > in.remaining()) {
-            throw new IllegalArgumentException("length: " + length);
-        }
-        byte[] bytes = new byte[length];
-        in.get(bytes);
-        return bytes;
-    }
-
-    /** What was stored before goes with the next checkpoint. */
-    private synchronized void replace(Rows rows) {
-        Map<QueueId, Set<Long>> before = new HashMap<>();
-        queues.forEach((id, queue) -> {
-            Set<Long> stored = new HashSet<>(queue.takeChanges()); // also what is gone since the last checkpoint
-            stored.addAll(queue.open().keySet());
-            stored.addAll(queue.ended().keySet());
-            before.put(id, stored);
-        });
-        rows.into(queues);
-        before.forEach((id, offsets) -> {
-            QueueState queue = queues.get(id);
-            if (queue == null) {
-                dropped.add(id);
-            } else {
-                queue.putBack(offsets);
-            }
-        });
-    }
-
-    @Override
-    public synchronized String digest() {
-        return queues.isEmpty() ? "" : "queues=" + queues.values();
     }
 }

@@ -1,4 +1,4 @@
-/** Queues over the records of a partition: who has which record, for how long, and how often it failed. */
+/** The replicated state of a partition's queues. Deterministic: no clock, no randomness, and no reads of the log. */
 @NullMarked
 package io.gq.partition.queue;
 

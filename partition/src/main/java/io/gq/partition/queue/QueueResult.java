@@ -1,0 +1,36 @@
+package io.gq.partition.queue;
+
+import io.gq.partition.table.Decoder;
+import io.gq.partition.table.Encoder;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * The outcome of a {@link QueueCommand}.
+ *
+ * @param token the entry's index, which is the token of the leases that it granted
+ * @param rejected for each step, the offsets that it did not fit
+ */
+public record QueueResult(long token, List<List<OffsetRange>> rejected) {
+
+    /** Returns how many offsets the step with this index fitted. */
+    public long accepted(int index, QueueStep.Ranged step) {
+        long accepted = step.offsets().size();
+        for (OffsetRange range : rejected.get(index)) {
+            accepted -= range.size();
+        }
+        return accepted;
+    }
+
+    public ByteBuffer encode() {
+        return ByteBuffer.wrap(new Encoder()
+                .i64(token)
+                .list(rejected, (ranges, out) -> out.list(ranges, OffsetRange::encode))
+                .toArray());
+    }
+
+    public static QueueResult decode(ByteBuffer reply) {
+        Decoder in = new Decoder(reply.duplicate());
+        return new QueueResult(in.i64(), in.list(step -> step.list(OffsetRange::decode)));
+    }
+}

@@ -1,0 +1,51 @@
+package io.gq.partition.queue;
+
+import io.gq.partition.table.Decoder;
+import io.gq.partition.table.Encoder;
+import io.gq.partition.table.Row;
+import io.gq.partition.table.Rows;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The records that can be leased now, by {@link Route}, priority and offset. */
+record ReadyIndex(Rows rows, QueueKeys keys, QueueHead head) {
+
+    void add(byte[] slot) {
+        rows.insert(QueueKeys.join(keys.ready, slot), QueueKeys.PRESENT);
+        count(slot, 1);
+    }
+
+    void remove(byte[] slot) {
+        rows.delete(QueueKeys.join(keys.ready, slot));
+        count(slot, -1);
+    }
+
+    boolean contains(byte[] slot) {
+        return rows.get(QueueKeys.join(keys.ready, slot)) != null;
+    }
+
+    private void count(byte[] slot, int change) {
+        head.readyByPriority[Route.priority(slot)] += change;
+        head.selective += Route.isSelective(slot) ? change : 0;
+    }
+
+    void forEachHead(Consumer<Route.Head> visitor) {
+        if (head.topPriority() >= 0) {
+            Route.forEachHead(
+                    rows,
+                    keys.ready,
+                    key -> visitor.accept(headAt(Route.decode(new Decoder(key, keys.ready.length)), key)));
+        }
+    }
+
+    Route.@Nullable Head first(Route route) {
+        Row row = head.topPriority() < 0
+                ? null
+                : rows.first(route.encode(new Encoder(keys.ready)).toArray());
+        return row == null ? null : headAt(route, row.key());
+    }
+
+    private static Route.Head headAt(Route route, byte[] key) {
+        return new Route.Head(route, Route.priority(key), Decoder.lastI64(key));
+    }
+}

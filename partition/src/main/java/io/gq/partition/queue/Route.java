@@ -1,0 +1,72 @@
+package io.gq.partition.queue;
+
+import io.gq.core.record.BrokerHeaders;
+import io.gq.partition.table.Decoder;
+import io.gq.partition.table.Encoder;
+import io.gq.partition.table.Row;
+import io.gq.partition.table.Rows;
+import java.util.Arrays;
+import java.util.function.Consumer;
+
+/**
+ * What decides which workers may receive a record. The ready index is grouped by route, so a worker never reads past records that it cannot
+ * take. A record's <i>slot</i> in that index is: suspect u8, tags, type, inverted priority u8, offset i64.
+ */
+public record Route(boolean suspect, String tags, String type) {
+
+    /** The bytes of a slot that follow its route. */
+    static final int RANK_BYTES = 1 + Long.BYTES;
+
+    /** The slot length of a record without tags and type. */
+    private static final int PLAIN_SLOT_BYTES = 1 + 2 * Short.BYTES + RANK_BYTES;
+
+    /** The next record of a route. The smallest is delivered first. */
+    public record Head(Route route, int priority, long offset) implements Comparable<Head> {
+
+        @Override
+        public int compareTo(Head other) {
+            return priority != other.priority
+                    ? Integer.compare(other.priority, priority)
+                    : Long.compare(offset, other.offset);
+        }
+    }
+
+    Encoder encode(Encoder out) {
+        return out.flag(suspect).text(tags).text(type);
+    }
+
+    static Route decode(Decoder in) {
+        return new Route(in.flag(), in.text(), in.text());
+    }
+
+    static byte[] slot(long offset, Delivery delivery) {
+        Mark mark = delivery.mark();
+        return new Route(delivery.isSuspect(), mark.tags(), mark.type())
+                .encode(new Encoder())
+                .u8(BrokerHeaders.PRIORITY_MAX - mark.priority())
+                .i64(offset)
+                .toArray();
+    }
+
+    /** @param key ends with a slot */
+    static int priority(byte[] key) {
+        return BrokerHeaders.PRIORITY_MAX - key[key.length - RANK_BYTES];
+    }
+
+    /** Returns the prefix that a key, which ends with a slot, shares with the others of its route. */
+    static byte[] prefix(byte[] key) {
+        return Arrays.copyOf(key, key.length - RANK_BYTES);
+    }
+
+    static boolean isSelective(byte[] slot) {
+        return slot[0] != 0 || slot.length > PLAIN_SLOT_BYTES;
+    }
+
+    /** Visits the first key of each route in an index, with one seek per route. */
+    static void forEachHead(Rows rows, byte[] index, Consumer<byte[]> visitor) {
+        byte[] end = Rows.after(index);
+        for (Row row = rows.first(index, end); row != null; row = rows.first(Rows.after(prefix(row.key())), end)) {
+            visitor.accept(row.key());
+        }
+    }
+}

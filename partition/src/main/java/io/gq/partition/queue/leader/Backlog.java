@@ -1,0 +1,153 @@
+package io.gq.partition.queue.leader;
+
+import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
+import io.gq.core.record.Record;
+import io.gq.core.record.RecordBatch;
+import io.gq.core.record.RecordBatches;
+import io.gq.partition.content.KnownIds;
+import io.gq.partition.level2.QueueCommands;
+import io.gq.partition.queue.Delivery;
+import io.gq.partition.queue.KeyLimits;
+import io.gq.partition.queue.Mark;
+import io.gq.partition.queue.OffsetRange;
+import io.gq.partition.queue.QueueStep;
+import io.gq.partition.table.Encoder;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the records that a queue has not reached yet, and moves the queue past offsets that it does not deliver. */
+final class Backlog {
+
+    private static final int READ_BYTES = 256 << 10;
+
+    /** Leaves part of the entry for leases and settlements. */
+    private static final int MARKS_BYTES_MAX = EntryDraft.BYTES_MAX - (48 << 10);
+
+    /** How much larger a mark can be at level 2. */
+    private static final int LEVEL_2_EXTRA_BYTES = 3;
+
+    private static final int REINDEX_MAX = 4_000;
+
+    private final EntryDraft draft;
+    private final QueueContext queue;
+    private final KnownIds ids;
+
+    /** Consecutive deliverable records, and the batches that hold them. */
+    record Run(long from, long to, ByteBuffer batches) {}
+
+    Backlog(EntryDraft draft) {
+        this.draft = draft;
+        this.queue = draft.queue;
+        this.ids = queue.machine().contents();
+    }
+
+    /** Skips what is not delivered, and returns up to {@code max} records from the start of the backlog; null if there are none now. */
+    @Nullable
+    Run peek(long max, int bytesMax) {
+        while (max > 0 && draft.hasCapacity()) {
+            long from = draft.view().head().next();
+            if (from >= draft.highWatermark) {
+                return null;
+            }
+            long delivered = Math.max(queue.machine().logStartOffset(), ids.nextDelivered(queue.id(), from));
+            ByteBuffer batches = delivered > from ? null : draft.log.from(from, Math.min(bytesMax, READ_BYTES));
+            if (batches == null) {
+                draft.add(QueueStep.Enter.skip(from, Math.min(delivered, draft.highWatermark)));
+            } else if (!batches.hasRemaining()) {
+                return null;
+            } else if (!BatchCache.hasRecords(BatchCache.header(batches))) {
+                draft.add(QueueStep.Enter.skip(from, BatchCache.header(batches).nextOffset()));
+            } else {
+                return run(
+                        from,
+                        Math.min(from + Math.min(max, draft.highWatermark - from), ids.nextSkipped(from + 1)),
+                        batches,
+                        bytesMax);
+            }
+        }
+        return null;
+    }
+
+    private static Run run(long from, long limit, ByteBuffer batches, int bytesMax) {
+        int bytes = 0;
+        long to = from;
+        for (RecordBatch batch : RecordBatches.in(batches)) {
+            if (to >= limit || !BatchCache.hasRecords(batch) || (bytes > 0 && bytes + batch.sizeInBytes() > bytesMax)) {
+                break;
+            }
+            bytes += batch.sizeInBytes();
+            to = Math.min(limit, batch.nextOffset());
+        }
+        return new Run(from, to, batches.limit(batches.position() + bytes));
+    }
+
+    /**
+     * Indexes as many records as the entry takes; returns whether the queue advanced.
+     *
+     * @param demanded whether a worker is waiting for them
+     */
+    boolean enter(boolean demanded) {
+        long start = draft.view().head().next();
+        long capacity = queue.backlogCapacity(draft.view(), demanded);
+        while (draft.bytes() < MARKS_BYTES_MAX) {
+            Run run = peek(capacity, READ_BYTES);
+            if (run == null) {
+                break;
+            }
+            List<Mark> marks = new ArrayList<>();
+            Encoder size = new Encoder();
+            for (long offset = run.from();
+                    offset < run.to()
+                            && draft.bytes() + size.size() + (queue.level3() ? 0 : LEVEL_2_EXTRA_BYTES * marks.size())
+                                    < MARKS_BYTES_MAX;
+                    offset++) {
+                Mark mark = mark(offset);
+                marks.add(mark);
+                mark.encode(size);
+            }
+            draft.add(new QueueStep.Enter(
+                    new OffsetRange(run.from(), run.from() + marks.size()),
+                    marks,
+                    queue.level3() ? KeyLimits.NONE : draft.layout.keys()));
+            capacity -= marks.size();
+            if (draft.bytes() >= MARKS_BYTES_MAX || run.to() >= draft.highWatermark) {
+                return true;
+            }
+        }
+        return draft.view().head().next() > start;
+    }
+
+    /** Gives open records the marks of the current layout, as many as the entry takes. */
+    void reindex(OffsetRange outdated) {
+        NavigableMap<Long, Delivery> open =
+                draft.view().deliveries(Delivery.State.OPEN, outdated.from(), outdated.to(), REINDEX_MAX);
+        long to = open.size() < REINDEX_MAX ? outdated.to() : open.lastKey() + 1;
+        List<QueueStep.Marked> marks = new ArrayList<>();
+        Encoder size = new Encoder();
+        for (long offset : open.keySet()) {
+            if (!marks.isEmpty() && (draft.bytes() + size.size() >= MARKS_BYTES_MAX || !draft.hasCapacity())) {
+                to = offset;
+                break;
+            }
+            Mark mark = draft.layout.indexed() ? mark(offset) : Mark.NONE;
+            marks.add(new QueueStep.Marked(offset, mark));
+            mark.encode(size.i64(offset));
+        }
+        draft.add(new QueueStep.Reindex(new OffsetRange(outdated.from(), to), draft.layout, marks));
+    }
+
+    private Mark mark(long offset) {
+        if (draft.log.batch(offset) == null) {
+            throw new BrokerException(ErrorCode.NOT_READY, "The record at offset " + offset + " cannot be read yet.");
+        }
+        Record record = draft.log.record(offset);
+        Mark mark = record == null ? Mark.NONE : Mark.of(record, draft.layout);
+        return queue.level3()
+                ? mark
+                : QueueCommands.mark(mark.key(), mark.priority(), draft.layout.keys(), mark.tags());
+    }
+}

@@ -1,0 +1,335 @@
+package io.gq.partition.queue.leader;
+
+import io.gq.core.BrokerException;
+import io.gq.core.QueueId;
+import io.gq.core.queue.LeaseRequest;
+import io.gq.core.queue.Leased;
+import io.gq.core.queue.QueueDepth;
+import io.gq.core.queue.QueuePolicy;
+import io.gq.core.queue.Settlement;
+import io.gq.core.record.RecordBatch;
+import io.gq.core.replication.ReplicatedGroup;
+import io.gq.partition.PartitionStateMachine;
+import io.gq.partition.append.PartitionAppender;
+import io.gq.partition.queue.Delivery;
+import io.gq.partition.queue.OffsetRange;
+import io.gq.partition.queue.QueueHead;
+import io.gq.partition.queue.QueueResult;
+import io.gq.partition.queue.QueueStep;
+import io.gq.partition.queue.QueueView;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/** Serves one queue in a partition that this replica leads. Created anew for each term. Thread-safe. */
+public final class QueueLeader {
+
+    /** Leases are kept on the heap, so workers wait while the partition has leased this many records. */
+    private static final int LEASED_MAX = 100_000;
+
+    private static final long AGE_CHECK_MS = 1_000;
+
+    private final QueueId id;
+    private final int partition;
+    private final PartitionStateMachine machine;
+    private final Outside outside;
+    private final long startMs;
+    private final long startNs;
+    private final EntryPipeline pipeline;
+    private final LetterLedger letters;
+    private final DeliveryStats stats = new DeliveryStats();
+    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+    private final AtomicInteger woken = new AtomicInteger();
+    private final AtomicBoolean maintaining = new AtomicBoolean();
+    private final Runnable unwatch;
+
+    private volatile QueuePolicy policy;
+    private volatile int partitions;
+    private volatile Throttle throttle;
+    private volatile QueueEvents events = QueueEvents.NONE;
+    private volatile long agesCheckedMs;
+    private volatile @Nullable Oldest oldest;
+
+    /** The first record that is not settled. */
+    private record Oldest(long offset, long timestampMs) {}
+
+    /**
+     * Clocks, randomness and threads.
+     *
+     * @param clock stamps entries
+     * @param nanoTime drives the log time, on which leases and backoffs run
+     * @param reads may wait for the disk
+     * @param agreedMs the wall time by which ages are counted; empty while the brokers' clocks disagree
+     */
+    public record Outside(
+            InstantSource clock,
+            LongSupplier nanoTime,
+            RandomGenerator random,
+            Executor reads,
+            Supplier<OptionalLong> agreedMs) {}
+
+    public QueueLeader(
+            QueueId id,
+            int partition,
+            int partitions,
+            PartitionStateMachine machine,
+            ReplicatedGroup group,
+            PartitionAppender appender,
+            QueuePolicy policy,
+            Outside outside) {
+        this.id = id;
+        this.partition = partition;
+        this.partitions = partitions;
+        this.machine = machine;
+        this.policy = policy;
+        this.outside = outside;
+        this.throttle = new FixedShare(policy.limits(), partition, partitions);
+        this.startMs = machine.queues().read(id, queue -> queue.head().timeMs()).orElse(0L);
+        this.startNs = outside.nanoTime().getAsLong();
+        this.pipeline = new EntryPipeline(group, outside, this::newDraft, this::applied, this::wake);
+        this.letters = new LetterLedger(this::context, pipeline, appender);
+        this.unwatch = machine.onHighWatermark(offset -> {
+            if (!listeners.isEmpty()) {
+                outside.reads().execute(this::wake);
+            }
+        });
+    }
+
+    /** Applies a changed policy. If it changes the order of records, delivery pauses until they are reindexed. */
+    public void policy(QueuePolicy changed, int partitionCount) {
+        if (throttle instanceof FixedShare
+                && (!changed.limits().equals(policy.limits()) || partitionCount != partitions)) {
+            throttle = new FixedShare(changed.limits(), partition, partitionCount);
+        }
+        partitions = partitionCount;
+        policy = changed;
+    }
+
+    public void events(QueueEvents listener) {
+        events = listener;
+    }
+
+    /** Replaces this partition's fixed share of the queue's limits. */
+    public void throttle(Throttle shared) {
+        throttle = shared;
+    }
+
+    public boolean opened() {
+        return machine.queues().read(id, queue -> true).isPresent();
+    }
+
+    /** See {@link QueueStep.Open}. */
+    public CompletableFuture<Void> open(long start, long metadataVersion) {
+        return pipeline.submit(draft -> {
+            draft.add(new QueueStep.Open(start, metadataVersion));
+            if (draft.queue.level3()) {
+                draft.add(new QueueStep.Configure(draft.layout));
+            }
+            return result -> null;
+        });
+    }
+
+    /** See {@link QueueStep.Drop}. */
+    public CompletableFuture<Void> drop(long metadataVersion) {
+        return pipeline.submit(List.of(new QueueStep.Drop(metadataVersion))).thenAccept(fitted -> {});
+    }
+
+    /** Leases records to a worker; responds with none if nothing is available for it now. */
+    public CompletableFuture<List<Leased>> lease(LeaseRequest request) {
+        return available() ? pipeline.submit(LeaseTask.of(request)) : CompletableFuture.completedFuture(List.of());
+    }
+
+    /** Responds, for each settlement, with the offsets that it did not fit, usually because their lease had ended. */
+    public CompletableFuture<List<List<OffsetRange>>> settle(List<Settlement> settlements) {
+        List<CompletableFuture<List<SettleTask.Rejected>>> parts =
+                SettleTask.of(settlements).stream().map(pipeline::submit).toList();
+        return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new)).thenApply(done -> {
+            List<List<OffsetRange>> rejected = new ArrayList<>();
+            settlements.forEach(settlement -> rejected.add(new ArrayList<>()));
+            parts.forEach(part -> part.join()
+                    .forEach(range -> rejected.get(range.settlement()).add(range.offsets())));
+            return rejected;
+        });
+    }
+
+    /** Removes the ready and waiting records that were written before the call, and responds with their number. Needs feature level 3. */
+    public CompletableFuture<Long> purge() {
+        return Purge.start(pipeline, machine.highWatermark());
+    }
+
+    public JobLookup jobs() {
+        return new JobLookup(context(), logTimeMs(), outside.clock().millis());
+    }
+
+    public LetterLedger letters() {
+        return letters;
+    }
+
+    /** Whether some worker could lease something now. */
+    public boolean available() {
+        QueueContext context = context();
+        long nowMs = logTimeMs();
+        return context.read(queue -> (queue.head().topPriority() >= 0
+                                || queue.nextDueMs() <= nowMs
+                                || context.hasBacklog(queue, true))
+                        && permits(context, queue, nowMs) > 0)
+                .orElse(false);
+    }
+
+    /** The highest priority among the indexed records that can be leased now; -1 if there are none. */
+    public int topPriority() {
+        return machine.queues().read(id, queue -> queue.head().topPriority()).orElse(-1);
+    }
+
+    /**
+     * Registers a quick listener for when more may be available. Listeners are notified one at a time; one that stops waiting calls
+     * {@link #wake} to pass its turn on.
+     *
+     * @return removes the listener
+     */
+    public Runnable onAvailable(Runnable listener) {
+        listeners.add(listener);
+        return () -> listeners.remove(listener);
+    }
+
+    /** Notifies one listener if something is available, or all of them if it is not for every worker. */
+    public void wake() {
+        Runnable[] waiting = listeners.toArray(Runnable[]::new);
+        if (waiting.length == 0 || !available()) {
+            return;
+        }
+        if (machine.queues().read(id, queue -> queue.head().isSelective()).orElse(false)) {
+            listeners.forEach(Runnable::run);
+        } else {
+            waiting[Math.floorMod(woken.getAndIncrement(), waiting.length)].run();
+        }
+    }
+
+    /** Starts maintenance that is due. To be called about every 100 ms. */
+    public void tick() {
+        maintain(false);
+        if (!listeners.isEmpty() && available()) {
+            listeners.forEach(Runnable::run);
+        }
+    }
+
+    private void maintain(boolean continues) {
+        QueueContext context = context();
+        long nowMs = logTimeMs();
+        boolean ages = nowMs - agesCheckedMs >= AGE_CHECK_MS;
+        if (!context.read(queue -> continues || ages || MaintenanceTask.isDue(context, queue, nowMs))
+                        .orElse(false)
+                || !maintaining.compareAndSet(false, true)) {
+            return;
+        }
+        if (ages) {
+            agesCheckedMs = nowMs;
+            outside.reads().execute(this::refreshOldest);
+        }
+        var unused = pipeline.submit(new MaintenanceTask(ages || continues)).whenComplete((more, failure) -> {
+            maintaining.set(false);
+            if (failure == null && more) {
+                maintain(true);
+            }
+        });
+    }
+
+    /** All zero if the queue is not open. */
+    public QueueDepth depth() {
+        Oldest first = oldest;
+        Duration age = Duration.ofMillis(
+                first == null ? 0 : Math.max(0, outside.clock().millis() - first.timestampMs()));
+        return machine.queues()
+                .read(id, queue -> {
+                    QueueHead head = queue.head();
+                    long cancelled = head.count(Delivery.State.CANCELLED);
+                    long backlog = machine.appliedOffset()
+                            - head.next()
+                            - machine.contents().skippedFrom(head.next());
+                    long dying = head.count(Delivery.State.DEAD);
+                    long letterCount = machine.upgraded() && !head.adopting() ? head.letters() : head.buried();
+                    return new QueueDepth(
+                            partition,
+                            head.count(Delivery.State.READY) + backlog,
+                            queue.leasedRecords(),
+                            head.count(Delivery.State.WAITING),
+                            machine.delays().records(),
+                            dying,
+                            dying + letterCount,
+                            cancelled,
+                            head.acknowledged(),
+                            head.buried(),
+                            age);
+                })
+                .orElse(new QueueDepth(partition, 0, 0, 0, 0, 0, 0, 0, 0, 0, Duration.ZERO));
+    }
+
+    public Map<String, Long> leasedByWorker() {
+        return machine.queues().read(id, LeaseExpiry::heldByWorker).orElse(Map.of());
+    }
+
+    /** Updates the age that {@link #depth} reports. May read the disk. */
+    public void refreshOldest() {
+        try {
+            long offset = machine.queues()
+                    .read(id, queue -> machine.contents().nextDelivered(id, queue.firstUnsettled()))
+                    .orElse(Long.MAX_VALUE);
+            Oldest known = oldest;
+            if (known == null || known.offset() != offset) {
+                ByteBuffer bytes = offset < machine.highWatermark() ? new BatchCache(machine).batch(offset) : null;
+                RecordBatch batch = bytes == null ? null : BatchCache.header(bytes);
+                oldest = batch == null
+                        ? null
+                        : new Oldest(offset, batch.delayed() ? batch.baseTimestamp() : batch.maxTimestamp());
+            }
+        } catch (BrokerException e) {
+            oldest = null; // trimmed or closed meanwhile
+        }
+    }
+
+    /** Stops proposing, because this replica no longer leads. */
+    public void close() {
+        unwatch.run();
+        pipeline.close();
+        listeners.forEach(Runnable::run);
+    }
+
+    private QueueContext context() {
+        return new QueueContext(id, partition, partitions, machine, policy, machine.level3());
+    }
+
+    private long logTimeMs() {
+        return startMs + (outside.nanoTime().getAsLong() - startNs) / 1_000_000;
+    }
+
+    private long permits(QueueContext context, QueueView queue, long nowMs) {
+        if (context.policy().paused() || context.isRestructuring(queue)) {
+            return 0;
+        }
+        return Math.min(LEASED_MAX - queue.leasedRecords(), throttle.permits(nowMs, queue.leasedRecords()));
+    }
+
+    private EntryDraft newDraft() {
+        QueueContext context = context();
+        long nowMs = logTimeMs();
+        long permits = context.read(queue -> permits(context, queue, nowMs)).orElse(0L);
+        return new EntryDraft(context, nowMs, outside.agreedMs().get(), outside.random(), permits);
+    }
+
+    private void applied(EntryDraft draft, QueueResult result) {
+        throttle.dispatched(draft.nowMs, stats.report(draft.steps(), result, draft.nowMs, events));
+    }
+}
