@@ -151,6 +151,7 @@ final class AppliedState {
         if (!tables.delays().isCurrent(changes) || !tables.delays().apply(changes, logStart)) {
             return Outcome.rejected(ErrorCode.NOT_READY, "The delayed records have changed; try again.");
         }
+        changes.cancelledJobs().forEach(job -> tables.queues().delayedCancelled(job.id(), job.mark(), lastTimestampMs));
         return Outcome.DONE;
     }
 

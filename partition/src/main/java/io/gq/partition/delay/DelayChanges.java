@@ -1,5 +1,6 @@
 package io.gq.partition.delay;
 
+import io.gq.partition.queue.Mark;
 import io.gq.partition.table.Decoder;
 import io.gq.partition.table.Encoder;
 import java.util.List;
@@ -12,6 +13,7 @@ import java.util.List;
  * @param consumed batches whose records, or the first of them, are now in {@code put} or delivered
  * @param put new, rescheduled and relocated entries
  * @param removed the ids of delivered and cancelled entries
+ * @param cancelledJobs the jobs among the cancelled entries
  * @param received the sequence numbers of the firings from partition 0 that the entry appends
  * @param confirmedBelow partition 0 will not retry firings with a lower sequence number
  */
@@ -20,7 +22,7 @@ public record DelayChanges(
         List<Consumed> consumed,
         List<DelayEntry> put,
         List<Long> removed,
-
+        List<CancelledJob> cancelledJobs,
         List<Long> received,
         long confirmedBelow) {
 
@@ -28,12 +30,13 @@ public record DelayChanges(
 
     /** Changes only the version. Once it is applied, every earlier proposal has been applied or never will be. */
     public static final DelayChanges BARRIER =
-            new DelayChanges(ANY_VERSION, List.of(), List.of(), List.of(), List.of(), 0);
+            new DelayChanges(ANY_VERSION, List.of(), List.of(), List.of(), List.of(), List.of(), 0);
 
     public DelayChanges {
         consumed = List.copyOf(consumed);
         put = List.copyOf(put);
         removed = List.copyOf(removed);
+        cancelledJobs = List.copyOf(cancelledJobs);
         received = List.copyOf(received);
     }
 
@@ -49,6 +52,9 @@ public record DelayChanges(
         }
     }
 
+    /** A cancelled job, and what queues record about it. */
+    public record CancelledJob(long id, Mark mark) {}
+
     /** Replaces {@link DelayEntry#UNASSIGNED} with the offset at which the container is appended. */
     public DelayChanges assigned(long offset) {
         return new DelayChanges(
@@ -56,6 +62,7 @@ public record DelayChanges(
                 consumed,
                 put.stream().map(entry -> entry.assigned(offset)).toList(),
                 removed,
+                cancelledJobs,
                 received,
                 confirmedBelow);
     }
@@ -72,6 +79,7 @@ public record DelayChanges(
                                 .flag(one.uniform()))
                 .list(put, DelayEntry::encode)
                 .list(removed, (id, to) -> to.i64(id))
+                .list(cancelledJobs, (job, to) -> job.mark().encode(to.i64(job.id())))
                 .list(received, (sequence, to) -> to.i64(sequence))
                 .i64(confirmedBelow);
     }
@@ -83,6 +91,7 @@ public record DelayChanges(
                         new DelayedBatch(one.i64(), one.i64(), one.i32()), one.i64(), one.i32(), one.flag())),
                 in.list(DelayEntry::decode),
                 in.list(Decoder::i64),
+                in.list(one -> new CancelledJob(one.i64(), Mark.decode(one))),
                 in.list(Decoder::i64),
                 in.i64());
     }

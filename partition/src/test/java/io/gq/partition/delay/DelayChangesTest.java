@@ -29,6 +29,7 @@ class DelayChangesTest {
                 List.of(new DelayChanges.Consumed(new DelayedBatch(2, 3, 4), 5, 2, true)),
                 List.of(plain, named),
                 List.of(12L),
+                List.of(),
                 List.of(13L),
                 14);
         byte[] golden = HexFormat.of().parseHex("""
@@ -38,6 +39,7 @@ class DelayChangesTest {
                          0000000000000001 0000000000000002 00000003 00 07 0000000000000004 00000005 00000006
                          0001 6e 00000007 0000000000000008 0000000000000009 000000000000000a 000000000000000b
                 00000001 000000000000000c
+                00000000
                 00000001 000000000000000d
                 000000000000000e
                 """.replaceAll("\\s", ""));

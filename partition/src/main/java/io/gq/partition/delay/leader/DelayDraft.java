@@ -11,6 +11,7 @@ import io.gq.partition.content.KnownIds;
 import io.gq.partition.content.RecordIds;
 import io.gq.partition.delay.DelayChanges;
 import io.gq.partition.delay.DelayEntry;
+import io.gq.partition.queue.Mark;
 import io.gq.partition.table.Encoder;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -35,6 +36,7 @@ final class DelayDraft {
     private final List<DelayChanges.Consumed> consumed = new ArrayList<>();
     private final List<DelayEntry> put = new ArrayList<>();
     private final List<Long> removed = new ArrayList<>();
+    private final List<DelayChanges.CancelledJob> cancelledJobs = new ArrayList<>();
     private final List<Long> received = new ArrayList<>();
     private final List<ByteBuffer> copies = new ArrayList<>();
     private final List<RecordIds.Id> ids = new ArrayList<>();
@@ -110,7 +112,15 @@ final class DelayDraft {
     }
 
     void cancel(Delayed delayed) {
-        remove(delayed.record().offset());
+        Record record = delayed.record();
+        remove(record.offset());
+        if (delayed.repeat().isEmpty() && !identities(0, record).isEmpty()) {
+            Mark mark = Mark.ofJob(record);
+            cancelledJobs.add(new DelayChanges.CancelledJob(record.offset(), mark));
+            Encoder encoded = new Encoder().i64(record.offset());
+            mark.encode(encoded);
+            commandBytes += encoded.size();
+        }
     }
 
     /** Delivers a delayed record. A job's identity moves with it, unless another record has taken that over. */
@@ -164,7 +174,7 @@ final class DelayDraft {
     }
 
     DelayChanges changes() {
-        return new DelayChanges(version, consumed, put, removed, received, confirmedBelow);
+        return new DelayChanges(version, consumed, put, removed, cancelledJobs, received, confirmedBelow);
     }
 
     List<RecordIds.Id> ids() {
