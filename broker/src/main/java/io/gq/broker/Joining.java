@@ -140,6 +140,7 @@ final class Joining {
                 joined.mesh(),
                 services.controller(),
                 joined.replicas(),
+                services.queuePeer(),
                 state.images(),
                 directory::raiseFeatureLevel));
         state.images().onImage(image -> directory.raiseFeatureLevel(image.featureLevel()));

@@ -9,15 +9,16 @@ import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.config.ControllerAddress;
 import io.gq.broker.groups.ShardedGroupService;
 import io.gq.broker.host.ControllerHost;
+import io.gq.broker.letters.ClusterLetterTopic;
 import io.gq.broker.metadata.BrokerVersions;
 import io.gq.broker.metrics.GroupMeters;
 import io.gq.broker.metrics.PartitionMeters;
-import io.gq.broker.metrics.QueueMeters;
 import io.gq.broker.peer.ControllerClient;
 import io.gq.broker.peer.Mesh;
 import io.gq.broker.peer.PeerClients;
+import io.gq.broker.peer.QueuePeer;
+import io.gq.broker.peer.QueuePeerClient;
 import io.gq.broker.peer.ReplicaClient;
-import io.gq.broker.queues.LeaderQueueService;
 import io.gq.broker.security.Authorizer;
 import io.gq.broker.security.AuthorizingServices;
 import io.gq.broker.service.ControllerTopicService;
@@ -42,11 +43,10 @@ import io.gq.core.service.GroupService;
 import io.gq.core.service.ProcessBudgets;
 import io.gq.core.service.ProduceService;
 import io.gq.core.service.ProducerIdService;
-import io.gq.core.service.QueueService;
 import io.gq.core.service.ScheduleService;
 import io.gq.core.service.Services;
 import io.gq.core.service.TopicService;
-import io.gq.partition.queue.PartitionQueue;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -71,6 +71,7 @@ final class NodeServices {
     private final ReplicaClient replicas;
     private final MetadataChanges changes;
     private final Services services;
+    private final QueuePeer queuePeer;
 
     /** @param stopping whether this node is in a graceful stop */
     NodeServices(
@@ -109,6 +110,9 @@ final class NodeServices {
                 runtime.scheduler(),
                 config.cluster().requestTimeout());
         TopicService topics = topics();
+        GroupService groups = groups();
+        NodeQueues queues = queues(clients, topics);
+        queuePeer = queues.peer(groups);
         Function<TopicId, Optional<String>> names =
                 id -> state.images().image().topic(id).map(TopicImage::name);
         services = AuthorizingServices.of(
@@ -120,8 +124,8 @@ final class NodeServices {
                         topics,
                         cluster(),
                         producerIds(),
-                        groups(),
-                        queues(AuthorizingServices.topics(authorizer, names, topics)),
+                        groups,
+                        queues.service(AuthorizingServices.topics(authorizer, names, topics)),
                         schedules(),
                         budgets()));
     }
@@ -139,6 +143,10 @@ final class NodeServices {
     /** Asks replicas on other nodes. */
     ReplicaClient replicas() {
         return replicas;
+    }
+
+    QueuePeer queuePeer() {
+        return queuePeer;
     }
 
     Operators operators() {
@@ -239,29 +247,15 @@ final class NodeServices {
         return groups;
     }
 
-    private QueueService queues(TopicService topics) {
-        LeaderQueueService queues = new LeaderQueueService(new LeaderQueueService.Environment(
-                state.images(),
-                state.hosted(),
-                state.leaders(),
-                proposals,
-                changes,
-                topics,
-                (leader, group, batch) ->
-                        replicas.append(leader, group, batch, config.cluster().requestTimeout()),
-                runtime.scheduler(),
-                new PartitionQueue.Outside(
-                        state.clock(),
-                        runtime.nanoClock(),
-                        runtime.random(),
-                        runtime.threads().reads(),
-                        state.member()::steadyMs),
-                runtime.startedNs(),
-                new QueueMeters(runtime.metrics())));
-        QueueMeters.register(runtime.metrics(), queues::depths);
-        QueueMeters.registerAges(runtime.metrics(), queues::agesMs);
-        queues.start();
-        return queues;
+    private NodeQueues queues(PeerClients clients, TopicService topics) {
+        Duration timeout = config.cluster().requestTimeout();
+        QueuePeerClient peers = new QueuePeerClient(storage::clusterId, clients, timeout);
+        return new NodeQueues(
+                runtime,
+                state,
+                new ClusterLetterTopic.Cluster(
+                        state.images(), state.leaders(), peers, proposals, changes, topics, timeout),
+                new DiskRoom(runtime.node(), storage.guard()::refusal, state.peers()));
     }
 
     private ScheduleService schedules() {

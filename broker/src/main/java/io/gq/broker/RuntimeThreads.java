@@ -22,6 +22,8 @@ final class RuntimeThreads implements AutoCloseable {
     private static final long CLOSE_WAIT_S = 5;
     private static final int RAFT_IO_THREADS_MAX = 8;
     private static final int DELETING = 32;
+    /** Also bounds the memory of dead-letter work, since each thread holds one page of letters. */
+    private static final int LETTER_THREADS = 4;
 
     private final ScheduledThreadPoolExecutor timer;
     private final ScheduledThreadPoolExecutor mesh;
@@ -31,6 +33,8 @@ final class RuntimeThreads implements AutoCloseable {
     private final ExecutorService deleting;
     private final ExecutorService reads;
     private final ExecutorService calls;
+    private final ExecutorService letters;
+    private final ExecutorService letterScans;
     private final ExecutorService candidates;
     private final ExecutorService disk;
     private final ExecutorService serving;
@@ -50,6 +54,8 @@ final class RuntimeThreads implements AutoCloseable {
         hosting = Executors.newFixedThreadPool(Math.max(4, 2 * cores), named("gq-hosting"));
         deleting = idling(DELETING, named("gq-deleting"));
         reads = Executors.newFixedThreadPool(Math.max(4, 2 * cores), named("gq-reads"));
+        letters = idling(LETTER_THREADS, named("gq-letters"));
+        letterScans = idling(LETTER_THREADS, named("gq-letter-scans"));
         disk = Executors.newFixedThreadPool(diskThreads, named("gq-disk"));
         scrubbing = Executors.newSingleThreadExecutor(patient("gq-scrub"));
         serving = Executors.newFixedThreadPool(callThreads, named("gq-serving"));
@@ -137,6 +143,16 @@ final class RuntimeThreads implements AutoCloseable {
         return reads;
     }
 
+    /** Copies and expires dead letters; a task waits for disks and other brokers. */
+    ExecutorService letters() {
+        return letters;
+    }
+
+    /** Lists, redrives and discards dead letters, without queueing behind {@link #letters}. */
+    ExecutorService letterScans() {
+        return letterScans;
+    }
+
     /** Calls between brokers and other short work that may wait; grows with need. */
     ExecutorService calls() {
         return calls;
@@ -197,6 +213,9 @@ final class RuntimeThreads implements AutoCloseable {
     @Override
     public void close() {
         raftIo.close();
+        // Dead-letter work can be repeated, so the stop does not wait for the brokers that it has called.
+        letters.shutdown();
+        letterScans.shutdown();
         for (ExecutorService executor : new ExecutorService[] {
             timer, mesh, elections, metadata, hosting, deleting, reads, calls, candidates, serving, scrubbing, disk
         }) {

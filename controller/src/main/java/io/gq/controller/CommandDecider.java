@@ -37,6 +37,7 @@ final class CommandDecider {
                 ProducerIdBlocks.allocate(image, command.getAllocateProducerIds(), timestampMs);
             case RAISE_FEATURE_LEVEL -> FeatureLevels.raise(image, command.getRaiseFeatureLevel(), timestampMs);
             case PUT_QUEUE -> QueueControl.put(image, command.getPutQueue(), timestampMs);
+            case ALTER_QUEUE -> QueueControl.alter(image, command.getAlterQueue(), timestampMs);
             case DELETE_QUEUE -> QueueControl.delete(image, command.getDeleteQueue(), timestampMs);
             case COMMAND_NOT_SET ->
                 Decision.refused(image, ErrorCode.INVALID_REQUEST, "the controller command is empty");

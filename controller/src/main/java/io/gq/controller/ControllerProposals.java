@@ -21,9 +21,11 @@ import io.gq.core.PeerId;
 import io.gq.core.QueueId;
 import io.gq.core.TopicId;
 import io.gq.core.TopicName;
+import io.gq.core.queue.QueuePolicy;
 import io.gq.core.service.TopicSpec;
 import io.gq.proto.v1.AddPartitionsCommand;
 import io.gq.proto.v1.AllocateProducerIds;
+import io.gq.proto.v1.AlterQueueCommand;
 import io.gq.proto.v1.AlterTopicCommand;
 import io.gq.proto.v1.BrokerRun;
 import io.gq.proto.v1.ConfirmDeletion;
@@ -149,7 +151,7 @@ public final class ControllerProposals {
      * @throws BrokerException UNKNOWN_TOPIC, QUEUE_EXISTS, INVALID_REQUEST
      */
     public Proposal createQueue(
-            ClusterImage image, TopicSpec topic, String name, boolean fromStart, QueueImage.Policy policy) {
+            ClusterImage image, TopicSpec topic, String name, boolean fromStart, QueuePolicy policy) {
         TopicImage found = find(image, topic);
         QueueImage queue =
                 new QueueImage(new QueueId(uuid()), name, found.partitions().size(), fromStart, policy);
@@ -160,6 +162,21 @@ public final class ControllerProposals {
                         .setPutQueue(PutQueueCommand.newBuilder()
                                 .setTopicId(Wire.topicId(found.id()))
                                 .setQueue(Wire.queue(queue))));
+    }
+
+    /**
+     * Replaces a queue's policy. The command changes nothing if the queue has been altered since {@code expected}.
+     *
+     * @throws BrokerException UNKNOWN_QUEUE
+     */
+    public Proposal alterQueue(ClusterImage image, QueueImage expected, QueuePolicy policy) {
+        return propose(
+                image,
+                command(image)
+                        .setNeedsFeatureLevel(Feature.STORED_TABLES.level())
+                        .setAlterQueue(AlterQueueCommand.newBuilder()
+                                .setExpected(Wire.queue(expected))
+                                .setAltered(Wire.queue(expected.withPolicy(policy)))));
     }
 
     /** @throws BrokerException UNKNOWN_QUEUE */

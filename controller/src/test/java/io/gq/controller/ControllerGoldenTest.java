@@ -13,6 +13,7 @@ import io.gq.core.TopicId;
 import io.gq.core.replication.LogPosition;
 import io.gq.proto.v1.AddPartitionsCommand;
 import io.gq.proto.v1.AllocateProducerIds;
+import io.gq.proto.v1.AlterQueueCommand;
 import io.gq.proto.v1.AlterTopicCommand;
 import io.gq.proto.v1.BrokerRun;
 import io.gq.proto.v1.ConfirmDeletion;
@@ -226,6 +227,18 @@ class ControllerGoldenTest {
                 at(12_000)
                         .setNeedsFeatureLevel(2)
                         .setDeleteQueue(DeleteQueueCommand.newBuilder().setName("billing"))
+                        .build());
+        QueueRecord queue = QueueRecord.newBuilder()
+                .setName("billing")
+                .setQueueId(Wire.topicId(TOPIC))
+                .build();
+        commands.put(
+                "ALTER_QUEUE",
+                at(13_000)
+                        .setNeedsFeatureLevel(3)
+                        .setAlterQueue(AlterQueueCommand.newBuilder()
+                                .setExpected(queue)
+                                .setAltered(queue.toBuilder().setPaused(true)))
                         .build());
         return commands;
     }

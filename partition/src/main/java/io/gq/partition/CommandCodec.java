@@ -61,8 +61,8 @@ public final class CommandCodec {
         APPEND_3(8),
         APPEND_3_INLINE(9),
         IDS(10),
+        QUEUE_3(11),
         DELAY(12);
-        QUEUE_3(11);
 
         private final byte code;
 
@@ -143,7 +143,11 @@ public final class CommandCodec {
         return out.flip();
     }
 
-private static ByteBuffer encode(PartitionCommand.Queue queue) { return queue.level3() ? encode(Form.QUEUE_3, queue, queue.command()::encode) : encode(Form.QUEUE, queue, out -> QueueCommands.encode(queue.command(), out)); }
+    private static ByteBuffer encode(PartitionCommand.Queue queue) {
+        return queue.level3()
+                ? encode(Form.QUEUE_3, queue, queue.command()::encode)
+                : encode(Form.QUEUE, queue, out -> QueueCommands.encode(queue.command(), out));
+    }
 
     /** The same command, drawn out with zeros to at least so many bytes. */
     public static ByteBuffer encodePadded(PartitionCommand.Trim trim, int bytes) {
@@ -215,7 +219,7 @@ private static ByteBuffer encode(PartitionCommand.Queue queue) { return queue.le
                 case APPEND_INLINE -> inline(append(in), in);
                 case TRIM -> trim(in);
                 case QUEUE -> new PartitionCommand.Queue(in.getLong(), QueueCommands.decode(new Decoder(in)), false);
-case QUEUE_3 -> new PartitionCommand.Queue(in.getLong(), QueueCommand.decode(new Decoder(in)), true);
+                case QUEUE_3 -> new PartitionCommand.Queue(in.getLong(), QueueCommand.decode(new Decoder(in)), true);
                 case CANCEL -> new PartitionCommand.Cancel(in.getLong(), in.getLong(), Delays.decode(in));
                 case APPEND_MORE -> more(append(in), in);
                 case APPEND_MORE_INLINE -> inline(more(append(in), in), in);

@@ -61,15 +61,13 @@ final class PartitionTables {
         appendTimes = new AppendTimes(group, store);
         add(appendTimes);
         add(new StoredProducers(group, store, producers));
-        queues = new QueueTable(group, store);
-        add(queues);
+
         level2Delays = new BatchDelayTable(group, store);
         add(level2Delays);
         delays = new DelayTable(rows, level2Delays);
         queues = new QueueTable(rows);
         add(new QueueCheckpoints(group, store, queues, rows, this::upgraded));
-        delays = new DelayTable(group, store);
-        add(delays);
+
         contents = new ContentTable(group, store);
         add(contents);
         ids = new IdTable(rows, jobs);
@@ -151,7 +149,6 @@ final class PartitionTables {
         }
         upgraded = level != null;
         delays.reload();
-        ids.reload();
         ids.reload();
         if (upgraded) {
             queues.reload(rows);

@@ -1,5 +1,6 @@
 package io.gq.broker.grpc;
 
+import io.gq.broker.config.AppendConfig;
 import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.config.HostPort;
 import io.gq.broker.config.Listener;
@@ -190,7 +191,9 @@ public final class GrpcFrontDoor implements FrontDoor {
                         config.fetch().connectionBytesMax().bytes(),
                         new Authenticator(Set.copyOf(config.peerIdentities())),
                         metrics))
-                .maxInboundMessageSize(config.maxMessageSize().toIntExact() + MESSAGE_MARGIN_BYTES)
+                // a dead letter from another broker has to fit, whatever max_message_size is now
+                .maxInboundMessageSize(Math.max(config.maxMessageSize().toIntExact() + MESSAGE_MARGIN_BYTES, (int)
+                        AppendConfig.APPEND_BYTES_LIMIT))
                 .maxInboundMetadataSize(limits.headerBytesMax().toIntExact())
                 .maxConcurrentCallsPerConnection(limits.callsPerConnectionMax())
                 .maxConnectionIdle(limits.connectionIdleTimeout().toMillis(), TimeUnit.MILLISECONDS)

@@ -277,6 +277,8 @@ final class ProduceStream implements StreamObserver<ProduceRequest> {
                 .setLogAppendTimeMs(produced.logAppendTimeMs())
                 .setLogStartOffset(produced.logStartOffset())
                 .setDuplicate(produced.duplicate())
+                .addAllKnownRecords(produced.known())
+                .setKnownReported(true)
                 .build();
     }
 

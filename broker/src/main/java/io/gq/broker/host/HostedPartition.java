@@ -6,6 +6,7 @@ import io.gq.core.ErrorCode;
 import io.gq.core.GroupId;
 import io.gq.core.QueueId;
 import io.gq.core.TopicPartition;
+import io.gq.core.queue.QueuePolicy;
 import io.gq.core.replication.Leadership;
 import io.gq.core.replication.Outcome;
 import io.gq.core.time.ClockAgreement;
@@ -18,8 +19,7 @@ import io.gq.partition.append.PartitionAppender;
 import io.gq.partition.append.RetentionProposer;
 import io.gq.partition.delay.leader.DelayedDispatcher;
 import io.gq.partition.log.LogScrub;
-import io.gq.partition.queue.PartitionQueue;
-import io.gq.partition.queue.QueuePolicy;
+import io.gq.partition.queue.leader.QueueLeader;
 import io.gq.raft.RatisGroup;
 import java.time.Duration;
 import java.util.Set;
@@ -130,8 +130,8 @@ public final class HostedPartition implements ScrubTarget {
     }
 
     /** The leader's side of a queue over this partition, for the term that this replica leads. */
-    public PartitionQueue queue(QueueId id, QueuePolicy policy, PartitionQueue.Outside outside) {
-        return new PartitionQueue(id, machine, group, policy, outside);
+    public QueueLeader queue(QueueId id, int partitions, QueuePolicy policy, QueueLeader.Outside outside) {
+        return new QueueLeader(id, name.partition(), partitions, machine, group, appender, policy, outside);
     }
 
     /** The queues of which this partition keeps something. */

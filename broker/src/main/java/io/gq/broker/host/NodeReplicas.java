@@ -12,7 +12,6 @@ import io.gq.core.replication.LogPosition;
 import io.gq.core.replication.SnapshotReader;
 import io.gq.partition.PartitionDigest;
 import io.gq.partition.PartitionView;
-import io.gq.partition.append.Appended;
 import io.gq.partition.delay.leader.Firings;
 import io.gq.proto.v1.BrokerLoad;
 import io.gq.proto.v1.MarkTablesRequest;
@@ -91,14 +90,6 @@ public final class NodeReplicas implements Replicas {
     @Override
     public CompletableFuture<Void> handOver(GroupId group, NodeId to, Duration timeout) {
         return leading(group, to).transferLeadership(to, timeout);
-    }
-
-    @Override
-    public CompletableFuture<Long> append(GroupId group, ByteBuffer batch) {
-        HostedPartition partition = hosted.find(group)
-                .orElseThrow(() -> new BrokerException(
-                        ErrorCode.NOT_LEADER, "node " + self.node() + " has no replica of group " + group));
-        return partition.appender().append(batch).thenApply(Appended::baseOffset);
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.gq.broker.metrics;
 
-import io.gq.partition.queue.QueueEvents;
+import io.gq.partition.queue.leader.QueueEvents;
 import java.util.Map;
 import java.util.function.LongConsumer;
 
@@ -14,11 +14,12 @@ final class JobMeters implements QueueEvents {
     private final LongConsumer duration;
 
     JobMeters(BrokerMetrics metrics, Map<String, String> labels) {
-        dispatched = metrics.counter("gq_queue_jobs_dispatched", "Records given to workers", labels);
-        completed = metrics.counter("gq_queue_jobs_completed", "Records that workers are done with", labels);
-        retried = metrics.counter("gq_queue_jobs_retried", "Records that failed and come again", labels);
-        dead = metrics.counter("gq_queue_jobs_dead", "Records that nobody gets any more", labels);
-        duration = metrics.timer("gq_queue_job_duration", "From a worker's getting a record to its end", labels);
+        dispatched = metrics.counter("gq_queue_jobs_dispatched", "Records delivered to workers", labels);
+        completed = metrics.counter("gq_queue_jobs_completed", "Records acknowledged by workers", labels);
+        retried = metrics.counter("gq_queue_jobs_retried", "Failed attempts that will be retried", labels);
+        dead = metrics.counter("gq_queue_jobs_dead", "Records that became dead letters", labels);
+        duration = metrics.timer(
+                "gq_queue_job_duration", "Time from the delivery of a record to its acknowledgement", labels);
     }
 
     @Override

@@ -2,8 +2,8 @@ package io.gq.broker.metrics;
 
 import io.gq.broker.metrics.BrokerMetrics.Labelled;
 import io.gq.broker.queues.QueueMetrics;
-import io.gq.partition.queue.QueueDepth;
-import io.gq.partition.queue.QueueEvents;
+import io.gq.core.queue.QueueDepth;
+import io.gq.partition.queue.leader.QueueEvents;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -12,7 +12,7 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
-/** How full queues are, and what workers do with them. */
+/** Queue depth and delivery metrics. */
 public final class QueueMeters implements QueueMetrics {
 
     private final LongConsumer deliveries;
@@ -22,32 +22,45 @@ public final class QueueMeters implements QueueMetrics {
 
     public QueueMeters(BrokerMetrics metrics) {
         this.metrics = metrics;
-        deliveries = metrics.counter("gq_queue_deliveries", "Records given to workers", Map.of());
-        retries = metrics.counter("gq_queue_retries", "Of these, records that had failed before", Map.of());
+        deliveries = metrics.counter("gq_queue_deliveries", "Records delivered to workers", Map.of());
+        retries = metrics.counter("gq_queue_retries", "Redeliveries of records that had failed", Map.of());
         deadLetters = metrics.counter("gq_queue_dead_letters", "Records moved to dead-letter topics", Map.of());
     }
 
     /** @param depths by queue and partition, of those led here */
     public static void register(BrokerMetrics metrics, Supplier<Map<String, Map<Integer, QueueDepth>>> depths) {
-        metrics.gauges("gq_queue_records", "Records in queues, of partitions led here, by state", () -> {
-            List<Labelled> values = new ArrayList<>();
-            depths.get().forEach((queue, byPartition) -> {
-                Collection<QueueDepth> partitions = byPartition.values();
-                values.add(sum(queue, "ready", partitions, QueueDepth::ready));
-                values.add(sum(queue, "leased", partitions, QueueDepth::leased));
-                values.add(sum(queue, "waiting", partitions, QueueDepth::waiting));
-                values.add(sum(queue, "dead", partitions, QueueDepth::dead));
-            });
-            return values;
-        });
+        metrics.gauges(
+                "gq_queue_records",
+                "Queue records by state in the partitions that this broker leads. State dead_letters is the current total of dead records; it includes state dead, which counts those not yet copied to the dead-letter topic",
+                () -> {
+                    List<Labelled> values = new ArrayList<>();
+                    depths.get().forEach((queue, byPartition) -> {
+                        Collection<QueueDepth> partitions = byPartition.values();
+                        values.add(sum(queue, "ready", partitions, QueueDepth::ready));
+                        values.add(sum(queue, "leased", partitions, QueueDepth::leased));
+                        values.add(sum(queue, "waiting", partitions, QueueDepth::waiting));
+                        values.add(sum(queue, "dead", partitions, QueueDepth::dying));
+                        values.add(sum(queue, "delayed", partitions, QueueDepth::delayed));
+                        values.add(sum(queue, "dead_letters", partitions, QueueDepth::deadLetters));
+                    });
+                    return values;
+                });
         metrics.gauges(
                 "gq_queue_depth_pending",
-                "Records that wait for a worker, their time or their next attempt, of partitions led here",
+                "Records that are ready or in retry backoff in a partition that this broker leads",
                 () -> each(depths.get(), depth -> depth.ready() + depth.waiting()));
         metrics.gauges(
                 "gq_queue_depth_in_flight",
-                "Records with workers, of partitions led here",
+                "Leased records in a partition that this broker leads",
                 () -> each(depths.get(), QueueDepth::leased));
+        metrics.gauges(
+                "gq_queue_oldest_seconds",
+                "Age of the oldest unacknowledged record in the partitions that this broker leads",
+                () -> depths.get().entrySet().stream()
+                        .map(queue -> new Labelled(
+                                Map.of("queue", queue.getKey()),
+                                oldestSeconds(queue.getValue().values())))
+                        .toList());
     }
 
     private static List<Labelled> each(Map<String, Map<Integer, QueueDepth>> depths, ToLongFunction<QueueDepth> value) {
@@ -61,14 +74,12 @@ public final class QueueMeters implements QueueMetrics {
         return Map.of("queue", queue, "partition", Integer.toString(partition));
     }
 
-    /** @param agesMs by queue, of the oldest record that no worker is done with */
-    public static void registerAges(BrokerMetrics metrics, Supplier<Map<String, Long>> agesMs) {
-        metrics.gauges(
-                "gq_queue_oldest_seconds",
-                "Age of the oldest record that no worker is done with, of partitions led here",
-                () -> agesMs.get().entrySet().stream()
-                        .map(age -> new Labelled(Map.of("queue", age.getKey()), age.getValue() / 1000.0))
-                        .toList());
+    private static double oldestSeconds(Collection<QueueDepth> partitions) {
+        return partitions.stream()
+                        .mapToLong(depth -> depth.oldest().toMillis())
+                        .max()
+                        .orElse(0)
+                / 1000.0;
     }
 
     private static Labelled sum(
@@ -89,13 +100,16 @@ public final class QueueMeters implements QueueMetrics {
     @Override
     public QueueEvents led(String queue, int partition, long standstillNs) {
         Map<String, String> labels = labels(queue, partition);
-        metrics.timer("gq_queue_recovery_duration", "Without a leader, before this node led the partition", labels)
+        metrics.timer(
+                        "gq_queue_recovery_duration",
+                        "Time that a partition had no leader before this broker took it over",
+                        labels)
                 .accept(standstillNs);
         return new JobMeters(metrics, labels);
     }
 
     @Override
-    public void buried() {
-        deadLetters.accept(1);
+    public void deadLettered(long records) {
+        deadLetters.accept(records);
     }
 }

@@ -21,6 +21,9 @@ import io.gq.proto.v1.AppendBatchRequest;
 import io.gq.proto.v1.AppendBatchResponse;
 import io.gq.proto.v1.AppendFiringsRequest;
 import io.gq.proto.v1.AppendFiringsResponse;
+import io.gq.proto.v1.AppendLettersRequest;
+import io.gq.proto.v1.AppendLettersResponse;
+import io.gq.proto.v1.CommittedGroupOffsetsResponse;
 import io.gq.proto.v1.ControllerCommand;
 import io.gq.proto.v1.ControllerProposal;
 import io.gq.proto.v1.ControllerProposalResult;
@@ -40,8 +43,13 @@ import io.gq.proto.v1.MeshMessage;
 import io.gq.proto.v1.PeerGrpc;
 import io.gq.proto.v1.ProbeRequest;
 import io.gq.proto.v1.ProbeResponse;
+import io.gq.proto.v1.ReadLettersRequest;
+import io.gq.proto.v1.ReadLettersResponse;
+import io.gq.proto.v1.ReadRedriveNotesRequest;
 import io.gq.proto.v1.ReplicaStatus;
 import io.gq.proto.v1.SnapshotFrames;
+import io.gq.proto.v1.SyncQueueRequest;
+import io.gq.proto.v1.SyncQueueResponse;
 import io.gq.proto.v1.TrustReplicaRequest;
 import io.gq.proto.v1.TrustReplicaResponse;
 import io.gq.proto.v1.VerifyReplicaRequest;
@@ -79,6 +87,7 @@ public final class PeerEndpoint extends PeerGrpc.PeerImplBase {
             Mesh mesh,
             ControllerClient controller,
             Replicas replicas,
+            QueuePeer queues,
             Features features,
             IntConsumer acceptLevel) {}
 
@@ -233,15 +242,31 @@ public final class PeerEndpoint extends PeerGrpc.PeerImplBase {
     public void appendBatch(AppendBatchRequest request, StreamObserver<AppendBatchResponse> out) {
         answer(
                 out,
-                () -> member(request.getClusterId())
-                        .replicas()
-                        .append(
-                                GroupId.parse(request.getGroupId()),
-                                ByteBuffer.wrap(request.getBatch().toByteArray())),
+                () -> member(request.getClusterId()).queues().appendBatch(request),
                 offset -> AppendBatchResponse.newBuilder().setBaseOffset(offset).build(),
                 error -> AppendBatchResponse.newBuilder()
                         .setError(ErrorMapping.toProto(error))
                         .build());
+    }
+
+    @Override
+    public void appendLetters(AppendLettersRequest request, StreamObserver<AppendLettersResponse> out) {
+        unary(out, () -> member(request.getClusterId()).queues().appendLetters(request));
+    }
+
+    @Override
+    public void readLetters(ReadLettersRequest request, StreamObserver<ReadLettersResponse> out) {
+        unary(out, () -> member(request.getClusterId()).queues().readLetters(request));
+    }
+
+    @Override
+    public void readRedriveNotes(ReadRedriveNotesRequest request, StreamObserver<CommittedGroupOffsetsResponse> out) {
+        unary(out, () -> member(request.getClusterId()).queues().readRedriveNotes(request));
+    }
+
+    @Override
+    public void syncQueue(SyncQueueRequest request, StreamObserver<SyncQueueResponse> out) {
+        unary(out, () -> member(request.getClusterId()).queues().syncQueue(request));
     }
 
     @Override

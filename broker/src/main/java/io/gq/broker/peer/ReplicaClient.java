@@ -12,8 +12,6 @@ import io.gq.proto.v1.AcceptFeatureLevelRequest;
 import io.gq.proto.v1.AcceptFeatureLevelResponse;
 import io.gq.proto.v1.AdmitReplicaRequest;
 import io.gq.proto.v1.AdmitReplicaResponse;
-import io.gq.proto.v1.AppendBatchRequest;
-import io.gq.proto.v1.AppendBatchResponse;
 import io.gq.proto.v1.AppendFiringsRequest;
 import io.gq.proto.v1.AppendFiringsResponse;
 import io.gq.proto.v1.DescribeReplicaRequest;
@@ -30,7 +28,6 @@ import io.gq.proto.v1.TrustReplicaRequest;
 import io.gq.proto.v1.TrustReplicaResponse;
 import io.gq.proto.v1.VerifyReplicaRequest;
 import io.gq.proto.v1.VerifyReplicaResponse;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -150,21 +147,6 @@ public final class ReplicaClient implements MemberChanges {
         CompletableFuture<AdmitReplicaResponse> answer =
                 clients.call(leader, timeout.toMillis() + MARGIN_MS, (stub, out) -> stub.admitReplica(request, out));
         return answer.thenAccept(r -> check(r.hasError(), r.getError()));
-    }
-
-    /** Appends a batch that this broker made, at the leader of a partition. Harmless to repeat if the batch has a producer's id. */
-    public CompletableFuture<Long> append(NodeId leader, GroupId group, ByteBuffer batch, Duration timeout) {
-        AppendBatchRequest request = AppendBatchRequest.newBuilder()
-                .setClusterId(clusterId.get())
-                .setGroupId(group.toString())
-                .setBatch(ByteString.copyFrom(batch.duplicate()))
-                .build();
-        CompletableFuture<AppendBatchResponse> answer =
-                clients.call(leader, timeout.toMillis(), (stub, out) -> stub.appendBatch(request, out));
-        return answer.thenApply(r -> {
-            check(r.hasError(), r.getError());
-            return r.getBaseOffset();
-        });
     }
 
     public CompletableFuture<Void> transferLeader(NodeId leader, GroupId group, NodeId to, Duration timeout) {

@@ -35,9 +35,6 @@ public interface Replicas {
     /** Appends firings of named schedules to a group that this broker leads. Safe to retry. */
     CompletableFuture<Void> appendFirings(GroupId group, Firings firings);
 
-    /** Leader of the group: appends a batch that a broker made; one with a producer's id that is there already is not appended again. */
-    CompletableFuture<Long> append(GroupId group, ByteBuffer batch);
-
     /** @throws BrokerException UNKNOWN_PARTITION where the group is not hosted here, NOT_READY where it cannot serve one now */
     SnapshotReader snapshot(GroupId group, ByteBuffer held) throws IOException;
 

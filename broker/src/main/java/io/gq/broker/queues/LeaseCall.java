@@ -2,137 +2,142 @@ package io.gq.broker.queues;
 
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
-import io.gq.core.service.QueueService;
+import io.gq.core.queue.LeaseRequest;
+import io.gq.core.queue.Leased;
+import io.gq.core.queue.Settlement;
+import io.gq.core.service.QueueService.Lease;
 import io.gq.core.time.Scheduler;
-import io.gq.partition.queue.Leased;
-import io.gq.partition.queue.Settlement;
+import io.gq.partition.queue.leader.QueueLeader;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
-/** A worker that waits for records: asks one partition after the other, and again whenever one may have something. Safe for use by many threads. */
+/** A worker's long poll: tries the local partitions in turn, and again whenever one may have records. Thread-safe. */
 final class LeaseCall {
 
-    private final QueueService.Wanted wanted;
-    private final Supplier<List<Desk>> desks;
+    /** How long the call outlasts its wait for a lease that is being committed, which would otherwise have to be released again. */
+    static final Duration GRACE = Duration.ofSeconds(1);
+
+    private final LeaseRequest request;
+    private final Supplier<List<Candidate>> partitions;
     private final int turn;
     private final QueueMetrics metrics;
-    private final CompletableFuture<List<QueueService.Leased>> answer = new CompletableFuture<>();
-    private final AtomicInteger asked = new AtomicInteger();
+    private final CompletableFuture<Lease> response = new CompletableFuture<>();
 
-    /**
-     * @param desks of the queue, as they are now
-     * @param turn grows with each call, so that each partition comes first once
-     */
-    LeaseCall(QueueService.Wanted wanted, Supplier<List<Desk>> desks, int turn, QueueMetrics metrics) {
-        this.wanted = wanted;
-        this.desks = desks;
+    /** Wake-ups since the call was last idle; positive while a round is running. */
+    private final AtomicInteger wakeUps = new AtomicInteger();
+
+    private volatile boolean expired;
+
+    /** A partition that serves the queue, and the duration of its leases. */
+    record Candidate(QueueLeader leader, Duration lease) {}
+
+    private record Ranked(Candidate partition, int priority) {}
+
+    /** @param turn differs from call to call, so that partitions of equal priority take turns */
+    LeaseCall(LeaseRequest request, Supplier<List<Candidate>> partitions, int turn, QueueMetrics metrics) {
+        this.request = request;
+        this.partitions = partitions;
         this.turn = turn;
         this.metrics = metrics;
     }
 
-    /** Ends it, so that the worker asks anew: there are partitions here that it does not listen to. */
-    void end() {
-        answer.complete(List.of());
-    }
-
-    CompletableFuture<List<QueueService.Leased>> start(Scheduler scheduler) {
-        List<Desk> here = desks.get();
-        List<Runnable> unlisten = new ArrayList<>();
-        for (Desk desk : here) {
-            unlisten.add(desk.records().onAvailable(this::look));
-        }
-        if (unlisten.isEmpty()) {
-            throw elsewhere();
-        }
-        Scheduler.Cancellable timer = scheduler.after(wanted.waitMax(), () -> answer.complete(List.of()));
-        CompletableFuture<?> unused = answer.whenComplete((records, failure) -> {
-            timer.cancel();
-            unlisten.forEach(Runnable::run);
-            if (asked.get() > 0) { // what it was told of and did not take is for others
-                here.stream().filter(Desk::leads).forEach(desk -> desk.records().wake());
+    CompletableFuture<Lease> start(Scheduler scheduler, Duration waitMax) {
+        List<Runnable> subscriptions = partitions.get().stream()
+                .map(partition -> partition.leader().onAvailable(this::wake))
+                .toList();
+        onDone(() -> {
+            subscriptions.forEach(Runnable::run);
+            if (wakeUps.get() > 0) { // pass on the wake-ups that this call did not use
+                partitions.get().forEach(partition -> partition.leader().wake());
             }
         });
-        look();
-        return answer;
+        wake();
+        onDone(scheduler.after(waitMax, () -> expire(scheduler))::cancel);
+        return response;
     }
 
-    private BrokerException elsewhere() {
-        return new BrokerException(
-                ErrorCode.LEADER_NOT_AVAILABLE,
-                "queue " + wanted.queue() + ": no partition is led here (expected: ask the leaders)");
+    /** Ends the wait. */
+    void expire(Scheduler scheduler) {
+        expired = true;
+        if (wakeUps.get() == 0) {
+            response.complete(Lease.EMPTY);
+        } else {
+            onDone(scheduler.after(GRACE, () -> response.complete(Lease.EMPTY))::cancel);
+        }
     }
 
-    private void look() {
-        if (!answer.isDone() && asked.getAndIncrement() == 0) {
+    void onDone(Runnable action) {
+        CompletableFuture<?> unused = response.whenComplete((lease, failure) -> action.run());
+    }
+
+    private void wake() {
+        if (!response.isDone() && wakeUps.getAndIncrement() == 0) {
             round();
         }
     }
 
     private void round() {
-        int seen = asked.get();
-        List<Desk> all = new ArrayList<>(desks.get());
+        int seen = wakeUps.get();
+        List<Candidate> all = new ArrayList<>(partitions.get());
         if (all.isEmpty()) {
-            answer.completeExceptionally(elsewhere());
+            response.completeExceptionally(new BrokerException(
+                    ErrorCode.LEADER_NOT_AVAILABLE, "This broker leads no partition of the queue."));
             return;
         }
-        Collections.rotate(all, turn % all.size());
-        next(all, 0, seen);
+        Collections.rotate(all, turn);
+        // Each priority is read once, because it may change during the sort.
+        List<Candidate> ordered = all.stream()
+                .filter(partition -> partition.leader().available())
+                .map(partition ->
+                        new Ranked(partition, Math.max(0, partition.leader().topPriority())))
+                .sorted(Comparator.comparingInt(Ranked::priority).reversed())
+                .map(Ranked::partition)
+                .toList();
+        tryNext(ordered.iterator(), seen);
     }
 
-    private void next(List<Desk> all, int at, int seen) {
-        if (answer.isDone()) {
+    private void tryNext(Iterator<Candidate> remaining, int seen) {
+        if (response.isDone()) {
             return;
         }
-        int first = at;
-        while (first < all.size() && !all.get(first).records().available()) {
-            first++;
-        }
-        if (first == all.size()) {
-            if (!asked.compareAndSet(seen, 0)) {
-                round(); // something came meanwhile
+        if (!remaining.hasNext()) {
+            boolean idle = wakeUps.compareAndSet(seen, 0);
+            if (expired) {
+                response.complete(Lease.EMPTY);
+            } else if (!idle) {
+                round();
             }
             return;
         }
-        Desk desk = all.get(first);
-        int following = first + 1;
-        CompletableFuture<?> unused = desk.records()
-                .lease(wanted.worker(), wanted.call(), wanted.tags(), wanted.recordsMax(), wanted.bytesMax())
-                .whenComplete((leased, failure) -> {
-                    if (leased == null || leased.isEmpty()) { // others were quicker, or this node leads there no longer
-                        next(all, following, seen);
-                    } else if (!answer.complete(records(desk, leased))) {
-                        giveBack(desk, leased);
-                    }
-                });
+        Candidate partition = remaining.next();
+        CompletableFuture<?> unused = partition.leader().lease(request).whenComplete((leased, failure) -> {
+            if (leased == null || leased.isEmpty()) { // another worker was faster, or the leader changed
+                tryNext(remaining, seen);
+            } else if (response.complete(new Lease(leased, partition.lease()))) {
+                leased.forEach(this::count);
+            } else {
+                release(partition.leader(), leased);
+            }
+        });
     }
 
-    private List<QueueService.Leased> records(Desk desk, List<Leased> leased) {
-        List<QueueService.Leased> records = new ArrayList<>();
-        for (Leased one : leased) {
-            records.add(new QueueService.Leased(
-                    desk.partition(),
-                    one.offsets().from(),
-                    one.offsets().to(),
-                    one.token(),
-                    one.attempts(),
-                    one.batches()));
-            metrics.delivered(
-                    one.offsets().size(),
-                    one.attempts() == 0 ? 0 : one.offsets().size());
-        }
-        return records;
+    private void count(Leased leased) {
+        long records = leased.to() - leased.from();
+        metrics.delivered(records, leased.attempts() == 0 ? 0 : records);
     }
 
-    /** Whoever asked is gone, or its time was over: others may have them at once. */
-    private static void giveBack(Desk desk, List<Leased> leased) {
-        CompletableFuture<?> unused = desk.records()
-                .settle(leased.stream()
-                        .map(one -> new Settlement(Settlement.Kind.RELEASE, one.offsets(), one.token(), null, ""))
-                        .toList())
-                .exceptionally(failure -> List.of()); // they come back when the lease is over
+    /** If the release fails, the records are redelivered when their lease expires. */
+    private static void release(QueueLeader leader, List<Leased> leased) {
+        CompletableFuture<?> unused = leader.settle(leased.stream()
+                .map(one -> new Settlement(
+                        Settlement.Kind.RELEASE, one.partition(), one.from(), one.to(), one.token(), Duration.ZERO, ""))
+                .toList());
     }
 }

@@ -1,6 +1,6 @@
 package io.gq.broker.queues;
 
-import io.gq.partition.queue.QueueEvents;
+import io.gq.partition.queue.leader.QueueEvents;
 
 /** What queues count. For any thread. */
 public interface QueueMetrics {
@@ -10,7 +10,8 @@ public interface QueueMetrics {
     /** @param again of these, how many had failed before */
     default void delivered(long records, long again) {}
 
-    default void buried() {}
+    /** Records were copied to a dead-letter topic. */
+    default void deadLettered(long records) {}
 
     /**
      * A queue begins in a partition that this node leads from now on.

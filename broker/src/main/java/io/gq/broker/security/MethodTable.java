@@ -44,6 +44,12 @@ public final class MethodTable {
             "gq.v1.Queues/Settle",
             "gq.v1.Queues/Depth",
             "gq.v1.Queues/Jobs",
+            "gq.v1.Queues/Alter",
+            "gq.v1.Queues/Purge",
+            "gq.v1.Queues/Workers",
+            "gq.v1.Queues/ListDeadLetters",
+            "gq.v1.Queues/Redrive",
+            "gq.v1.Queues/Discard",
             "gq.v1.Schedules/List",
             "gq.v1.Schedules/Put",
             "gq.v1.Schedules/Delete",
@@ -75,7 +81,11 @@ public final class MethodTable {
             "gq.v1.Peer/VerifyReplica",
             "gq.v1.Peer/MarkTables",
             "gq.v1.Peer/AcceptFeatureLevel",
-            "gq.v1.Peer/AppendBatch");
+            "gq.v1.Peer/AppendBatch",
+            "gq.v1.Peer/AppendLetters",
+            "gq.v1.Peer/ReadLetters",
+            "gq.v1.Peer/ReadRedriveNotes",
+            "gq.v1.Peer/SyncQueue");
 
     private static final Map<String, Operation> OPERATIONS = operations();
 

@@ -15,6 +15,10 @@ public enum Operation {
     DELETE_GROUP,
     CREATE_QUEUE,
     DELETE_QUEUE,
+    /** Change a queue's settings, pause it or resume it. */
+    ALTER_QUEUE,
+    /** Purge a queue or discard its dead letters. */
+    PURGE_QUEUE,
     /** Move leaders and the like. */
     OPERATE,
     /** What only a broker of the cluster does. */

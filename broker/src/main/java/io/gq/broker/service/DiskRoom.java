@@ -1,6 +1,9 @@
 package io.gq.broker.service;
 
 import io.gq.broker.metadata.PeerTable;
+import io.gq.controller.image.TopicImage;
+import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
 import io.gq.core.NodeId;
 import io.gq.core.TopicPartition;
 import java.util.List;
@@ -32,6 +35,16 @@ public final class DiskRoom {
                     + "; reads are not affected");
         }
         return peers.anyDiskFull() ? followers(partition, replicas.get()) : Optional.empty();
+    }
+
+    /** @throws BrokerException DISK_FULL if the partition cannot take an append */
+    public void check(TopicImage topic, int partition) {
+        Optional<String> reason = refusal(
+                new TopicPartition(topic.name(), partition),
+                () -> Router.partition(topic, partition).replicas());
+        if (reason.isPresent()) {
+            throw new BrokerException(ErrorCode.DISK_FULL, reason.get());
+        }
     }
 
     private Optional<String> followers(TopicPartition partition, List<NodeId> replicas) {

@@ -105,7 +105,8 @@ public final class PartitionProduceService implements ProduceService {
                         appended.term(),
                         appended.logAppendTimeMs(),
                         replica.view().logStartOffset(),
-                        appended.duplicate()));
+                        appended.duplicate(),
+                        appended.known()));
             }
         });
         return produced;

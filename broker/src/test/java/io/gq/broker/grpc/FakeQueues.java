@@ -2,6 +2,13 @@ package io.gq.broker.grpc;
 
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.Feature;
+import io.gq.core.queue.LeaseRequest;
+import io.gq.core.queue.Leased;
+import io.gq.core.queue.LetterScan;
+import io.gq.core.queue.QueueDepth;
+import io.gq.core.queue.QueuePolicy;
+import io.gq.core.queue.Settlement;
 import io.gq.core.service.Principal;
 import io.gq.core.service.QueueService;
 import java.nio.ByteBuffer;
@@ -9,10 +16,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Queues answered by hand. */
-final class FakeQueues implements QueueService {
+public final class FakeQueues implements QueueService {
 
     final List<Settlement> settled = new ArrayList<>();
 
@@ -32,9 +40,9 @@ final class FakeQueues implements QueueService {
     }
 
     @Override
-    public CompletableFuture<List<Leased>> lease(Principal principal, Wanted wanted) {
-        return CompletableFuture.completedFuture(
-                List.of(new Leased(3, 10, 12, 77, 1, ByteBuffer.wrap(new byte[] {1, 2}))));
+    public CompletableFuture<Lease> lease(Principal principal, String queue, LeaseRequest request, Duration waitMax) {
+        Leased leased = new Leased(3, 10, 12, 77, 1, Leased.Isolation.SUSPECT, ByteBuffer.wrap(new byte[] {1, 2}));
+        return CompletableFuture.completedFuture(new Lease(List.of(leased), Duration.ofSeconds(9)));
     }
 
     @Override
@@ -48,24 +56,43 @@ final class FakeQueues implements QueueService {
     }
 
     @Override
-    public CompletableFuture<List<Depth>> depth(Principal principal, String queue) {
-        return CompletableFuture.completedFuture(List.of(new Depth(3, 1, 2, 3, 4, 5, 6, Duration.ofSeconds(7))));
+    public CompletableFuture<List<QueueDepth>> depth(Principal principal, String queue) {
+        return CompletableFuture.completedFuture(
+                List.of(new QueueDepth(3, 1, 2, 3, 4, 5, 6, 7, 8, 9, Duration.ofSeconds(7))));
     }
 
     @Override
-    public CompletableFuture<Jobs> jobs(Principal principal, JobsWanted wanted) {
-        Job job = new Job(
-                wanted.ids().get(0),
-                3,
-                17,
-                JobState.COMPLETED,
-                2,
-                "",
-                0,
-                List.of(new JobAttempt(5, "ann", "busy"), new JobAttempt(6, "bob", "42")),
-                "");
-        return CompletableFuture.completedFuture(new Jobs(List.of(job), List.of(3)));
+    public CompletableFuture<JobPage> jobs(Principal principal, String queue, JobQuery query) {
+        return unknown(queue);
     }
+
+    @Override
+    public CompletableFuture<Queue> alter(Principal principal, String name, UnaryOperator<QueuePolicy> change) {
+        return unknown(name);
+    }
+
+    @Override
+    public CompletableFuture<Long> purge(Principal principal, String queue, int partition) {
+        return unknown(queue);
+    }
+
+    @Override
+    public CompletableFuture<WorkerPage> workers(Principal principal, String queue, String after, int max) {
+        return unknown(queue);
+    }
+
+    @Override
+    public CompletableFuture<LetterScan.Page> deadLetters(Principal principal, LetterScan scan) {
+        return unknown(scan.queue());
+    }
+
+    @Override
+    public int featureLevel() {
+        return Feature.LEVEL_KNOWN;
+    }
+
+    @Override
+    public void validate(Principal principal, NewQueue queue, int partitions) {}
 
     private static <T> CompletableFuture<T> unknown(String queue) {
         return CompletableFuture.failedFuture(new BrokerException(ErrorCode.UNKNOWN_QUEUE, "queue: " + queue));

@@ -14,6 +14,7 @@ import io.gq.core.service.ProduceService;
 import io.gq.core.service.ProducerIdService;
 import io.gq.core.service.ReadLevel;
 import io.gq.core.service.TopicSpec;
+import io.grpc.Metadata;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -41,7 +42,7 @@ final class FakeServices implements ProduceService, FetchService, ClusterService
             Duration timeout,
             CompletableFuture<Produced> answer) {
         void done(long baseOffset) {
-            answer.complete(new Produced(baseOffset, 7, -1, 0, false));
+            answer.complete(new Produced(baseOffset, 7, -1, 0, false, List.of()));
         }
     }
 

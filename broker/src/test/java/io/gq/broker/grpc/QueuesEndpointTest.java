@@ -3,9 +3,9 @@ package io.gq.broker.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.gq.core.service.QueueService;
 import io.gq.proto.v1.DeleteQueueRequest;
 import io.gq.proto.v1.Error;
+import io.gq.proto.v1.Isolation;
 import io.gq.proto.v1.LeaseRequest;
 import io.gq.proto.v1.LeasedRecords;
 import io.gq.proto.v1.QueueDepthRequest;
@@ -26,6 +26,8 @@ class QueuesEndpointTest {
             LeasedRecords leased =
                     stub.lease(LeaseRequest.newBuilder().setQueue("q").build()).getRecords(0);
             assertThat(leased.getToken()).isEqualTo(77);
+            assertThat(leased.getIsolation()).isEqualTo(Isolation.ISOLATION_SUSPECT);
+            assertThat(leased.getLeaseMs()).isEqualTo(9_000);
             assertThat(leased.getBatches().toByteArray()).containsExactly(1, 2);
 
             Settlement good = Settlement.newBuilder()
@@ -45,8 +47,8 @@ class QueuesEndpointTest {
                     .extracting(Error::getName)
                     .containsExactly("", "LEASE_LOST");
             assertThat(fixture.queues.settled.get(0))
-                    .isEqualTo(new QueueService.Settlement(
-                            QueueService.SettlementKind.RETRY, 3, 10, 11, 77, Duration.ofMillis(5), "x"));
+                    .isEqualTo(new io.gq.core.queue.Settlement(
+                            io.gq.core.queue.Settlement.Kind.RETRY, 3, 10, 11, 77, Duration.ofMillis(5), "x"));
 
             assertThat(stub.depth(QueueDepthRequest.getDefaultInstance())
                             .getPartitions(0)

@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gq.broker.grpc.FrontDoorMetrics;
 import io.gq.core.ErrorCode;
-import io.gq.partition.queue.QueueDepth;
+import io.gq.core.queue.QueueDepth;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
@@ -55,12 +56,13 @@ class BrokerMetricsTest {
     @Test
     void shouldShowHowFullQueuesAreAndHowOld() {
         try (BrokerMetrics metrics = new BrokerMetrics("", 1)) {
-            QueueDepth depth = new QueueDepth(1, 2, 3, 4, 5, 6, QueueDepth.NOTHING);
+            QueueDepth depth = new QueueDepth(0, 1, 2, 3, 4, 5, 6, 7, 8, 9, Duration.ofMillis(1_500));
             QueueMeters.register(metrics, () -> Map.of("bills", Map.of(0, depth, 3, depth)));
-            QueueMeters.registerAges(metrics, () -> Map.of("bills", 1_500L));
 
             assertThat(metrics.scrape())
                     .contains("gq_queue_records{node=\"1\",queue=\"bills\",state=\"waiting\"} 6.0")
+                    .contains("gq_queue_records{node=\"1\",queue=\"bills\",state=\"dead\"} 10.0")
+                    .contains("gq_queue_records{node=\"1\",queue=\"bills\",state=\"dead_letters\"} 12.0")
                     .contains("gq_queue_depth_pending{node=\"1\",partition=\"3\",queue=\"bills\"} 4.0")
                     .contains("gq_queue_depth_in_flight{node=\"1\",partition=\"0\",queue=\"bills\"} 2.0")
                     .contains("gq_queue_oldest_seconds{node=\"1\",queue=\"bills\"} 1.5");

@@ -8,10 +8,12 @@ import io.gq.core.QueueId;
 import io.gq.core.QueueLimits;
 import io.gq.core.Rate;
 import io.gq.core.TopicId;
+import io.gq.core.queue.QueuePolicy;
 import io.gq.proto.v1.Endpoint;
 import io.gq.proto.v1.PartitionAssignment;
 import io.gq.proto.v1.QueueRecord;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -112,22 +114,23 @@ public final class Wire {
 
     /** A queue as stored. */
     public static QueueRecord queue(QueueImage queue) {
-        QueueImage.Policy policy = queue.policy();
+        QueuePolicy policy = queue.policy();
         return QueueRecord.newBuilder()
                 .setName(queue.name())
                 .setQueueId(topicId(new TopicId(queue.id().value())))
                 .setFirstPartitions(queue.firstPartitions())
                 .setFromStart(queue.fromStart())
-                .setLeaseMs(policy.leaseMs())
+                .setLeaseMs(policy.lease().toMillis())
                 .setAttemptsMax(policy.attemptsMax())
-                .setRetryFirstMs(policy.retryFirstMs())
-                .setRetryMaxMs(policy.retryMaxMs())
+                .setRetryFirstMs(policy.retryFirst().toMillis())
+                .setRetryMaxMs(policy.retryMax().toMillis())
                 .setDeadLetterTopic(policy.deadLetterTopic())
                 .setByKey(policy.byKey())
                 .setPriorities(policy.priorities())
-                .addAllRetryMs(policy.retryMs())
-                .setHoldMs(policy.holdMs())
+                .addAllRetryMs(policy.retries().stream().map(Duration::toMillis).toList())
+                .setHoldMs(policy.hold().toMillis())
                 .setJobs(policy.jobs())
+                .setPaused(policy.paused())
                 .setRunningMax(policy.limits().running())
                 .setRate(policy.limits().rate().toString())
                 .setKeyRunningMax(policy.limits().keyRunning())
@@ -142,21 +145,22 @@ public final class Wire {
                 stored.getName(),
                 stored.getFirstPartitions(),
                 stored.getFromStart(),
-                new QueueImage.Policy(
-                        stored.getLeaseMs(),
+                new QueuePolicy(
+                        Duration.ofMillis(stored.getLeaseMs()),
                         stored.getAttemptsMax(),
-                        stored.getRetryFirstMs(),
-                        stored.getRetryMaxMs(),
+                        Duration.ofMillis(stored.getRetryFirstMs()),
+                        Duration.ofMillis(stored.getRetryMaxMs()),
                         stored.getDeadLetterTopic(),
                         stored.getByKey(),
                         stored.getPriorities(),
-                        stored.getRetryMsList(),
-                        stored.getHoldMs(),
+                        stored.getRetryMsList().stream().map(Duration::ofMillis).toList(),
+                        Duration.ofMillis(stored.getHoldMs()),
                         stored.getJobs(),
                         new QueueLimits(
                                 stored.getRunningMax(),
                                 Rate.of(stored.getRate()),
                                 stored.getKeyRunningMax(),
-                                Rate.of(stored.getKeyRate()))));
+                                Rate.of(stored.getKeyRate())),
+                        stored.getPaused()));
     }
 }

@@ -7,13 +7,15 @@ import io.gq.controller.image.QueueImage;
 import io.gq.controller.image.TopicImage;
 import io.gq.controller.image.Wire;
 import io.gq.core.ErrorCode;
+import io.gq.proto.v1.AlterQueueCommand;
 import io.gq.proto.v1.DeleteQueueCommand;
 import io.gq.proto.v1.PutQueueCommand;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Makes, changes and deletes queues. A name is one queue's in the whole cluster. A deleted topic takes its queues with it. */
+/** Creates, alters and deletes queues. Queue names are unique in the cluster. Deleting a topic deletes its queues. */
 public final class QueueControl {
 
     private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9._-]{1,200}");
@@ -29,27 +31,56 @@ public final class QueueControl {
         } catch (IllegalArgumentException e) {
             return Decision.refused(image, ErrorCode.INVALID_REQUEST, "queue: " + e.getMessage());
         }
-        if (!NAME.matcher(queue.name()).matches()) {
-            String shown = queue.name().length() > 64 ? queue.name().substring(0, 64) + "..." : queue.name();
-            return Decision.refused(
-                    image,
-                    ErrorCode.INVALID_REQUEST,
-                    "queue: '" + shown + "' (expected: 1 to 200 characters of [a-zA-Z0-9._-])");
+        Optional<String> nameError = nameError(queue.name());
+        if (nameError.isPresent()) {
+            return Decision.refused(image, ErrorCode.INVALID_REQUEST, nameError.get());
         }
         if (topic == null) {
             return Decision.refused(
-                    image,
-                    ErrorCode.UNKNOWN_TOPIC,
-                    "topic of queue '" + queue.name() + "': none (expected: one that exists)");
+                    image, ErrorCode.UNKNOWN_TOPIC, "the topic of queue '" + queue.name() + "' does not exist");
         }
         PlacedQueue present = image.queue(queue.name()).orElse(null);
         if (present != null && !present.queue().id().equals(queue.id())) {
-            return Decision.refused(
-                    image,
-                    ErrorCode.QUEUE_EXISTS,
-                    "queue: '" + queue.name() + "' exists, over topic '"
-                            + present.topic().name() + "' (expected: a new name)");
+            return Decision.refused(image, ErrorCode.QUEUE_EXISTS, existsMessage(present));
         }
+        return store(image, topic, queue, timestampMs);
+    }
+
+    /** The error message for a name that is taken. */
+    public static String existsMessage(PlacedQueue present) {
+        return "queue '" + present.queue().name() + "' already exists on topic '"
+                + present.topic().name() + "'";
+    }
+
+    /** The error message for an invalid queue name. */
+    public static Optional<String> nameError(String name) {
+        if (NAME.matcher(name).matches()) {
+            return Optional.empty();
+        }
+        String shown = name.length() > 64 ? name.substring(0, 64) + "..." : name;
+        return Optional.of("queue: '" + shown + "' (expected: 1 to 200 characters of [a-zA-Z0-9._-])");
+    }
+
+    public static Decision alter(ClusterImage image, AlterQueueCommand command, long timestampMs) {
+        QueueImage expected;
+        QueueImage altered;
+        try {
+            expected = Wire.queue(command.getExpected());
+            altered = expected.withPolicy(Wire.queue(command.getAltered()).policy());
+        } catch (IllegalArgumentException e) {
+            return Decision.refused(image, ErrorCode.INVALID_REQUEST, "queue: " + e.getMessage());
+        }
+        PlacedQueue present = image.queue(expected.name()).orElse(null);
+        if (present == null || !present.queue().id().equals(expected.id())) {
+            return Decision.refused(
+                    image, ErrorCode.UNKNOWN_QUEUE, "Queue '" + expected.name() + "' has been deleted.");
+        }
+        return present.queue().equals(expected) && !altered.equals(expected)
+                ? store(image, present.topic(), altered, timestampMs)
+                : Decision.accepted(image);
+    }
+
+    private static Decision store(ClusterImage image, TopicImage topic, QueueImage queue, long timestampMs) {
         List<QueueImage> queues = new ArrayList<>(topic.queues());
         queues.removeIf(other -> other.id().equals(queue.id()));
         queues.add(queue);
@@ -60,8 +91,7 @@ public final class QueueControl {
     public static Decision delete(ClusterImage image, DeleteQueueCommand command, long timestampMs) {
         PlacedQueue present = image.queue(command.getName()).orElse(null);
         if (present == null) {
-            return Decision.refused(
-                    image, ErrorCode.UNKNOWN_QUEUE, "queue: '" + command.getName() + "' (expected: one that exists)");
+            return Decision.refused(image, ErrorCode.UNKNOWN_QUEUE, "queue '" + command.getName() + "' does not exist");
         }
         List<QueueImage> queues = new ArrayList<>(present.topic().queues());
         queues.remove(present.queue());

@@ -120,13 +120,13 @@ public final class TopicControl {
         }
         TopicImage topic = found.topic();
         for (QueueImage queue : topic.queues()) {
-            if (!queue.policy().keepsPartitions().isEmpty()) {
+            if (!queue.keepsPartitions().isEmpty()) {
                 return Decision.refused(
                         image,
                         ErrorCode.INVALID_PARTITIONS,
                         "cannot add " + command.getPartitionsCount() + " partition(s) to topic '" + topic.name()
                                 + "': keys would move to other partitions, and queue '" + queue.name() + "' "
-                                + queue.policy().keepsPartitions());
+                                + queue.keepsPartitions());
             }
         }
         List<PartitionImage> added;

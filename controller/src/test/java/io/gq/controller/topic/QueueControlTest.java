@@ -14,11 +14,14 @@ import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.QueueLimits;
 import io.gq.core.Rate;
+import io.gq.core.queue.QueuePolicy;
 import io.gq.core.service.TopicSpec;
+import io.gq.proto.v1.AlterQueueCommand;
 import io.gq.proto.v1.DeleteQueueCommand;
 import io.gq.proto.v1.PutQueueCommand;
 import io.gq.testing.ManualClock;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -26,8 +29,12 @@ import org.junit.jupiter.api.Test;
 
 class QueueControlTest {
 
-    private static final QueueImage.Policy POLICY = new QueueImage.Policy(
-            30_000, 5, 1_000, 60_000, "dead", false, true, List.of(5L, 7L), 9, false, QueueLimits.NONE);
+    private static final QueuePolicy POLICY = QueuePolicy.DEFAULT
+            .withDeadLetterTopic("dead")
+            .withOrder(false, true)
+            .withBackoff(
+                    Duration.ofSeconds(1), Duration.ofMinutes(1), List.of(Duration.ofMillis(5), Duration.ofMillis(7)))
+            .withHold(Duration.ofMillis(9));
 
     private final ControllerProposals proposals =
             new ControllerProposals(new ManualClock(), new SplittableRandom(1), ControllerConfig.defaults());
@@ -68,9 +75,9 @@ class QueueControlTest {
     @Test
     void shouldRefuseWhatIsNoQueue() {
         ClusterImage one = with(image, "a");
-        refused(() -> with(one, "a"), ErrorCode.QUEUE_EXISTS, "'a' exists, over topic 'orders'");
+        refused(() -> with(one, "a"), ErrorCode.QUEUE_EXISTS, "'a' already exists on topic 'orders'");
         refused(() -> with(one, "a b"), ErrorCode.INVALID_REQUEST, "'a b' (expected: 1 to 200 characters");
-        refused(() -> proposals.deleteQueue(one, "c"), ErrorCode.UNKNOWN_QUEUE, "'c' (expected: one that exists)");
+        refused(() -> proposals.deleteQueue(one, "c"), ErrorCode.UNKNOWN_QUEUE, "'c' does not exist");
         assertThat(QueueControl.put(one, PutQueueCommand.getDefaultInstance(), 1)
                         .isAccepted())
                 .isFalse();
@@ -81,8 +88,7 @@ class QueueControlTest {
 
     @Test
     void shouldKeepKeysInTheirPartitionsWhileAQueueKeepsTheirOrder() {
-        QueueImage.Policy byKey = new QueueImage.Policy(
-                30_000, 5, 1_000, 60_000, "dead", true, false, List.of(), 0, false, QueueLimits.NONE);
+        QueuePolicy byKey = POLICY.withOrder(true, false);
         ClusterImage ordered = proposals
                 .createQueue(image, TopicSpec.named("orders"), "a", true, byKey)
                 .preview();
@@ -98,8 +104,7 @@ class QueueControlTest {
                         TopicSpec.named("orders"),
                         "b",
                         true,
-                        new QueueImage.Policy(
-                                30_000, 5, 1_000, 60_000, "dead", false, false, List.of(), 0, true, limits))
+                        POLICY.withJobs(true).withLimits(limits))
                 .preview();
         assertThat(limited.queue("b").orElseThrow().queue().policy().limits()).isEqualTo(limits);
         refused(
@@ -114,6 +119,38 @@ class QueueControlTest {
                         .orElseThrow()
                         .partitions())
                 .hasSize(3);
+    }
+
+    @Test
+    void shouldNotLetAStaleAlterUndoAnother() {
+        ClusterImage one = with(image, "a");
+        QueueImage original = one.queue("a").orElseThrow().queue();
+        ClusterImage paused =
+                proposals.alterQueue(one, original, POLICY.withPaused(true)).preview();
+
+        ClusterImage after = proposals
+                .alterQueue(paused, original, POLICY.withHold(Duration.ofDays(1)))
+                .preview();
+
+        ClusterImage stored = ClusterImageCodec.decode(ByteBuffer.wrap(ClusterImageCodec.encode(after)));
+        assertThat(stored.queue("a").orElseThrow().queue()).isEqualTo(original.withPolicy(POLICY.withPaused(true)));
+    }
+
+    @Test
+    void shouldNotAlterADeletedQueueOrItsSuccessor() {
+        ClusterImage one = with(image, "a");
+        QueueImage original = one.queue("a").orElseThrow().queue();
+        ClusterImage deleted = proposals.deleteQueue(one, "a").preview();
+
+        for (ClusterImage later : List.of(deleted, with(deleted, "a"))) {
+            refused(
+                    () -> proposals.alterQueue(later, original, POLICY.withPaused(true)),
+                    ErrorCode.UNKNOWN_QUEUE,
+                    "has been deleted");
+        }
+        assertThat(QueueControl.alter(one, AlterQueueCommand.getDefaultInstance(), 1)
+                        .isAccepted())
+                .isFalse();
     }
 
     private static void refused(Runnable call, ErrorCode code, String message) {

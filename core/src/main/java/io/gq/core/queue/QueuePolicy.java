@@ -127,6 +127,38 @@ public record QueuePolicy(
                 paused);
     }
 
+    public QueuePolicy withDeadLetterTopic(String topic) {
+        return new QueuePolicy(
+                lease,
+                attemptsMax,
+                retryFirst,
+                retryMax,
+                topic,
+                byKey,
+                priorities,
+                retries,
+                hold,
+                jobs,
+                limits,
+                paused);
+    }
+
+    public QueuePolicy withJobs(boolean newJobs) {
+        return new QueuePolicy(
+                lease,
+                attemptsMax,
+                retryFirst,
+                retryMax,
+                deadLetterTopic,
+                byKey,
+                priorities,
+                retries,
+                hold,
+                newJobs,
+                limits,
+                paused);
+    }
+
     public QueuePolicy withHold(Duration newHold) {
         return new QueuePolicy(
                 lease,

@@ -2,6 +2,7 @@ package io.gq.core.service;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Appends to partitions led by this node. Safe for use by many threads. */
@@ -20,6 +21,13 @@ public interface ProduceService {
     /**
      * @param logAppendTimeMs -1 where the records carry their producer's time
      * @param duplicate the batch had been appended before; {@code baseOffset} is the original one
+     * @param known the indexes in the batch of the records whose key and id were already known
      */
-    record Produced(long baseOffset, long term, long logAppendTimeMs, long logStartOffset, boolean duplicate) {}
+    record Produced(
+            long baseOffset,
+            long term,
+            long logAppendTimeMs,
+            long logStartOffset,
+            boolean duplicate,
+            List<Integer> known) {}
 }

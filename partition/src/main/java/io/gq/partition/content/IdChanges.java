@@ -69,6 +69,7 @@ public record IdChanges(List<Placed> placed, List<Skipped> skipped) {
         return placed.isEmpty() && skipped.isEmpty();
     }
 
+    @SuppressWarnings("EnumOrdinal")
     public void encode(Encoder out) {
         out.list(
                 placed,

@@ -49,6 +49,7 @@ public record Lease(
         return new Lease(from, to, token, newUntilMs, worker, call, kind, report.isEmpty() ? progress : report);
     }
 
+    @SuppressWarnings("EnumOrdinal")
     byte[] encode() {
         return new Encoder()
                 .i64(to)

@@ -24,6 +24,7 @@ public record QueueCommand(QueueId queue, long timeMs, List<QueueStep> steps) {
         out.uuid(queue.value()).i64(timeMs).list(steps, QueueCommand::encode);
     }
 
+    @SuppressWarnings("EnumOrdinal")
     public static Encoder encode(QueueStep step, Encoder out) {
         out.u8(step.kind().ordinal());
         return switch (step.kind()) {

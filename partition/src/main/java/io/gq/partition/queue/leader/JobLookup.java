@@ -8,7 +8,7 @@ import io.gq.partition.PartitionStateMachine;
 import io.gq.partition.content.Content;
 import io.gq.partition.content.KnownIds;
 import io.gq.partition.content.RecordIds;
-import io.gq.partition.delay.WaitingRecords;
+import io.gq.partition.delay.leader.WaitingRecords;
 import io.gq.partition.queue.Delivery;
 import io.gq.partition.queue.Delivery.State;
 import io.gq.partition.queue.Lease;

@@ -266,7 +266,7 @@ public final class QueueLeader {
                             head.count(Delivery.State.READY) + backlog,
                             queue.leasedRecords(),
                             head.count(Delivery.State.WAITING),
-                            machine.delays().records(),
+                            machine.delays().records() - machine.delays().schedules(),
                             dying,
                             dying + letterCount,
                             cancelled,

@@ -1,0 +1,92 @@
+package io.gq.broker;
+
+import io.gq.broker.letters.ClusterLetterTopic;
+import io.gq.broker.letters.DeadLetters;
+import io.gq.broker.metrics.QueueMeters;
+import io.gq.broker.peer.QueuePeer;
+import io.gq.broker.queues.LeaderQueueService;
+import io.gq.broker.queues.LedQueues;
+import io.gq.broker.queues.LocalQueuePeer;
+import io.gq.broker.queues.QueueAdmin;
+import io.gq.broker.queues.QueueMetrics;
+import io.gq.broker.queues.QueueSync;
+import io.gq.broker.service.DiskRoom;
+import io.gq.core.service.GroupService;
+import io.gq.core.service.QueueService;
+import io.gq.core.service.TopicService;
+import io.gq.partition.queue.leader.QueueLeader;
+
+/** Assembles a node's queue services. */
+final class NodeQueues {
+
+    private final BrokerRuntime runtime;
+    private final NodeState state;
+    private final ClusterLetterTopic.Cluster cluster;
+    private final DiskRoom room;
+    private final QueueMetrics metrics;
+    private final LedQueues queues;
+
+    /** Starts to lead queues; that ends with the runtime's scheduler. */
+    NodeQueues(BrokerRuntime runtime, NodeState state, ClusterLetterTopic.Cluster cluster, DiskRoom room) {
+        this.runtime = runtime;
+        this.state = state;
+        this.cluster = cluster;
+        this.room = room;
+        RuntimeThreads threads = runtime.threads();
+        metrics = new QueueMeters(runtime.metrics());
+        queues = new LedQueues(new LedQueues.Environment(
+                state.images(),
+                state.hosted(),
+                state.leaders(),
+                new QueueLeader.Outside(
+                        state.clock(),
+                        runtime.nanoClock(),
+                        runtime.random(),
+                        threads.reads(),
+                        state.member()::steadyMs),
+                new DeadLetters.Environment(
+                        state.images(),
+                        runtime.nanoClock(),
+                        threads.letters(),
+                        threads.letterScans(),
+                        metrics::deadLettered),
+                queue -> new ClusterLetterTopic(cluster, queue),
+                runtime.startedNs(),
+                metrics));
+        QueueMeters.register(runtime.metrics(), queues::depths);
+        queues.start(runtime.scheduler());
+    }
+
+    QueueService service(TopicService authorizedTopics) {
+        QueueSync sync = new QueueSync(
+                runtime.scheduler(), cluster.peers(), state.leaders(), state::heardLately, cluster.timeout());
+        return new LeaderQueueService(
+                new LeaderQueueService.Environment(
+                        state.images(),
+                        room,
+                        runtime.scheduler(),
+                        runtime.nanoClock(),
+                        runtime.threads().reads(),
+                        metrics),
+                new QueueAdmin(
+                        state.images(),
+                        cluster.proposals(),
+                        cluster.changes(),
+                        authorizedTopics,
+                        sync,
+                        cluster.timeout()),
+                queues);
+    }
+
+    QueuePeer peer(GroupService groups) {
+        return new LocalQueuePeer(
+                state.images(),
+                state.hosted(),
+                room,
+                queues,
+                groups,
+                runtime.scheduler(),
+                runtime.threads().reads(),
+                cluster.timeout());
+    }
+}

@@ -1,0 +1,141 @@
+package io.gq.broker.letters;
+
+import io.gq.core.BrokerException;
+import io.gq.core.Feature;
+import io.gq.core.Features;
+import io.gq.core.queue.LetterScan;
+import io.gq.core.queue.QueueDepth;
+import io.gq.partition.PartitionView;
+import io.gq.partition.queue.leader.LetterLedger;
+import io.gq.partition.queue.leader.QueueLeader;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs the dead-letter work of one queue in one partition, for one term of its leader. Thread-safe. */
+public final class DeadLetters {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DeadLetters.class);
+    private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(10);
+    private static final Duration BACKOFF_FIRST = Duration.ofMillis(200);
+    private static final Duration BACKOFF_MAX = Duration.ofSeconds(5);
+    private static final int FAILURES_PER_WARNING = 12;
+
+    /**
+     * @param background runs copying, adoption and expiry, which block
+     * @param scans runs clients' scans, which block
+     * @param onCopied receives the number of letters written
+     */
+    public record Environment(
+            Features features, LongSupplier nanoTime, Executor background, Executor scans, LongConsumer onCopied) {}
+
+    private final Environment env;
+    private final LetterSource source;
+    private final QueueLeader leader;
+    private final LetterTopic topic;
+    private final LetterCopier copier;
+    private final Task copying;
+    private final Task adoption;
+    private final Task expiry;
+    private volatile boolean closed;
+
+    public DeadLetters(Environment env, LetterSource source, PartitionView log, QueueLeader leader, LetterTopic topic) {
+        this.env = env;
+        this.source = source;
+        this.leader = leader;
+        this.topic = topic;
+        LetterLedger ledger = leader.letters();
+        copier = new LetterCopier(source, log, ledger, topic, env.onCopied());
+        copying = new Task("copying", copier::step, Duration.ZERO);
+        adoption = new Task("adoption", new LetterAdoption(source, ledger, topic)::step, Duration.ZERO);
+        expiry = new Task("expiry", new LetterExpiry(ledger, topic)::step, EXPIRY_INTERVAL);
+    }
+
+    /** Starts the work that is due. Does not block. */
+    public void tick() {
+        QueueDepth depth = leader.depth();
+        if (depth.dying() > 0) {
+            copying.start();
+        }
+        if (env.features().has(Feature.STORED_TABLES)) {
+            if (leader.letters().adopting()) {
+                adoption.start();
+            } else if (depth.deadLetters() > depth.dying()) {
+                expiry.start();
+            }
+        }
+    }
+
+    /** Needs feature level 3. */
+    public CompletableFuture<LetterScan.Page> scan(LetterScan scan) {
+        return CompletableFuture.supplyAsync(() -> run(scan), env.scans());
+    }
+
+    private LetterScan.Page run(LetterScan scan) {
+        if (!scan.cursor().hasRemaining()) {
+            try {
+                boolean unused = copier.step(); // so that a job that was just reported as dead can be retried
+            } catch (BrokerException e) {
+                LOG.debug("scanning without the uncopied dead letters queue={}", source.queue(), e);
+            }
+        }
+        return new ScanStep(source, leader.letters(), topic, scan).run();
+    }
+
+    public void close() {
+        closed = true;
+    }
+
+    /** Runs steps until one returns false. Each is queued separately, so that partitions share the threads fairly. */
+    private final class Task {
+
+        private final String name;
+        private final BooleanSupplier step;
+        private final Duration interval;
+        private final AtomicBoolean running = new AtomicBoolean();
+        private volatile long dueNs = env.nanoTime().getAsLong();
+        private int failures;
+
+        Task(String name, BooleanSupplier step, Duration interval) {
+            this.name = name;
+            this.step = step;
+            this.interval = interval;
+        }
+
+        void start() {
+            if (env.nanoTime().getAsLong() - dueNs >= 0 && running.compareAndSet(false, true)) {
+                env.background().execute(this::runStep);
+            }
+        }
+
+        private void runStep() {
+            long pauseNs = interval.toNanos();
+            try {
+                if (!closed && step.getAsBoolean()) {
+                    env.background().execute(this::runStep);
+                    return;
+                }
+                failures = 0;
+            } catch (RuntimeException e) {
+                // The first failures are usually a leader change.
+                if (++failures % FAILURES_PER_WARNING == 3) {
+                    LOG.warn(
+                            "dead-letter {} failed and will be retried queue={} partition={} cause={}",
+                            name,
+                            source.queue(),
+                            source.partition(),
+                            e.toString());
+                }
+                pauseNs = Math.min(BACKOFF_MAX.toNanos(), BACKOFF_FIRST.toNanos() * failures);
+            }
+            dueNs = env.nanoTime().getAsLong() + pauseNs;
+            running.set(false);
+        }
+    }
+}

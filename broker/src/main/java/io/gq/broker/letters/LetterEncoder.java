@@ -1,0 +1,70 @@
+package io.gq.broker.letters;
+
+import com.google.protobuf.UnsafeByteOperations;
+import io.gq.core.record.CorruptBatchException;
+import io.gq.core.record.Record;
+import io.gq.core.record.RecordBatch;
+import io.gq.partition.PartitionView;
+import io.gq.partition.queue.leader.DeadLetter;
+import io.gq.proto.v1.LetterBatch;
+import java.nio.ByteBuffer;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** Builds the letters of dead records in offset order, decoding each source batch once. Not thread-safe. */
+final class LetterEncoder {
+
+    private final LetterSource source;
+    private final BatchReader batches;
+    private Iterator<Record> records = Collections.emptyIterator();
+    private long baseOffset = -1;
+    private boolean corrupt;
+
+    LetterEncoder(LetterSource source, PartitionView log) {
+        this.source = source;
+        this.batches = new BatchReader(log);
+    }
+
+    /** Returns null if the offset holds no record. */
+    @Nullable
+    LetterBatch encode(DeadLetter dead) {
+        ByteBuffer batch = batches.at(dead.offset());
+        if (batch == null) {
+            return null;
+        }
+        Record record = find(RecordBatch.at(batch, 0), dead.offset());
+        if (record == null && !corrupt) {
+            return null;
+        }
+        UUID identity = source.identity(dead.offset());
+        return LetterBatch.newBuilder()
+                .setIdentityHigh(identity.getMostSignificantBits())
+                .setIdentityLow(identity.getLeastSignificantBits())
+                .setBatch(UnsafeByteOperations.unsafeWrap(LetterFormat.encode(source, dead, record, batch)))
+                .build();
+    }
+
+    private @Nullable Record find(RecordBatch batch, long offset) {
+        try {
+            if (batch.baseOffset() != baseOffset) {
+                baseOffset = batch.baseOffset();
+                corrupt = false;
+                records = batch.records().iterator();
+            }
+            while (!corrupt && records.hasNext()) {
+                Record record = records.next();
+                if (record.offset() == offset) {
+                    return record;
+                }
+            }
+            if (!corrupt) {
+                baseOffset = -1; // the offset is a gap, and the search has consumed the records after it
+            }
+        } catch (CorruptBatchException e) {
+            corrupt = true;
+        }
+        return null;
+    }
+}

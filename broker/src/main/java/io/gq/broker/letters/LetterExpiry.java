@@ -1,0 +1,36 @@
+package io.gq.broker.letters;
+
+import io.gq.core.queue.LetterId;
+import io.gq.core.service.QueueService;
+import io.gq.partition.queue.leader.LetterLedger;
+import java.util.List;
+
+/** Removes letters from the ledger once retention or the deletion of their topic has removed their content. */
+record LetterExpiry(LetterLedger ledger, LetterTopic topic) {
+
+    /** Expires one page, and returns whether there may be more. */
+    boolean step() {
+        List<LetterId> page = ledger.list(null, QueueService.PAGE_MAX);
+        while (!page.isEmpty()) {
+            List<LetterId> gone = gone(LetterCursor.firstPartition(page));
+            if (!gone.isEmpty()) {
+                Blocking.await(ledger.expired(gone));
+                return true;
+            }
+            page = ledger.list(LetterCursor.endOfPartition(page.get(0)), QueueService.PAGE_MAX);
+        }
+        return false;
+    }
+
+    private List<LetterId> gone(List<LetterId> letters) {
+        LetterId first = letters.get(0);
+        if (topic.deleted(first.topic())) {
+            return letters;
+        }
+        long logStart = topic.read(first.topic(), first.partition(), List.of()).getLogStartOffset();
+        RedriveNotes redriven = RedriveNotes.ifAvailable(topic, first);
+        return letters.stream()
+                .filter(id -> id.offset() < logStart || redriven.contains(id.offset()))
+                .toList();
+    }
+}

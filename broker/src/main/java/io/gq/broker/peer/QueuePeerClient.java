@@ -1,0 +1,107 @@
+package io.gq.broker.peer;
+
+import com.google.protobuf.ByteString;
+import io.gq.broker.wire.ErrorMapping;
+import io.gq.core.ErrorCode;
+import io.gq.core.GroupId;
+import io.gq.core.NodeId;
+import io.gq.proto.v1.AppendBatchRequest;
+import io.gq.proto.v1.AppendBatchResponse;
+import io.gq.proto.v1.AppendLettersRequest;
+import io.gq.proto.v1.AppendLettersResponse;
+import io.gq.proto.v1.CommittedGroupOffsetsResponse;
+import io.gq.proto.v1.LetterBatch;
+import io.gq.proto.v1.QueueDepthRequest;
+import io.gq.proto.v1.QueueDepthResponse;
+import io.gq.proto.v1.QueuePartitionDepth;
+import io.gq.proto.v1.QueuesGrpc;
+import io.gq.proto.v1.ReadLettersRequest;
+import io.gq.proto.v1.ReadLettersResponse;
+import io.gq.proto.v1.ReadRedriveNotesRequest;
+import io.gq.proto.v1.SyncQueueRequest;
+import io.gq.proto.v1.SyncQueueResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** Calls the {@link QueuePeer} of any broker, including this one. Thread-safe. */
+public final class QueuePeerClient {
+
+    private final Supplier<String> clusterId;
+    private final PeerClients clients;
+    private final long timeoutMs;
+
+    public QueuePeerClient(Supplier<String> clusterId, PeerClients clients, Duration timeout) {
+        this.clusterId = clusterId;
+        this.clients = clients;
+        this.timeoutMs = timeout.toMillis();
+    }
+
+    public CompletableFuture<AppendBatchResponse> appendBatch(NodeId leader, GroupId group, ByteString batch) {
+        AppendBatchRequest request = AppendBatchRequest.newBuilder()
+                .setClusterId(clusterId.get())
+                .setGroupId(group.toString())
+                .setBatch(batch)
+                .build();
+        return clients.call(leader, timeoutMs, (stub, out) -> stub.appendBatch(request, out));
+    }
+
+    public CompletableFuture<AppendLettersResponse> appendLetters(
+            NodeId leader, GroupId group, List<LetterBatch> letters) {
+        AppendLettersRequest request = AppendLettersRequest.newBuilder()
+                .setClusterId(clusterId.get())
+                .setGroupId(group.toString())
+                .addAllLetters(letters)
+                .build();
+        return clients.call(leader, timeoutMs, (stub, out) -> stub.appendLetters(request, out));
+    }
+
+    public CompletableFuture<ReadLettersResponse> readLetters(NodeId leader, GroupId group, List<Long> offsets) {
+        ReadLettersRequest request = ReadLettersRequest.newBuilder()
+                .setClusterId(clusterId.get())
+                .setGroupId(group.toString())
+                .addAllOffsets(offsets)
+                .build();
+        return clients.call(leader, timeoutMs, (stub, out) -> stub.readLetters(request, out));
+    }
+
+    public CompletableFuture<CommittedGroupOffsetsResponse> readRedriveNotes(NodeId coordinator, String queue) {
+        ReadRedriveNotesRequest request = ReadRedriveNotesRequest.newBuilder()
+                .setClusterId(clusterId.get())
+                .setQueue(queue)
+                .build();
+        return clients.call(coordinator, timeoutMs, (stub, out) -> stub.readRedriveNotes(request, out));
+    }
+
+    /** Returns the partitions that the node leads and that have opened the queue. */
+    public CompletableFuture<List<Integer>> syncQueue(NodeId node, String queue, long imageVersion, Duration timeout) {
+        SyncQueueRequest request = SyncQueueRequest.newBuilder()
+                .setClusterId(clusterId.get())
+                .setQueue(queue)
+                .setImageVersion(imageVersion)
+                .build();
+        CompletableFuture<SyncQueueResponse> response =
+                clients.call(node, timeout.toMillis(), (stub, out) -> stub.syncQueue(request, out));
+        return response.thenApply(SyncQueueResponse::getPartitionsList)
+                .exceptionallyCompose(
+                        failure -> ErrorMapping.toBrokerException(failure).code() == ErrorCode.UNSUPPORTED_VERSION
+                                ? partitionsWithDepth(node, queue, timeout)
+                                : CompletableFuture.failedFuture(failure));
+    }
+
+    /** A 0.2.0 broker lacks SyncQueue, but reports a depth only for partitions that have opened the queue. */
+    private CompletableFuture<List<Integer>> partitionsWithDepth(NodeId node, String queue, Duration timeout) {
+        QueueDepthRequest request =
+                QueueDepthRequest.newBuilder().setQueue(queue).build();
+        CompletableFuture<QueueDepthResponse> response = clients.call(
+                node,
+                timeout.toMillis(),
+                (stub, out) -> QueuesGrpc.newStub(stub.getChannel())
+                        .withDeadline(stub.getCallOptions().getDeadline())
+                        .depth(request, out));
+        return response.thenApply(depth -> depth.getPartitionsList().stream()
+                .map(QueuePartitionDepth::getPartition)
+                .toList());
+    }
+}

@@ -1,0 +1,97 @@
+package io.gq.broker.queues;
+
+import io.gq.broker.host.HostedPartition;
+import io.gq.broker.letters.DeadLetters;
+import io.gq.controller.image.ClusterImage.PlacedQueue;
+import io.gq.controller.image.QueueImage;
+import io.gq.controller.image.TopicImage;
+import io.gq.partition.queue.leader.QueueLeader;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/** A queue in a partition that this broker leads, for one term. */
+final class LedQueue {
+
+    private final HostedPartition replica;
+    private final long term;
+    private final QueueLeader leader;
+    private final DeadLetters letters;
+    private final AtomicBoolean opening = new AtomicBoolean();
+    private volatile PlacedQueue placed;
+    private boolean announced;
+
+    LedQueue(PlacedQueue placed, HostedPartition replica, long term, QueueLeader leader, DeadLetters letters) {
+        this.placed = placed;
+        this.replica = replica;
+        this.term = term;
+        this.leader = leader;
+        this.letters = letters;
+    }
+
+    QueueImage queue() {
+        return placed.queue();
+    }
+
+    TopicImage topic() {
+        return placed.topic();
+    }
+
+    HostedPartition replica() {
+        return replica;
+    }
+
+    QueueLeader leader() {
+        return leader;
+    }
+
+    DeadLetters letters() {
+        return letters;
+    }
+
+    int partition() {
+        return replica.name().partition();
+    }
+
+    boolean leads() {
+        return replica.leaderTerm() == term;
+    }
+
+    boolean serving() {
+        return leads() && leader.opened();
+    }
+
+    /** Applies new metadata, and opens the queue if necessary. Returns true the first time that it is open. Calls must not overlap. */
+    boolean reconcile(PlacedQueue current, long imageVersion) {
+        int partitions = current.topic().partitions().size();
+        if (!current.queue().equals(queue())
+                || partitions != topic().partitions().size()) {
+            leader.policy(current.queue().policy(), partitions);
+        }
+        placed = current;
+        if (leader.opened()) {
+            boolean first = !announced;
+            announced = true;
+            return first;
+        }
+        if (opening.compareAndSet(false, true)) {
+            boolean fromStart = queue().fromStart() || partition() >= queue().firstPartitions();
+            long start =
+                    fromStart ? replica.view().logStartOffset() : replica.view().highWatermark();
+            CompletableFuture<?> unused =
+                    leader.open(start, imageVersion).whenComplete((done, failure) -> opening.set(false));
+        }
+        return false;
+    }
+
+    void tick() {
+        if (serving()) {
+            leader.tick();
+            letters.tick();
+        }
+    }
+
+    void close() {
+        letters.close();
+        leader.close();
+    }
+}

@@ -1,0 +1,54 @@
+package io.gq.broker.security;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.gq.broker.grpc.FakeQueues;
+import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
+import io.gq.core.queue.LetterScan;
+import io.gq.core.queue.QueuePolicy;
+import io.gq.core.service.Principal;
+import io.gq.core.service.QueueService;
+import java.nio.ByteBuffer;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Test;
+
+class AuthorizedQueuesTest {
+
+    private static final Principal WORKER = new Principal("user", "worker");
+
+    private final QueueService queues = new AuthorizedQueues(
+            (principal, operation, resource) ->
+                    operation == Operation.FETCH && resource.name().equals("work"),
+            new FakeQueues());
+
+    @Test
+    void shouldLetAWorkerReadDeadLettersButNotOperateTheQueue() {
+        assertThatThrownBy(() -> scan("work", LetterScan.Action.SHOW).join())
+                .as("reaches the service")
+                .hasRootCauseMessage("queue: work");
+
+        assertDenied(() -> scan("other", LetterScan.Action.LIST));
+        assertDenied(() -> scan("work", LetterScan.Action.REDRIVE));
+        assertDenied(() -> scan("work", LetterScan.Action.DISCARD));
+        assertDenied(() -> queues.purge(WORKER, "work", 0));
+        assertDenied(() -> queues.workers(WORKER, "work", "", 1));
+        assertDenied(() -> queues.alter(WORKER, "work", policy -> policy.withPaused(true)));
+        assertDenied(
+                () -> queues.validate(WORKER, new QueueService.NewQueue("work", "work", true, QueuePolicy.DEFAULT), 1));
+    }
+
+    private CompletableFuture<LetterScan.Page> scan(String queue, LetterScan.Action action) {
+        return queues.deadLetters(
+                WORKER, new LetterScan(queue, 0, action, ByteBuffer.allocate(0), 1, Set.of(), Set.of(), null, ""));
+    }
+
+    private static void assertDenied(ThrowingCallable call) {
+        assertThatThrownBy(call)
+                .isInstanceOfSatisfying(
+                        BrokerException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNAUTHORIZED));
+    }
+}
