@@ -203,7 +203,7 @@ class JobsTest {
             thread.join();
             assertThat(jobs.list(JobState.CANCELLED, 10))
                     .extracting(JobStatus::id)
-                    .containsExactlyInAnyOrder("unwanted", "never");
+                    .containsExactlyInAnyOrder("unwanted", "never", "later");
         }
     }
 
@@ -262,7 +262,7 @@ class JobsTest {
         for (int i = 0; i < 2; i++) {
             assertThat(tool.gq("jobs", "enqueue", "--queue", "programs", "--file", file.toString())
                             .err())
-                    .contains("enqueued: 2 jobs");
+                    .contains(i == 0 ? "2 new, 0 known" : "0 new, 2 known");
         }
         assertThat(tool.gq(
                                 "jobs",

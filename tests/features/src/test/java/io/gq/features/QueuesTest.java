@@ -271,7 +271,7 @@ class QueuesTest {
         assertThat(tool.gq("dead", "redrive", "bills").err()).contains("redriven: 2");
         assertThat(tool.gq("dead", "list", "bills").out()).doesNotContain("0-");
         assertThat(tool.gq("consume", "--queue", "bills", "--max", "2").out()).isEqualTo("bill 1\nbill 3\n");
-        assertThat(tool.run("describe-queue", "bills").out()).containsPattern("0 +0 +0 +0 +4 +4 +0 s");
+        assertThat(tool.run("describe-queue", "bills").out()).containsPattern("0 +0 +0 +0 +0 +4 +0 s");
     }
 
     @Test
