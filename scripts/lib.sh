@@ -18,7 +18,7 @@ GQ_LINES=40
 ARCHIVING_OFFSET=900
 # The last release: what a running cluster is upgraded from.
 # shellcheck disable=SC2034  # used by upgrade-test.sh
-GQ_RELEASED=93deac045a934a410b0922add6c065cc2a8d77db
+GQ_RELEASED=66f4fc9df33d6cb2fca2bb3b8e9bfeaf2ecb6f02
 
 say() { printf '%s\n' "$*" >&2; }
 

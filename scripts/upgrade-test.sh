@@ -105,6 +105,50 @@ judge() {
     }' "$WORK/$1.sent" "$WORK/$1.read" || fail "topic $1: records lost, doubled or out of order"
 }
 
+# job_file <prefix> <count> [more fields]
+job_file() { seq "$2" | sed "s/.*/{\"id\":\"$1&\",\"payload\":\"$1&\"${3:-}}/"; }
+
+# run_jobs <project> <option ...>: each job appends its payload to a file.
+run_jobs() {
+  local root=$1
+  shift
+  timeout 120 "$root/bin/gq" jobs run --workers 4 --exec "echo \"\$(cat)\" >> '$WORK/jobs.ran'; echo the-result" "$@" > "$WORK/last" 2>&1 ||
+    { cat "$WORK/last" >&2; fail "the job worker failed"; }
+}
+
+# prints <pattern> <command ...>
+prints() {
+  local pattern=$1
+  shift
+  if ! "$@" > "$WORK/last" 2>&1 || ! grep -q "$pattern" "$WORK/last"; then
+    cat "$WORK/last" >&2
+    fail "$*: did not print '$pattern'"
+  fi
+}
+
+# Leaves dead, completed, pending and delayed jobs and a schedule, all written by the released version.
+store_jobs() {
+  job_file dead 20 ',"max_retry":0' | "$OLD/bin/gq" jobs enqueue --partitions 3 > /dev/null
+  timeout 60 "$OLD/bin/gq" jobs run --max 20 --exec false > /dev/null 2>&1 || true
+  job_file finished 20 | "$OLD/bin/gq" jobs enqueue > /dev/null
+  run_jobs "$OLD" --max 20
+  { job_file open 600; job_file late 5 ',"delay_ms":86400000'; } | "$OLD/bin/gq" jobs enqueue > /dev/null
+  "$OLD/bin/gq" schedule create synced yearly --every 365d > /dev/null
+}
+
+check_jobs() {
+  local gq=$GQ_ROOT/bin/gq
+  prints the-result "$gq" jobs status finished1
+  prints scheduled "$gq" jobs status late1
+  prints yearly "$gq" schedule list synced
+  { job_file finished 20; job_file open 600; job_file late 5; } | prints '\b0 new' "$gq" jobs enqueue
+  until_ok "redrive" "$gq" dead redrive jobs
+  run_jobs "$GQ_ROOT" --until-empty
+  diff <({ seq -f 'dead%g' 20; seq -f 'finished%g' 20; seq -f 'open%g' 600; } | sort) <(sort "$WORK/jobs.ran") >&2 ||
+    fail "jobs were lost or ran twice"
+  "$GQ_ROOT/bin/gq-admin" verify jobs >&2
+}
+
 refused() { # refused <what is said> <command ...>
   local expected=$1
   shift
@@ -122,11 +166,13 @@ step "starting $NODES brokers of $FROM"
 attach
 "$OLD/bin/gq-admin" create-topic synced --partitions 3 --replicas 3 > /dev/null
 "$OLD/bin/gq-admin" create-topic replicated --partitions 3 --replicas 3 --config durability=replicated > /dev/null
+store_jobs
 load "$OLD" synced & loads=($!)
 load "$GQ_ROOT" replicated & loads+=($!)
 
 run_as "$GQ_ROOT" 2 wiped
-refused 'broker 1 runs an older gq' "$GQ_ROOT/bin/gq-admin" finalize-upgrade --bootstrap "127.0.0.1:$(grpc_port 2)"
+refused 'broker 1 runs .*supports feature levels up to' "$GQ_ROOT/bin/gq-admin" finalize-upgrade --bootstrap "127.0.0.1:$(grpc_port 2)"
+run_jobs "$OLD" --max 100
 "$GQ_ROOT/bin/gq-admin" create-topic between --partitions 3 --replicas 3 > /dev/null
 run_as "$GQ_ROOT" 1
 if ! $SHORT; then
@@ -134,6 +180,7 @@ if ! $SHORT; then
   run_as "$OLD" 3
 fi
 run_as "$OLD" 1 wiped
+run_jobs "$GQ_ROOT" --max 100
 "$OLD/bin/gq-admin" delete-topic between > /dev/null
 if ! $SHORT; then
   run_as "$OLD" 2
@@ -144,6 +191,8 @@ run_as "$GQ_ROOT" 1
 run_as "$GQ_ROOT" 3
 "$GQ_ROOT/bin/gq-admin" finalize-upgrade --dry-run >&2
 "$GQ_ROOT/bin/gq-admin" finalize-upgrade >&2
+read -r pid _ < "$DIR/run/broker3.pid"
+kill -9 "$pid" # before it has checkpointed the migration
 "$GQ_ROOT/bin/gq-admin" finalize-upgrade > /dev/null
 
 stop_nodes 60 3
@@ -155,4 +204,5 @@ for i in 0 1; do
   wait "${loads[$i]}" || { cat "$WORK/${TOPICS[$i]}.errors" >&2; fail "topic ${TOPICS[$i]}: not everything was acknowledged"; }
 done
 for topic in "${TOPICS[@]}"; do judge "$topic"; done
+check_jobs
 step "passed: $FROM and this version side by side, there, back and finalized"
