@@ -145,7 +145,9 @@ class ControllerStateMachineTest {
         ClusterImageRecord image = ClusterImageRecord.newBuilder()
                 .setFeatureLevel(Feature.LEVEL_KNOWN + 1)
                 .build();
-        assertNewer(checkpoint(CheckpointFormat.VERSION, image.toByteArray()), "feature level 3");
+        assertNewer(
+                checkpoint(CheckpointFormat.VERSION, image.toByteArray()),
+                "feature level " + (Feature.LEVEL_KNOWN + 1));
         assertNewer(checkpoint(CheckpointFormat.VERSION + 1, new byte[] {1, 2, 3}), "version 2 (expected: 1)");
     }
 

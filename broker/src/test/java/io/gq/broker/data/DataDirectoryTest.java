@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import io.gq.broker.config.HostPort;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.Feature;
 import io.gq.core.NodeId;
 import io.gq.core.PeerId;
 import java.io.IOException;
@@ -159,7 +160,8 @@ class DataDirectoryTest {
             assertThat(Files.readAllLines(meta))
                     .startsWith("gq-data-directory 2")
                     .contains("feature_level=2");
-            assertRefused(ErrorCode.UNSUPPORTED_VERSION, "cluster: 3", () -> data.raiseFeatureLevel(3));
+            int unknown = Feature.LEVEL_KNOWN + 1;
+            assertRefused(ErrorCode.UNSUPPORTED_VERSION, "cluster: " + unknown, () -> data.raiseFeatureLevel(unknown));
         }
         try (DataDirectory data = DataDirectory.open(temp, NODE, random)) {
             assertThat(data.featureLevel()).isEqualTo(2);

@@ -90,6 +90,14 @@ class ModuleArrowsTest {
     }
 
     @Test
+    void shouldHaveNoCycleInPartitionIncludingItsRootPackage() {
+        slices().matching("io.gq.(**)")
+                .should()
+                .beFreeOfCycles()
+                .check(Code.MAIN.that(resideInAPackage("io.gq.partition..")));
+    }
+
+    @Test
     void shouldHaveNoLoopInRaft() {
         slices().matching("io.gq.raft.(*)..").should().beFreeOfCycles().check(Code.MAIN);
         noClasses()
