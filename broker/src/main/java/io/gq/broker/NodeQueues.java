@@ -2,6 +2,7 @@ package io.gq.broker;
 
 import io.gq.broker.letters.ClusterLetterTopic;
 import io.gq.broker.letters.DeadLetters;
+import io.gq.broker.limits.SharedLimits;
 import io.gq.broker.metrics.QueueMeters;
 import io.gq.broker.peer.QueuePeer;
 import io.gq.broker.queues.LeaderQueueService;
@@ -51,6 +52,8 @@ final class NodeQueues {
                         threads.letterScans(),
                         metrics::deadLettered),
                 queue -> new ClusterLetterTopic(cluster, queue),
+                new SharedLimits.Environment(
+                        state.images(), state.leaders(), cluster.peers(), runtime.nanoClock(), threads.reads()),
                 runtime.startedNs(),
                 metrics));
         QueueMeters.register(runtime.metrics(), queues::depths);

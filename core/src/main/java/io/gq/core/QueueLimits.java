@@ -3,8 +3,8 @@ package io.gq.core;
 /**
  * How much of a queue's work goes on at a time, so that what works for it is not overrun, and nobody who enqueues much holds up the others.
  *
- * @param running so many records are with workers at most; 0: any number. Each partition has its share
- * @param rate so many are given to workers. Each partition has its share
+ * @param running the maximum number of leased records in the whole queue; 0 for no limit
+ * @param rate the maximum delivery rate of the whole queue
  * @param keyRunning so many records of one key are with workers at most; 0: any number
  * @param keyRate so many records of one key are given to workers
  */

@@ -14,6 +14,8 @@ import io.gq.core.replication.SnapshotReader;
 import io.gq.partition.delay.leader.Firings;
 import io.gq.proto.v1.AcceptFeatureLevelRequest;
 import io.gq.proto.v1.AcceptFeatureLevelResponse;
+import io.gq.proto.v1.AcquirePermitsRequest;
+import io.gq.proto.v1.AcquirePermitsResponse;
 import io.gq.proto.v1.AdmitReplicaRequest;
 import io.gq.proto.v1.AdmitReplicaResponse;
 import io.gq.proto.v1.Ages;
@@ -262,6 +264,11 @@ public final class PeerEndpoint extends PeerGrpc.PeerImplBase {
     @Override
     public void readRedriveNotes(ReadRedriveNotesRequest request, StreamObserver<CommittedGroupOffsetsResponse> out) {
         unary(out, () -> member(request.getClusterId()).queues().readRedriveNotes(request));
+    }
+
+    @Override
+    public void acquirePermits(AcquirePermitsRequest request, StreamObserver<AcquirePermitsResponse> out) {
+        unary(out, () -> member(request.getClusterId()).queues().acquirePermits(request));
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.gq.broker.peer;
 
+import io.gq.proto.v1.AcquirePermitsRequest;
+import io.gq.proto.v1.AcquirePermitsResponse;
 import io.gq.proto.v1.AppendBatchRequest;
 import io.gq.proto.v1.AppendLettersRequest;
 import io.gq.proto.v1.AppendLettersResponse;
@@ -24,4 +26,6 @@ public interface QueuePeer {
     CompletableFuture<CommittedGroupOffsetsResponse> readRedriveNotes(ReadRedriveNotesRequest request);
 
     CompletableFuture<SyncQueueResponse> syncQueue(SyncQueueRequest request);
+
+    CompletableFuture<AcquirePermitsResponse> acquirePermits(AcquirePermitsRequest request);
 }

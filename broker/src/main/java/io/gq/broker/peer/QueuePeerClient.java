@@ -5,6 +5,9 @@ import io.gq.broker.wire.ErrorMapping;
 import io.gq.core.ErrorCode;
 import io.gq.core.GroupId;
 import io.gq.core.NodeId;
+import io.gq.core.QueueId;
+import io.gq.proto.v1.AcquirePermitsRequest;
+import io.gq.proto.v1.AcquirePermitsResponse;
 import io.gq.proto.v1.AppendBatchRequest;
 import io.gq.proto.v1.AppendBatchResponse;
 import io.gq.proto.v1.AppendLettersRequest;
@@ -72,6 +75,15 @@ public final class QueuePeerClient {
                 .setQueue(queue)
                 .build();
         return clients.call(coordinator, timeoutMs, (stub, out) -> stub.readRedriveNotes(request, out));
+    }
+
+    public CompletableFuture<AcquirePermitsResponse> acquirePermits(
+            NodeId allocator, QueueId queue, AcquirePermitsRequest report, Duration timeout) {
+        AcquirePermitsRequest request = report.toBuilder()
+                .setClusterId(clusterId.get())
+                .setQueueId(queue.toString())
+                .build();
+        return clients.call(allocator, timeout.toMillis(), (stub, out) -> stub.acquirePermits(request, out));
     }
 
     /** Returns the partitions that the node leads and that have opened the queue. */

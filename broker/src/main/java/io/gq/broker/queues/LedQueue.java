@@ -2,6 +2,7 @@ package io.gq.broker.queues;
 
 import io.gq.broker.host.HostedPartition;
 import io.gq.broker.letters.DeadLetters;
+import io.gq.broker.limits.SharedLimits;
 import io.gq.controller.image.ClusterImage.PlacedQueue;
 import io.gq.controller.image.QueueImage;
 import io.gq.controller.image.TopicImage;
@@ -16,16 +17,24 @@ final class LedQueue {
     private final long term;
     private final QueueLeader leader;
     private final DeadLetters letters;
+    private final SharedLimits limits;
     private final AtomicBoolean opening = new AtomicBoolean();
     private volatile PlacedQueue placed;
     private boolean announced;
 
-    LedQueue(PlacedQueue placed, HostedPartition replica, long term, QueueLeader leader, DeadLetters letters) {
+    LedQueue(
+            PlacedQueue placed,
+            HostedPartition replica,
+            long term,
+            QueueLeader leader,
+            DeadLetters letters,
+            SharedLimits limits) {
         this.placed = placed;
         this.replica = replica;
         this.term = term;
         this.leader = leader;
         this.letters = letters;
+        this.limits = limits;
     }
 
     QueueImage queue() {
@@ -48,6 +57,10 @@ final class LedQueue {
         return letters;
     }
 
+    SharedLimits limits() {
+        return limits;
+    }
+
     int partition() {
         return replica.name().partition();
     }
@@ -62,6 +75,7 @@ final class LedQueue {
 
     /** Applies new metadata, and opens the queue if necessary. Returns true the first time that it is open. Calls must not overlap. */
     boolean reconcile(PlacedQueue current, long imageVersion) {
+        limits.configure(current);
         int partitions = current.topic().partitions().size();
         if (!current.queue().equals(queue())
                 || partitions != topic().partitions().size()) {
@@ -86,11 +100,13 @@ final class LedQueue {
     void tick() {
         if (serving()) {
             leader.tick();
+            limits.tick();
             letters.tick();
         }
     }
 
     void close() {
+        limits.close();
         letters.close();
         leader.close();
     }

@@ -5,6 +5,7 @@ import io.gq.broker.host.HostedPartitions;
 import io.gq.broker.letters.DeadLetters;
 import io.gq.broker.letters.LetterSource;
 import io.gq.broker.letters.LetterTopic;
+import io.gq.broker.limits.SharedLimits;
 import io.gq.broker.metadata.ImageHolder;
 import io.gq.broker.metadata.LeaderTable;
 import io.gq.controller.image.ClusterImage;
@@ -49,6 +50,7 @@ public final class LedQueues {
             QueueLeader.Outside outside,
             DeadLetters.Environment letters,
             Function<QueueImage, LetterTopic> letterTopics,
+            SharedLimits.Environment limits,
             long startedNs,
             QueueMetrics metrics) {}
 
@@ -185,7 +187,9 @@ public final class LedQueues {
                 replica.view(),
                 leader,
                 env.letterTopics().apply(queue));
-        return new LedQueue(placed, replica, term, leader, letters);
+        SharedLimits limits = new SharedLimits(env.limits(), replica, term, leader);
+        limits.configure(placed);
+        return new LedQueue(placed, replica, term, leader, letters, limits);
     }
 
     /** Removes the state of deleted queues from the partitions. A failed drop is repeated by the next run. */

@@ -12,11 +12,14 @@ import io.gq.core.BrokerException;
 import io.gq.core.CoordinatorTopic;
 import io.gq.core.ErrorCode;
 import io.gq.core.GroupId;
+import io.gq.core.QueueId;
 import io.gq.core.service.GroupService;
 import io.gq.core.service.Principal;
 import io.gq.core.time.Scheduler;
 import io.gq.partition.append.Appended;
 import io.gq.partition.append.PartitionAppender;
+import io.gq.proto.v1.AcquirePermitsRequest;
+import io.gq.proto.v1.AcquirePermitsResponse;
 import io.gq.proto.v1.AppendBatchRequest;
 import io.gq.proto.v1.AppendLettersRequest;
 import io.gq.proto.v1.AppendLettersResponse;
@@ -28,6 +31,7 @@ import io.gq.proto.v1.SyncQueueRequest;
 import io.gq.proto.v1.SyncQueueResponse;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
@@ -101,6 +105,16 @@ public record LocalQueuePeer(
                         .addAllPartitions(
                                 serving.stream().map(LedQueue::partition).toList())
                         .build());
+    }
+
+    @Override
+    public CompletableFuture<AcquirePermitsResponse> acquirePermits(AcquirePermitsRequest request) {
+        return queues.serving(new QueueId(UUID.fromString(request.getQueueId()))).stream()
+                .findFirst()
+                .flatMap(led -> led.limits().allocator())
+                .orElseThrow(() ->
+                        new BrokerException(ErrorCode.NOT_LEADER, "This broker does not allocate the queue's permits."))
+                .acquire(request);
     }
 
     private PartitionAppender appender(String group) {

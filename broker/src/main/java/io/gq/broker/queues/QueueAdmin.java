@@ -78,9 +78,9 @@ public final class QueueAdmin {
         }
     }
 
-    private static void check(QueuePolicy policy, String topic, int partitions) {
+    private void check(QueuePolicy policy, String topic, int partitions) {
         int running = policy.validated().limits().running();
-        if (running > 0 && running < partitions) {
+        if (running > 0 && running < partitions && !images.has(Feature.STORED_TABLES)) {
             throw QueueChecks.invalid(
                     "running_max",
                     Integer.toString(running),

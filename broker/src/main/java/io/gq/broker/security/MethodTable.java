@@ -83,6 +83,7 @@ public final class MethodTable {
             "gq.v1.Peer/AcceptFeatureLevel",
             "gq.v1.Peer/AppendBatch",
             "gq.v1.Peer/AppendLetters",
+            "gq.v1.Peer/AcquirePermits",
             "gq.v1.Peer/ReadLetters",
             "gq.v1.Peer/ReadRedriveNotes",
             "gq.v1.Peer/SyncQueue");

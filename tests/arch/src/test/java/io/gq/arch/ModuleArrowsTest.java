@@ -37,7 +37,7 @@ class ModuleArrowsTest {
             List.of("peer"),
             List.of("host"),
             List.of("service", "verify"),
-            List.of("letters"),
+            List.of("letters", "limits"),
             List.of("groups", "queues"),
             List.of("admin"),
             List.of("grpc"),

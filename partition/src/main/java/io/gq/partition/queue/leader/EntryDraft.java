@@ -46,6 +46,9 @@ final class EntryDraft {
     /** How many more records the queue's limits allow this entry to lease. */
     long permits;
 
+    /** Runs once no more steps are added, whether or not the entry is proposed. */
+    Runnable onDrafted = () -> {};
+
     private final List<QueueStep> steps = new ArrayList<>();
 
     /** Applied to the fork only when a task reads it: an entry of acknowledgements alone needs no forecast. */

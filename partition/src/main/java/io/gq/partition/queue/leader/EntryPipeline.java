@@ -40,6 +40,7 @@ final class EntryPipeline {
     private final Deque<Submitted<?>> waiting = new ArrayDeque<>(); // guarded by this
     private boolean busy; // guarded by this
     private boolean closed; // guarded by this
+    private volatile boolean inDoubt;
 
     private record Submitted<T>(QueueTask<T> task, CompletableFuture<T> response) {}
 
@@ -129,6 +130,7 @@ final class EntryPipeline {
         if (reconfigures) {
             // In an entry of its own: the upgrade rebuilds the tables that other tasks would decide by.
             draft.add(new QueueStep.Configure(draft.layout));
+            draft.onDrafted.run();
             return propose(draft).whenComplete((result, failure) -> {
                 if (failure != null) {
                     failWaiting(failure);
@@ -143,6 +145,7 @@ final class EntryPipeline {
             }
             draft(next, draft, responders);
         }
+        draft.onDrafted.run();
         return responders.isEmpty()
                 ? CompletableFuture.completedFuture(null)
                 : propose(draft)
@@ -199,7 +202,13 @@ final class EntryPipeline {
                     QueueResult result = QueueResult.decode(outcome.reply());
                     onApplied.accept(draft, result);
                     return result;
-                });
+                })
+                .whenComplete((result, failure) -> inDoubt = failure != null);
+    }
+
+    /** Whether the pipeline is idle after a failed proposal, which may yet be applied. */
+    synchronized boolean isInDoubt() {
+        return inDoubt && !busy;
     }
 
     void close() {

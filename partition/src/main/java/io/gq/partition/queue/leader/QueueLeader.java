@@ -127,6 +127,11 @@ public final class QueueLeader {
         throttle = shared;
     }
 
+    /** Reverts to this partition's fixed share of the queue's limits. */
+    public void resetThrottle() {
+        throttle = new FixedShare(policy.limits(), partition, partitions);
+    }
+
     public boolean opened() {
         return machine.queues().read(id, queue -> true).isPresent();
     }
@@ -182,10 +187,7 @@ public final class QueueLeader {
     public boolean available() {
         QueueContext context = context();
         long nowMs = logTimeMs();
-        return context.read(queue -> (queue.head().topPriority() >= 0
-                                || queue.nextDueMs() <= nowMs
-                                || context.hasBacklog(queue, true))
-                        && permits(context, queue, nowMs) > 0)
+        return context.read(queue -> hasWork(context, queue, nowMs) && permits(context, queue, nowMs) > 0)
                 .orElse(false);
     }
 
@@ -202,11 +204,13 @@ public final class QueueLeader {
      */
     public Runnable onAvailable(Runnable listener) {
         listeners.add(listener);
+        reportLoad();
         return () -> listeners.remove(listener);
     }
 
     /** Notifies one listener if something is available, or all of them if it is not for every worker. */
     public void wake() {
+        reportLoad();
         Runnable[] waiting = listeners.toArray(Runnable[]::new);
         if (waiting.length == 0 || !available()) {
             return;
@@ -220,6 +224,14 @@ public final class QueueLeader {
 
     /** Starts maintenance that is due. To be called about every 100 ms. */
     public void tick() {
+        if (throttle instanceof SharedThrottle && pipeline.isInDoubt()) {
+            // Only a later entry shows whether the failed one used its permits.
+            var unused = pipeline.submit(draft -> {
+                draft.add(new QueueStep.Configure(draft.layout));
+                return result -> null;
+            });
+        }
+        reportLoad();
         maintain(false);
         if (!listeners.isEmpty() && available()) {
             listeners.forEach(Runnable::run);
@@ -315,6 +327,31 @@ public final class QueueLeader {
         return startMs + (outside.nanoTime().getAsLong() - startNs) / 1_000_000;
     }
 
+    private static boolean hasWork(QueueContext context, QueueView queue, long nowMs) {
+        return queue.head().topPriority() >= 0 || queue.nextDueMs() <= nowMs || context.hasBacklog(queue, true);
+    }
+
+    private void reportLoad() {
+        if (throttle instanceof SharedThrottle shared && observeLoad(shared)) {
+            shared.report();
+        }
+    }
+
+    /** Returns false if the queue is not open. */
+    private boolean observeLoad(SharedThrottle shared) {
+        QueueContext context = context();
+        return context.read(queue -> {
+                    QueueHead head = queue.head();
+                    long ready = !context.policy().paused() && hasWork(context, queue, logTimeMs())
+                            ? Math.max(1, head.count(Delivery.State.READY) + machine.highWatermark() - head.next())
+                            : 0;
+                    shared.observe(new SharedThrottle.Load(
+                            queue.leasedRecords(), ready, Math.max(0, head.topPriority()), !listeners.isEmpty()));
+                    return true;
+                })
+                .orElse(false);
+    }
+
     private long permits(QueueContext context, QueueView queue, long nowMs) {
         if (context.policy().paused() || context.isRestructuring(queue)) {
             return 0;
@@ -326,10 +363,19 @@ public final class QueueLeader {
         QueueContext context = context();
         long nowMs = logTimeMs();
         long permits = context.read(queue -> permits(context, queue, nowMs)).orElse(0L);
-        return new EntryDraft(context, nowMs, outside.agreedMs().get(), outside.random(), permits);
+        EntryDraft draft = new EntryDraft(context, nowMs, outside.agreedMs().get(), outside.random(), permits);
+        if (throttle instanceof SharedThrottle shared) {
+            long reserved = Math.min(permits, shared.reserve());
+            draft.permits = reserved;
+            draft.onDrafted = () -> shared.drafted(reserved - draft.permits);
+        }
+        return draft;
     }
 
     private void applied(EntryDraft draft, QueueResult result) {
+        if (throttle instanceof SharedThrottle shared) {
+            observeLoad(shared);
+        }
         throttle.dispatched(draft.nowMs, stats.report(draft.steps(), result, draft.nowMs, events));
     }
 }
