@@ -168,16 +168,9 @@ final class Outcomes {
         }
     }
 
-    /** Level 2 kept the rows of jobs that clients had redriven; those found no letter. */
+    /** Jobs that found no letter keep their rows until they are swept: a level-2 job without a row counts as completed. */
     void finishAdoption() {
-        if (head.adopting) {
-            head.adopting = false;
-            deliveries.forEach(List.of(State.BURIED), 0, head.migratedTo, (offset, job) -> {
-                if (job.letter() == null) {
-                    transitions.move(offset, job, null);
-                }
-            });
-        }
+        head.adopting = false;
     }
 
     private OptionalLong removeLetter(LetterId letter) {

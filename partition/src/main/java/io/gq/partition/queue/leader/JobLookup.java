@@ -174,11 +174,21 @@ public final class JobLookup {
                 break;
             }
             for (Found found : page) {
-                add(job(found, found.delivery().mark().isJob() ? null : log.record(found.offset()), 0, false), jobs);
+                Job job = job(found, found.delivery().mark().isJob() ? null : log.record(found.offset()), 0, false);
+                if (job != null && !wasRedriven(job)) {
+                    jobs.add(job);
+                }
                 next = found.offset() + 1;
             }
         }
         return jobs;
+    }
+
+    /** A redrive at level 2 leaves the dead row behind, and moves the id to a later record. */
+    private boolean wasRedriven(Job job) {
+        return job.state() == Job.State.DEAD
+                && job.letter() == null
+                && holders(job.id(), job.key()).stream().anyMatch(holder -> holder.offset() > job.offset());
     }
 
     private List<Job> listBacklog(long from, int max) {
