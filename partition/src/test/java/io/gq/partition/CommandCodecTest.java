@@ -11,6 +11,7 @@ import io.gq.partition.content.IdCommand;
 import io.gq.partition.delay.DelayChanges;
 import io.gq.partition.delay.DelayedBatch;
 import io.gq.partition.delay.Delays;
+import io.gq.partition.queue.OffsetRange;
 import io.gq.partition.queue.QueueCommand;
 import io.gq.partition.queue.QueueStep;
 import io.gq.testing.Seeds;
@@ -46,7 +47,10 @@ class CommandCodecTest {
     private static final PartitionCommand.Queue QUEUE = new PartitionCommand.Queue(
             5,
             new QueueCommand(
-                    new QueueId(new UUID(1, 2)), 7, List.of(new QueueStep(QueueStep.Kind.LEASE, 3, 9, 0, 1000, "w1"))));
+                    new QueueId(new UUID(1, 2)),
+                    7,
+                    List.of(new QueueStep.Grant(new OffsetRange(3, 9), "w1", 0, 1000, false, false))),
+            false);
     private static final String QUEUE_HEX = "0104" + "0000000000000005" + "0000000000000001" + "0000000000000002"
             + "0000000000000007" + "00000001" + "02" + "0000000000000003" + "0000000000000009" + "0000000000000000"
             + "00000000000003e8" + "0002" + "7731";

@@ -3,6 +3,12 @@ package io.gq.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gq.core.QueueId;
+import io.gq.core.TopicId;
+import io.gq.core.queue.LeaseRequest;
+import io.gq.core.queue.Leased;
+import io.gq.core.queue.LetterId;
+import io.gq.core.queue.QueuePolicy;
+import io.gq.core.queue.Settlement;
 import io.gq.core.record.BrokerHeaders;
 import io.gq.core.record.Compression;
 import io.gq.core.record.RecordBatchBuilder;
@@ -10,16 +16,17 @@ import io.gq.core.record.RecordHeader;
 import io.gq.partition.append.Appended;
 import io.gq.partition.append.AppenderConfig;
 import io.gq.partition.append.PartitionAppender;
-import io.gq.partition.queue.Leased;
+import io.gq.partition.queue.Delivery;
 import io.gq.partition.queue.OffsetRange;
-import io.gq.partition.queue.PartitionQueue;
-import io.gq.partition.queue.QueuePolicy;
-import io.gq.partition.queue.Settlement;
+import io.gq.partition.queue.leader.QueueLeader;
 import io.gq.testing.ManualClock;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -27,6 +34,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
 /** A queue over one partition, in the test's hand. */
@@ -36,60 +44,106 @@ final class DirectQueue {
     static final int RAFT_TAKES = 256 << 10;
 
     static final QueueId ID = new QueueId(new UUID(5, 5));
-    static final QueuePolicy POLICY =
-            new QueuePolicy(Duration.ofSeconds(30), 3, Duration.ofSeconds(1), Duration.ofMinutes(1));
+    static final QueuePolicy POLICY = QueuePolicy.DEFAULT
+            .withAttempts(Duration.ofSeconds(30), 3)
+            .withBackoff(Duration.ofSeconds(1), Duration.ofMinutes(1), List.of());
 
     final DirectGroup group = new DirectGroup();
     final ManualClock clock = new ManualClock();
     /** The wall time, as the cluster agrees on it. */
     Supplier<OptionalLong> agreedMs = () -> OptionalLong.of(clock.millis());
 
-    private PartitionQueue queue;
+    /** The cluster's feature level. */
+    int level;
 
-    DirectQueue() {
+    QueueLeader queue;
+    private QueuePolicy policy;
+    private PartitionAppender appender;
+
+    DirectQueue(int level) {
+        this.level = level;
         group.lead();
         queue = serve(POLICY);
         queue.open(0, 7).join();
     }
 
     /** What this node serves it with from now on, as its leader. */
-    PartitionQueue serve(QueuePolicy policy) {
-        queue = new PartitionQueue(
+    QueueLeader serve(QueuePolicy newPolicy) {
+        if (queue != null) {
+            queue.close();
+            appender.close();
+        }
+        policy = newPolicy;
+        group.machine.observe(() -> level);
+        appender = new PartitionAppender(group.machine, group, AppenderConfig.DEFAULT, clock, PartitionMetrics.NONE);
+        queue = new QueueLeader(
                 ID,
+                0,
+                1,
                 group.machine,
                 group,
+                appender,
                 policy,
-                new PartitionQueue.Outside(
+                new QueueLeader.Outside(
                         clock,
                         () -> clock.millis() * 1_000_000,
                         new SplittableRandom(1),
                         Runnable::run,
                         () -> agreedMs.get()));
+        queue.tick(); // applies a changed layout
         return queue;
     }
 
+    /** Loses the tables' changes since the last checkpoint, and checks that replaying the log restores them. */
+    void restart() throws IOException {
+        String before = group.machine.stateDigest();
+        group.restart();
+        assertThat(group.machine.stateDigest()).isEqualTo(before);
+        group.term++;
+        group.lead();
+        serve(policy);
+    }
+
+    static Settlement settlement(Settlement.Kind kind, OffsetRange offsets, long token, String text) {
+        return new Settlement(kind, 0, offsets.from(), offsets.to(), token, Duration.ZERO, text);
+    }
+
+    static OffsetRange range(Leased leased) {
+        return new OffsetRange(leased.from(), leased.to());
+    }
+
+    /** The dead letter of the record at an offset. */
+    static LetterId letter(long offset) {
+        return new LetterId(new TopicId(new UUID(6, 6)), 0, 1_000 + offset);
+    }
+
+    static Map<Long, Optional<LetterId>> copies(List<Long> offsets) {
+        return offsets.stream().collect(Collectors.toMap(offset -> offset, offset -> Optional.of(letter(offset))));
+    }
+
+    /** The offsets that the queue has passed and that are no longer open. */
+    static Set<Long> settledFrom(PartitionStateMachine machine, QueueId id, long from) {
+        return machine.queues()
+                .read(
+                        id,
+                        view -> LongStream.range(from, view.head().next())
+                                .filter(offset -> view.delivery(offset, Delivery.State.OPEN) == null)
+                                .boxed()
+                                .collect(Collectors.toSet()))
+                .orElse(Set.of());
+    }
+
     static QueuePolicy inOrder(boolean byKey, boolean priorities) {
-        return new QueuePolicy(
-                POLICY.lease(),
-                POLICY.attemptsMax(),
-                POLICY.retryFirst(),
-                POLICY.retryMax(),
-                byKey,
-                priorities,
-                List.of(),
-                Duration.ZERO);
+        return POLICY.withOrder(byKey, priorities);
     }
 
     Appended append(Function<PartitionAppender, CompletableFuture<Appended>> batch) {
-        try (PartitionAppender appender =
-                new PartitionAppender(group.machine, group, AppenderConfig.DEFAULT, clock, PartitionMetrics.NONE)) {
-            return batch.apply(appender).join();
-        }
+        return batch.apply(appender).join();
     }
 
     void append(int batches, int recordsEach) {
         for (int i = 0; i < batches; i++) {
-            append(appender -> appender.append(PartitionWorkload.batch(recordsEach, 1000, -1, -1)));
+            appender.append(PartitionWorkload.batch(recordsEach, 1000, -1, -1)).join();
         }
     }
 
@@ -105,7 +159,7 @@ final class DirectQueue {
                             ? List.of()
                             : List.of(new RecordHeader(BrokerHeaders.PRIORITY, bytes(record.substring(1)))));
         }
-        append(appender -> appender.append(builder.build()));
+        appender.append(builder.build()).join();
     }
 
     /** One batch of records written at 1,000 ms. */
@@ -118,7 +172,7 @@ final class DirectQueue {
                     bytes("value"),
                     value.isEmpty() ? List.of() : List.of(new RecordHeader(header, bytes(value))));
         }
-        append(appender -> appender.append(builder.build()));
+        appender.append(builder.build()).join();
     }
 
     static ByteBuffer bytes(String text) {
@@ -126,11 +180,12 @@ final class DirectQueue {
     }
 
     List<Leased> lease(String worker, int records) {
-        return queue.lease(worker, 0, Set.of(), records, 1 << 20).join();
+        return queue.lease(new LeaseRequest(worker, 0, records, 1 << 20, Set.of(), Set.of(), false))
+                .join();
     }
 
     static List<Long> offsets(List<Leased> leased) {
-        return leased.stream().flatMap(one -> offsets(one.offsets()).stream()).toList();
+        return leased.stream().flatMap(one -> offsets(range(one)).stream()).toList();
     }
 
     static List<Long> offsets(OffsetRange range) {
@@ -140,17 +195,13 @@ final class DirectQueue {
     /** Answers what is refused of it. */
     List<OffsetRange> settle(Settlement.Kind kind, Leased leased, long from, long to) {
         String told = kind == Settlement.Kind.ACKNOWLEDGE ? "" : "broken";
-        return queue.settle(List.of(new Settlement(kind, new OffsetRange(from, to), leased.token(), null, told)))
+        return queue.settle(List.of(settlement(kind, new OffsetRange(from, to), leased.token(), told)))
                 .join()
                 .get(0);
     }
 
     void acknowledge(List<Leased> all) {
-        all.forEach(leased -> assertThat(settle(
-                        Settlement.Kind.ACKNOWLEDGE,
-                        leased,
-                        leased.offsets().from(),
-                        leased.offsets().to()))
+        all.forEach(leased -> assertThat(settle(Settlement.Kind.ACKNOWLEDGE, leased, leased.from(), leased.to()))
                 .isEmpty());
     }
 

@@ -1,21 +1,24 @@
 package io.gq.partition;
 
+import static io.gq.partition.DirectQueue.copies;
 import static io.gq.partition.DirectQueue.offsets;
+import static io.gq.partition.DirectQueue.settlement;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gq.core.queue.Job;
+import io.gq.core.queue.LeaseRequest;
+import io.gq.core.queue.Leased;
+import io.gq.core.queue.QueuePolicy;
+import io.gq.core.queue.Settlement;
 import io.gq.core.record.BrokerHeaders;
 import io.gq.core.record.Compression;
 import io.gq.core.record.RecordBatchBuilder;
 import io.gq.core.record.RecordHeader;
 import io.gq.partition.append.Appended;
 import io.gq.partition.delay.TimedBatch;
-import io.gq.partition.queue.Job;
-import io.gq.partition.queue.Leased;
 import io.gq.partition.queue.OffsetRange;
-import io.gq.partition.queue.PartitionQueue;
-import io.gq.partition.queue.QueuePolicy;
-import io.gq.partition.queue.Settlement;
+import io.gq.partition.queue.leader.QueueLeader;
 import io.gq.testing.ManualClock;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -26,31 +29,38 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Records that have ids of their own, as queues give them out. */
+@ParameterizedClass(name = "level {0}")
+@ValueSource(ints = {2, 3})
 class PartitionJobsTest {
 
     private static final long DAY_MS = 86_400_000;
 
-    private final DirectQueue direct = new DirectQueue();
-    private final DirectGroup group = direct.group;
-    private final ManualClock clock = direct.clock;
-    private PartitionQueue queue = lead(false);
+    private final DirectQueue direct;
+    private final DirectGroup group;
+    private final ManualClock clock;
+    private QueueLeader queue;
 
-    private PartitionQueue lead(boolean priorities) {
+    PartitionJobsTest(int level) {
+        direct = new DirectQueue(level);
+        group = direct.group;
+        clock = direct.clock;
+        queue = lead(false);
+    }
+
+    private QueueLeader lead(boolean priorities) {
         group.config = PartitionWorkload.CONFIG.withDeduplication(DAY_MS);
         group.machine.reconfigure(group.config);
         group.lead();
-        QueuePolicy policy = new QueuePolicy(
-                Duration.ofSeconds(30),
-                2,
-                Duration.ofSeconds(1),
-                Duration.ofMinutes(1),
-                false,
-                priorities,
-                List.of(),
-                Duration.ZERO);
+        QueuePolicy policy = QueuePolicy.DEFAULT
+                .withAttempts(Duration.ofSeconds(30), 2)
+                .withBackoff(Duration.ofSeconds(1), Duration.ofMinutes(1), List.of())
+                .withOrder(false, priorities);
         queue = direct.serve(policy);
         return queue;
     }
@@ -74,18 +84,24 @@ class PartitionJobsTest {
     }
 
     private List<Leased> lease() {
-        return queue.lease("ann", 0, Set.of(), 100, 1 << 20).join();
+        return queue.lease(new LeaseRequest("ann", 0, 100, 1 << 20, Set.of(), Set.of(), false))
+                .join();
     }
 
     private void settle(Settlement.Kind kind, Leased leased, long offset, String text) {
-        assertThat(queue.settle(List.of(
-                                new Settlement(kind, new OffsetRange(offset, offset + 1), leased.token(), null, text)))
+        assertThat(queue.settle(List.of(settlement(kind, new OffsetRange(offset, offset + 1), leased.token(), text)))
                         .join())
                 .containsExactly(List.of());
     }
 
+    private List<Job> jobs(String... ids) {
+        return Stream.of(ids)
+                .flatMap(id -> queue.jobs().find(id, null, false).stream())
+                .toList();
+    }
+
     private Job job(String id) {
-        return queue.jobs(List.of(id)).get(0);
+        return jobs(id).get(0);
     }
 
     @Test
@@ -95,8 +111,8 @@ class PartitionJobsTest {
         append(List.of(), "b", "c", "a", "d");
         assertThat(offsets(lease()))
                 .as("3 is the place of a batch that was left out")
-                .containsExactly(0L, 1L, 3L, 5L, 7L);
-        assertThat(queue.jobs(List.of("a", "b", "c", "d", "none")))
+                .containsExactly(0L, 1L, 5L, 7L);
+        assertThat(jobs("a", "b", "c", "d", "none"))
                 .extracting(Job::state)
                 .containsOnly(Job.State.IN_FLIGHT)
                 .hasSize(4);
@@ -120,11 +136,11 @@ class PartitionJobsTest {
         settle(Settlement.Kind.REJECT, all, 1, "no such customer");
         settle(Settlement.Kind.RETRY, all, 2, "busy");
         settle(Settlement.Kind.ACKNOWLEDGE, all, 5, "42");
-        queue.copied(List.of(1L)).join();
+        queue.letters().copied(copies(List.of(1L))).join();
         settle(Settlement.Kind.CANCEL, all, 3, "");
         settle(Settlement.Kind.CANCEL, all, 7, "");
-        assertThat(queue.settle(List.of(new Settlement(
-                                Settlement.Kind.ACKNOWLEDGE, new OffsetRange(3, 4), all.token(), null, "")))
+        assertThat(queue.settle(List.of(
+                                settlement(Settlement.Kind.ACKNOWLEDGE, new OffsetRange(3, 4), all.token(), "")))
                         .join())
                 .as("the worker is told that its job was cancelled")
                 .containsExactly(List.of(new OffsetRange(3, 4)));
@@ -132,10 +148,10 @@ class PartitionJobsTest {
         group.machine.checkpoint();
         String before = group.machine.stateDigest();
         group.restart();
-        lead(false);
         assertThat(group.machine.stateDigest()).isEqualTo(before);
+        lead(false);
 
-        assertThat(queue.jobs(List.of("done", "failed", "waits", "cancelled", "busy", "told", "new", "unwanted")))
+        assertThat(jobs("done", "failed", "waits", "cancelled", "busy", "told", "new", "unwanted"))
                 .extracting(Job::state)
                 .containsExactly(
                         Job.State.COMPLETED,
@@ -147,12 +163,14 @@ class PartitionJobsTest {
                         Job.State.PENDING,
                         Job.State.CANCELLED);
         assertThat(job("told").history()).singleElement().satisfies(last -> {
-            assertThat(last.cause()).isEqualTo("42");
+            assertThat(last.text()).isEqualTo("42");
             assertThat(last.worker()).isEqualTo("ann");
         });
-        assertThat(job("failed").history().get(0).cause()).isEqualTo("no such customer");
-        assertThat(queue.jobs(Job.State.CANCELLED, 10)).extracting(Job::id).containsExactly("cancelled", "unwanted");
-        assertThat(queue.jobs((Job.State) null, 3)).hasSize(3);
+        assertThat(job("failed").history().get(0).text()).isEqualTo("no such customer");
+        assertThat(queue.jobs().list(Job.State.CANCELLED, 0, 10))
+                .extracting(Job::id)
+                .containsExactly("cancelled", "unwanted");
+        assertThat(queue.jobs().list(null, 0, 3)).hasSize(3);
         clock.advance(Duration.ofSeconds(2));
         assertThat(offsets(lease())).containsExactly(2L, 6L);
     }
@@ -162,6 +180,7 @@ class PartitionJobsTest {
         append(List.of(), "a");
         group.config = PartitionWorkload.CONFIG;
         group.machine.reconfigure(group.config);
+        queue.tick(); // applies the changed layout
         append(List.of(), "a", "a");
         assertThat(offsets(lease())).containsExactly(0L, 1L, 2L);
     }
@@ -173,15 +192,17 @@ class PartitionJobsTest {
         append(List.of(header(BrokerHeaders.DELIVER_AFTER, Long.toString(2 * DAY_MS))), "later", "later");
         clock.advance(Duration.ofDays(1).plusSeconds(5));
         append(List.of(), "new");
-        assertThat(queue.jobs(List.of("a"))).as("forgotten").isEmpty();
+        assertThat(jobs("a")).as("only level 2 forgets an open job").hasSize(direct.level == 2 ? 0 : 1);
 
         group.machine.checkpoint();
         String before = group.machine.stateDigest();
         group.restart();
-        lead(false);
         assertThat(group.machine.stateDigest()).isEqualTo(before);
+        lead(false);
         assertThat(offsets(lease())).contains(0L, 1L, 4L, 7L).doesNotContain(2L, 3L);
-        assertThat(queue.jobs(Job.State.SCHEDULED, 10)).extracting(Job::id).containsExactly("later");
+        assertThat(queue.jobs().list(Job.State.SCHEDULED, 0, 10))
+                .extracting(Job::id)
+                .containsExactly("later");
     }
 
     @Test
@@ -189,10 +210,10 @@ class PartitionJobsTest {
         lead(true);
         append(List.of(), "a", "b", "c");
         group.applyAtOnce = false;
-        var first = queue.lease("ann", 0, Set.of(), 1, 1 << 20); // under way while the others are asked for
-        var cancelled =
-                queue.settle(List.of(new Settlement(Settlement.Kind.CANCEL, new OffsetRange(1, 2), 0, null, "")));
-        var others = queue.lease("bob", 0, Set.of(), 10, 1 << 20);
+        var first = queue.lease(new LeaseRequest(
+                "ann", 0, 1, 1 << 20, Set.of(), Set.of(), false)); // under way while the others are asked for
+        var cancelled = queue.settle(List.of(settlement(Settlement.Kind.CANCEL, new OffsetRange(1, 2), 0, "")));
+        var others = queue.lease(new LeaseRequest("bob", 0, 10, 1 << 20, Set.of(), Set.of(), false));
         group.applyAtOnce = true;
         group.applyNext();
 
@@ -208,15 +229,14 @@ class PartitionJobsTest {
         append(List.of(), ids);
         append(List.of(), "wanted");
         List<Settlement> all = LongStream.range(0, 4_000)
-                .mapToObj(offset ->
-                        new Settlement(Settlement.Kind.CANCEL, new OffsetRange(offset, offset + 1), 0, null, ""))
+                .mapToObj(offset -> settlement(Settlement.Kind.CANCEL, new OffsetRange(offset, offset + 1), 0, ""))
                 .toList();
         assertThat(queue.settle(all).join()).allMatch(List::isEmpty);
         group.machine.checkpoint();
         String before = group.machine.stateDigest();
         group.restart();
-        lead(false);
         assertThat(group.machine.stateDigest()).isEqualTo(before);
+        lead(false);
 
         List<Long> given = new ArrayList<>();
         for (int i = 0; i < 10; i++) {
@@ -254,8 +274,10 @@ class PartitionJobsTest {
         append(List.of(header(BrokerHeaders.DELIVER_AFTER, "9000")), "later");
         Job waits = job("later");
         assertThat(waits.state()).isEqualTo(Job.State.SCHEDULED);
-        assertThat(waits.atMs()).isEqualTo(clock.millis() + 5_000);
-        assertThat(queue.jobs(Job.State.SCHEDULED, 10)).extracting(Job::id).containsExactly("later", "other");
+        assertThat(waits.dueMs()).isEqualTo(clock.millis() + 5_000);
+        assertThat(queue.jobs().list(Job.State.SCHEDULED, 0, 10))
+                .extracting(Job::id)
+                .containsExactly("later", "other");
         assertThat(append(List.of(), "later").duplicate()).isTrue();
     }
 }

@@ -4,19 +4,20 @@ import static io.gq.partition.DirectQueue.POLICY;
 import static io.gq.partition.DirectQueue.RAFT_TAKES;
 import static io.gq.partition.DirectQueue.bytes;
 import static io.gq.partition.DirectQueue.offsets;
+import static io.gq.partition.DirectQueue.settlement;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gq.core.QueueLimits;
 import io.gq.core.Rate;
+import io.gq.core.queue.LeaseRequest;
+import io.gq.core.queue.Leased;
+import io.gq.core.queue.Settlement;
 import io.gq.core.record.BrokerHeaders;
 import io.gq.core.record.Compression;
 import io.gq.core.record.RecordBatchBuilder;
 import io.gq.core.record.RecordHeader;
-import io.gq.partition.queue.Leased;
 import io.gq.partition.queue.OffsetRange;
-import io.gq.partition.queue.PartitionQueue;
-import io.gq.partition.queue.Settlement;
-import io.gq.partition.queue.Share;
+import io.gq.partition.queue.leader.QueueLeader;
 import io.gq.testing.ManualClock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,18 +26,29 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** How much of a queue goes on at a time, and who gets what. */
+@ParameterizedClass(name = "level {0}")
+@ValueSource(ints = {2, 3})
 class PartitionLimitsTest {
 
-    private final DirectQueue direct = new DirectQueue();
-    private final DirectGroup group = direct.group;
-    private final ManualClock clock = direct.clock;
+    private final DirectQueue direct;
+    private final DirectGroup group;
+    private final ManualClock clock;
     private final Map<Long, Leased> held = new HashMap<>();
-    private PartitionQueue queue = limited(QueueLimits.NONE);
+    private QueueLeader queue;
 
-    private PartitionQueue limited(QueueLimits limits) {
-        return direct.serve(POLICY.limited(Share.of(limits, 0, 1)));
+    PartitionLimitsTest(int level) {
+        direct = new DirectQueue(level);
+        group = direct.group;
+        clock = direct.clock;
+        queue = limited(QueueLimits.NONE);
+    }
+
+    private QueueLeader limited(QueueLimits limits) {
+        return direct.serve(POLICY.withLimits(limits));
     }
 
     /** A record for each letter, which is its key. */
@@ -50,10 +62,9 @@ class PartitionLimitsTest {
 
     private List<Long> lease(int max, String... tags) {
         List<Long> offsets = new ArrayList<>();
-        for (Leased leased : queue.lease("w", 0, Set.of(tags), max, 1 << 20).join()) {
-            for (long offset = leased.offsets().from();
-                    offset < leased.offsets().to();
-                    offset++) {
+        for (Leased leased : queue.lease(new LeaseRequest("w", 0, max, 1 << 20, Set.of(tags), Set.of(), false))
+                .join()) {
+            for (long offset = leased.from(); offset < leased.to(); offset++) {
                 offsets.add(offset);
                 held.put(offset, leased);
             }
@@ -63,7 +74,7 @@ class PartitionLimitsTest {
 
     private void settle(Settlement.Kind kind, long offset) {
         long token = held.get(offset).token();
-        assertThat(queue.settle(List.of(new Settlement(kind, new OffsetRange(offset, offset + 1), token, null, "")))
+        assertThat(queue.settle(List.of(settlement(kind, new OffsetRange(offset, offset + 1), token, "")))
                         .join())
                 .containsExactly(List.of());
     }
@@ -144,12 +155,21 @@ class PartitionLimitsTest {
         assertThat(lease(100)).isEmpty();
         settle(Settlement.Kind.ACKNOWLEDGE, 1);
         assertThat(lease(100)).containsExactly(3L);
+    }
 
-        assertThat(Share.of(new QueueLimits(7, Rate.of("10/s"), 0, Rate.NONE), 0, 3)
-                        .running())
-                .isEqualTo(3);
-        assertThat(Share.of(new QueueLimits(7, Rate.of("10/s"), 0, Rate.NONE), 2, 3))
-                .isEqualTo(new Share(2, 300_000, Share.ALL.keys()));
+    @Test
+    void shouldTakeAFixedShareOfTheLimitsOfSeveralPartitions() {
+        append("a".repeat(20));
+        queue.policy(POLICY.withLimits(new QueueLimits(7, Rate.NONE, 0, Rate.NONE)), 3);
+        queue.tick();
+        assertThat(lease(100)).as("the first partition has the remainder").hasSize(3);
+
+        queue.policy(POLICY.withLimits(new QueueLimits(0, Rate.of("10/s"), 0, Rate.NONE)), 3);
+        assertThat(lease(100)).hasSize(1);
+        clock.advance(Duration.ofMillis(299));
+        assertThat(lease(100)).isEmpty();
+        clock.advance(Duration.ofMillis(1));
+        assertThat(lease(100)).hasSize(1);
     }
 
     @Test

@@ -4,24 +4,36 @@ import static io.gq.partition.DirectQueue.POLICY;
 import static io.gq.partition.DirectQueue.RAFT_TAKES;
 import static io.gq.partition.DirectQueue.inOrder;
 import static io.gq.partition.DirectQueue.offsets;
+import static io.gq.partition.DirectQueue.range;
+import static io.gq.partition.DirectQueue.settlement;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gq.core.queue.Leased;
+import io.gq.core.queue.Settlement;
 import io.gq.core.record.BrokerHeaders;
-import io.gq.partition.queue.Leased;
 import io.gq.partition.queue.OffsetRange;
-import io.gq.partition.queue.PartitionQueue;
-import io.gq.partition.queue.Settlement;
+import io.gq.partition.queue.leader.QueueLeader;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** However much is settled at a time, Raft takes it. */
+@ParameterizedClass(name = "level {0}")
+@ValueSource(ints = {2, 3})
 class PartitionQueueEntriesTest {
 
-    private final DirectQueue direct = new DirectQueue();
-    private final DirectGroup group = direct.group;
-    private PartitionQueue queue = direct.serve(POLICY);
+    private final DirectQueue direct;
+    private final DirectGroup group;
+    private QueueLeader queue;
+
+    PartitionQueueEntriesTest(int level) {
+        direct = new DirectQueue(level);
+        group = direct.group;
+        queue = direct.serve(POLICY);
+    }
 
     @Test
     void shouldSpreadManyFailuresOverEntriesThatARaftLogTakes() {
@@ -29,8 +41,8 @@ class PartitionQueueEntriesTest {
         List<Settlement> all = new ArrayList<>();
         while (queue.available()) {
             direct.lease("w", 400)
-                    .forEach(leased -> all.add(new Settlement(
-                            Settlement.Kind.RETRY, leased.offsets(), leased.token(), null, "x".repeat(2_000))));
+                    .forEach(leased -> all.add(
+                            settlement(Settlement.Kind.RETRY, range(leased), leased.token(), "x".repeat(2_000))));
         }
         int before = group.log.size();
 
@@ -47,11 +59,9 @@ class PartitionQueueEntriesTest {
         direct.append(4, 100);
         List<Settlement> all = new ArrayList<>();
         for (Leased leased : direct.lease("w", 400)) {
-            for (long offset = leased.offsets().from();
-                    offset < leased.offsets().to();
-                    offset++) {
+            for (long offset = leased.from(); offset < leased.to(); offset++) {
                 OffsetRange one = new OffsetRange(offset, offset + 1);
-                all.add(new Settlement(Settlement.Kind.ACKNOWLEDGE, one, leased.token(), null, "ü".repeat(4_000)));
+                all.add(settlement(Settlement.Kind.ACKNOWLEDGE, one, leased.token(), "ü".repeat(4_000)));
             }
         }
         int before = group.log.size();
@@ -85,8 +95,7 @@ class PartitionQueueEntriesTest {
         direct.append(1, 300);
         Leased leased = direct.lease("w", 300).get(0);
         direct.settle(Settlement.Kind.ACKNOWLEDGE, leased, 120, 130);
-        Settlement failed =
-                new Settlement(Settlement.Kind.RETRY, leased.offsets(), leased.token(), null, "x".repeat(500));
+        Settlement failed = settlement(Settlement.Kind.RETRY, range(leased), leased.token(), "x".repeat(500));
 
         assertThat(queue.settle(List.of(failed, failed)).join()).hasSize(2).satisfies(refused -> {
             assertThat(refused.get(0))

@@ -3,24 +3,36 @@ package io.gq.partition;
 import static io.gq.partition.DirectQueue.POLICY;
 import static io.gq.partition.DirectQueue.inOrder;
 import static io.gq.partition.DirectQueue.offsets;
+import static io.gq.partition.DirectQueue.settledFrom;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gq.partition.queue.Leased;
-import io.gq.partition.queue.PartitionQueue;
-import io.gq.partition.queue.Settlement;
+import io.gq.core.queue.Leased;
+import io.gq.core.queue.Settlement;
+import io.gq.partition.queue.leader.QueueLeader;
 import io.gq.testing.ManualClock;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Queues that keep the order of a key, or heed priorities. */
+@ParameterizedClass(name = "level {0}")
+@ValueSource(ints = {2, 3})
 class PartitionQueueOrderTest {
 
-    private final DirectQueue direct = new DirectQueue();
-    private final DirectGroup group = direct.group;
-    private final ManualClock clock = direct.clock;
-    private PartitionQueue queue = direct.serve(POLICY);
+    private final DirectQueue direct;
+    private final DirectGroup group;
+    private final ManualClock clock;
+    private QueueLeader queue;
+
+    PartitionQueueOrderTest(int level) {
+        direct = new DirectQueue(level);
+        group = direct.group;
+        clock = direct.clock;
+        queue = direct.serve(POLICY);
+    }
 
     @Test
     void shouldGiveOutOneRecordOfAKeyAtATime() {
@@ -102,7 +114,7 @@ class PartitionQueueOrderTest {
         while (queue.available()) {
             assertThat(direct.lease("two", 10)).isEmpty();
         }
-        assertThat(group.machine.queues().settledFrom(DirectQueue.ID, 0)).isEmpty();
+        assertThat(settledFrom(group.machine, DirectQueue.ID, 0)).isEmpty();
         assertThat(queue.depth().ready() + queue.depth().leased()).isEqualTo(12_000);
 
         direct.acknowledge(List.of(first));

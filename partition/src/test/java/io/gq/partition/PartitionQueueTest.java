@@ -1,29 +1,44 @@
 package io.gq.partition;
 
 import static io.gq.partition.DirectQueue.POLICY;
+import static io.gq.partition.DirectQueue.copies;
 import static io.gq.partition.DirectQueue.offsets;
+import static io.gq.partition.DirectQueue.range;
+import static io.gq.partition.DirectQueue.settlement;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gq.core.queue.LeaseRequest;
+import io.gq.core.queue.Leased;
+import io.gq.core.queue.Settlement;
 import io.gq.core.record.RecordBatch;
 import io.gq.core.record.RecordBatches;
-import io.gq.partition.queue.DeadLetter;
-import io.gq.partition.queue.Leased;
 import io.gq.partition.queue.OffsetRange;
-import io.gq.partition.queue.PartitionQueue;
-import io.gq.partition.queue.Settlement;
+import io.gq.partition.queue.leader.DeadLetter;
+import io.gq.partition.queue.leader.QueueLeader;
 import io.gq.testing.ManualClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
+@ParameterizedClass(name = "level {0}")
+@ValueSource(ints = {2, 3})
 class PartitionQueueTest {
 
-    private final DirectQueue direct = new DirectQueue();
-    private final DirectGroup group = direct.group;
-    private final ManualClock clock = direct.clock;
-    private PartitionQueue queue = direct.serve(POLICY);
+    private final DirectQueue direct;
+    private final DirectGroup group;
+    private final ManualClock clock;
+    private QueueLeader queue;
+
+    PartitionQueueTest(int level) {
+        direct = new DirectQueue(level);
+        group = direct.group;
+        clock = direct.clock;
+        queue = direct.serve(POLICY);
+    }
 
     @Test
     void shouldGiveEachRecordToOneWorkerWithTheBatchesThatHoldIt() {
@@ -49,7 +64,7 @@ class PartitionQueueTest {
         direct.append(1, 3);
         assertThat(told.get(0))
                 .singleElement()
-                .satisfies(leased -> assertThat(leased.offsets()).isEqualTo(new OffsetRange(0, 3)));
+                .satisfies(leased -> assertThat(range(leased)).isEqualTo(new OffsetRange(0, 3)));
 
         queue.close();
         told.clear();
@@ -62,10 +77,10 @@ class PartitionQueueTest {
         direct.append(400, 10);
         List<Leased> leased = direct.lease("ann", 3_995);
         assertThat(leased).hasSizeGreaterThan(1);
-        assertThat(leased.stream().mapToLong(one -> one.offsets().size()).sum()).isEqualTo(3_995);
+        assertThat(leased.stream().mapToLong(one -> range(one).size()).sum()).isEqualTo(3_995);
         assertThat(direct.lease("bob", 10))
                 .singleElement()
-                .satisfies(one -> assertThat(one.offsets()).isEqualTo(new OffsetRange(3_995, 4_000)));
+                .satisfies(one -> assertThat(range(one)).isEqualTo(new OffsetRange(3_995, 4_000)));
     }
 
     @Test
@@ -109,17 +124,20 @@ class PartitionQueueTest {
     @Test
     void shouldGiveToOthersWhatAnAnswerThatNeverCameHadGiven() throws Exception {
         direct.append(2, 2);
-        assertThat(queue.lease("ann", 77, Set.of(), 2, 1 << 20).join()).hasSize(1);
-        List<Leased> kept = queue.lease("ann", 78, Set.of(), 1, 1 << 20).join();
+        assertThat(queue.lease(new LeaseRequest("ann", 77, 2, 1 << 20, Set.of(), Set.of(), false))
+                        .join())
+                .hasSize(1);
+        List<Leased> kept = queue.lease(new LeaseRequest("ann", 78, 1, 1 << 20, Set.of(), Set.of(), false))
+                .join();
         group.restart();
         group.lead();
         queue = direct.serve(POLICY);
 
-        Settlement unreceived = new Settlement(Settlement.Kind.UNRECEIVED, new OffsetRange(0, 1), 77, null, "");
+        Settlement unreceived = settlement(Settlement.Kind.UNRECEIVED, new OffsetRange(0, 1), 77, "");
         assertThat(queue.settle(List.of(unreceived)).join()).containsExactly(List.of());
         List<Leased> again = direct.lease("bob", 2);
         assertThat(again).singleElement().satisfies(leased -> {
-            assertThat(leased.offsets()).isEqualTo(new OffsetRange(0, 2));
+            assertThat(range(leased)).isEqualTo(new OffsetRange(0, 2));
             assertThat(leased.attempts()).isZero();
         });
         assertThat(queue.settle(List.of(unreceived)).join()).containsExactly(List.of());
@@ -135,27 +153,23 @@ class PartitionQueueTest {
         queue.tick();
 
         List<Long> done = new ArrayList<>();
-        for (int worker = 2; worker < 40 && queue.dead(1).isEmpty(); worker++) {
+        for (int worker = 2; worker < 40 && queue.letters().uncopied(0, 1).isEmpty(); worker++) {
             clock.advance(Duration.ofSeconds(100));
             queue.tick();
             List<Leased> leased = direct.lease("w" + worker, 3);
             assertThat(offsets(leased)).hasSizeLessThanOrEqualTo(1);
-            if (!leased.isEmpty() && leased.get(0).offsets().from() != 1) {
+            if (!leased.isEmpty() && leased.get(0).from() != 1) {
                 Leased one = leased.get(0);
                 assertThat(one.attempts()).isZero();
-                direct.settle(
-                        Settlement.Kind.ACKNOWLEDGE,
-                        one,
-                        one.offsets().from(),
-                        one.offsets().to());
-                done.add(one.offsets().from());
+                direct.settle(Settlement.Kind.ACKNOWLEDGE, one, one.from(), one.to());
+                done.add(one.from());
             }
         }
 
         assertThat(done).containsExactlyInAnyOrder(0L, 2L);
-        assertThat(queue.dead(9)).singleElement().satisfies(letter -> {
+        assertThat(queue.letters().uncopied(0, 9)).singleElement().satisfies(letter -> {
             assertThat(letter.offset()).isEqualTo(1);
-            assertThat(letter.delivery().attempts()).isEqualTo(3);
+            assertThat(letter.attempts()).isEqualTo(3);
         });
     }
 
@@ -171,13 +185,13 @@ class PartitionQueueTest {
         }
 
         assertThat(direct.lease("w", 1)).isEmpty();
-        DeadLetter letter = queue.dead(9).get(0);
-        assertThat(letter.delivery().failures())
+        DeadLetter letter = queue.letters().uncopied(0, 9).get(0);
+        assertThat(letter.history())
                 .hasSize(3)
                 .allMatch(failure ->
-                        failure.cause().equals("broken") && failure.worker().equals("w"));
-        queue.copied(List.of(0L)).join();
-        assertThat(queue.dead(9)).isEmpty();
+                        failure.text().equals("broken") && failure.worker().equals("w"));
+        queue.letters().copied(copies(List.of(0L))).join();
+        assertThat(queue.letters().uncopied(0, 9)).isEmpty();
         assertThat(group.machine.queues().firstUnsettled()).hasValue(1);
     }
 
@@ -212,14 +226,12 @@ class PartitionQueueTest {
         Leased stuck = direct.lease("stuck", 1).get(0);
         for (int i = 0; i < 999; i++) {
             Leased leased = direct.lease("w", 1).get(0);
-            direct.settle(
-                    Settlement.Kind.ACKNOWLEDGE,
-                    leased,
-                    leased.offsets().from(),
-                    leased.offsets().to());
+            direct.settle(Settlement.Kind.ACKNOWLEDGE, leased, leased.from(), leased.to());
         }
 
-        assertThat(stuck.offsets().from()).isZero();
-        assertThat(group.machine.tablesDigest()).as("one delivery is kept").containsOnlyOnce("Delivery[");
+        assertThat(stuck.from()).isZero();
+        List<Long> kept = new ArrayList<>();
+        group.machine.queues().forEach((id, view) -> view.forEachDelivery((offset, delivery) -> kept.add(offset)));
+        assertThat(kept).as("one delivery is kept").containsExactly(0L);
     }
 }

@@ -1,35 +1,42 @@
 package io.gq.partition;
 
 import static io.gq.partition.DirectQueue.POLICY;
+import static io.gq.partition.DirectQueue.copies;
 import static io.gq.partition.DirectQueue.inOrder;
 import static io.gq.partition.DirectQueue.offsets;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gq.core.queue.Leased;
+import io.gq.core.queue.QueuePolicy;
+import io.gq.core.queue.Settlement;
 import io.gq.core.record.BrokerHeaders;
-import io.gq.partition.queue.DeadLetter;
-import io.gq.partition.queue.Leased;
-import io.gq.partition.queue.OffsetRange;
-import io.gq.partition.queue.PartitionQueue;
-import io.gq.partition.queue.QueueDepth;
-import io.gq.partition.queue.QueuePolicy;
-import io.gq.partition.queue.Settlement;
+import io.gq.partition.queue.leader.DeadLetter;
+import io.gq.partition.queue.leader.QueueLeader;
 import io.gq.testing.ManualClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Records that grow too old, and how long a failed one waits. */
+@ParameterizedClass(name = "level {0}")
+@ValueSource(ints = {2, 3})
 class PartitionQueueTimesTest {
 
-    private final DirectQueue direct = new DirectQueue();
-    private final DirectGroup group = direct.group;
-    private final ManualClock clock = direct.clock;
-    private PartitionQueue queue = direct.serve(POLICY);
+    private final DirectQueue direct;
+    private final DirectGroup group;
+    private final ManualClock clock;
+    private QueueLeader queue;
     private OptionalLong agreedMs = OptionalLong.of(5_000);
 
-    PartitionQueueTimesTest() {
+    PartitionQueueTimesTest(int level) {
+        direct = new DirectQueue(level);
+        group = direct.group;
+        clock = direct.clock;
+        queue = direct.serve(POLICY);
         direct.agreedMs = () -> agreedMs;
     }
 
@@ -41,12 +48,14 @@ class PartitionQueueTimesTest {
         leased.addAll(direct.lease("w", 10));
 
         assertThat(offsets(leased)).containsExactly(2L, 3L, 6L);
-        assertThat(queue.dead(9)).extracting(DeadLetter::offset).containsExactly(0L, 1L, 4L, 5L);
-        assertThat(queue.dead(9)).allSatisfy(letter -> {
-            assertThat(letter.delivery().attempts()).isZero();
-            assertThat(letter.delivery().failures())
+        assertThat(queue.letters().uncopied(0, 9))
+                .extracting(DeadLetter::offset)
+                .containsExactly(0L, 1L, 4L, 5L);
+        assertThat(queue.letters().uncopied(0, 9)).allSatisfy(letter -> {
+            assertThat(letter.attempts()).isZero();
+            assertThat(letter.history())
                     .singleElement()
-                    .satisfies(failure -> assertThat(failure.cause()).contains("time to live"));
+                    .satisfies(failure -> assertThat(failure.text()).contains("time to live"));
         });
     }
 
@@ -57,19 +66,20 @@ class PartitionQueueTimesTest {
         agreedMs = OptionalLong.of(11_001);
 
         assertThat(direct.lease("w", 1)).isEmpty();
-        assertThat(queue.dead(9)).hasSize(1);
+        assertThat(queue.letters().uncopied(0, 9)).hasSize(1);
     }
 
     @Test
     void shouldGiveUpWhatIsTooOldThoughNobodyAsks() {
         for (QueuePolicy policy : List.of(POLICY, inOrder(true, false), inOrder(false, true))) {
-            int before = queue.dead(99).size();
+            int before = queue.letters().uncopied(0, 99).size();
             queue = direct.serve(policy);
             direct.appendAsking(BrokerHeaders.TIME_TO_LIVE, "100", "100", "");
+            queue.tick(); // indexes them
             clock.advance(Duration.ofSeconds(2));
             queue.tick();
 
-            assertThat(queue.dead(99)).as("%s", policy).hasSize(before + 2);
+            assertThat(queue.letters().uncopied(0, 99)).as("%s", policy).hasSize(before + 2);
             direct.acknowledge(direct.lease("w", 10));
         }
     }
@@ -99,7 +109,9 @@ class PartitionQueueTimesTest {
         List<Leased> leased = direct.lease("w", 2);
         direct.settle(Settlement.Kind.RETRY, leased.get(0), 1, 3);
 
-        assertThat(queue.dead(9)).extracting(DeadLetter::offset).containsExactly(1L);
+        assertThat(queue.letters().uncopied(0, 9))
+                .extracting(DeadLetter::offset)
+                .containsExactly(1L);
         assertThat(queue.depth().waiting())
                 .as("what is no number asks for nothing")
                 .isOne();
@@ -107,15 +119,12 @@ class PartitionQueueTimesTest {
 
     @Test
     void shouldWaitAsLongAsItsListSays() {
-        queue = direct.serve(new QueuePolicy(
-                POLICY.lease(),
-                9,
-                POLICY.retryFirst(),
-                POLICY.retryMax(),
-                false,
-                false,
-                List.of(Duration.ofSeconds(1), Duration.ofSeconds(100)),
-                Duration.ZERO));
+        queue = direct.serve(QueuePolicy.DEFAULT
+                .withAttempts(POLICY.lease(), 9)
+                .withBackoff(
+                        POLICY.retryFirst(),
+                        POLICY.retryMax(),
+                        List.of(Duration.ofSeconds(1), Duration.ofSeconds(100))));
         direct.append(1, 1);
         for (int seconds : new int[] {1, 100, 100}) {
             direct.settle(Settlement.Kind.RETRY, direct.lease("w", 1).get(0), 0, 1);
@@ -128,36 +137,35 @@ class PartitionQueueTimesTest {
 
     @Test
     void shouldHoldNothingForLongerThanItsLimit() {
-        queue = direct.serve(new QueuePolicy(
-                Duration.ofDays(1),
-                9,
-                Duration.ofDays(1),
-                Duration.ofDays(1),
-                false,
-                false,
-                List.of(),
-                Duration.ofSeconds(60)));
+        queue = direct.serve(QueuePolicy.DEFAULT
+                .withAttempts(Duration.ofDays(1), 9)
+                .withBackoff(Duration.ofDays(1), Duration.ofDays(1), List.of())
+                .withHold(Duration.ofSeconds(60)));
         direct.append(2, 5);
         Leased leased = direct.lease("w", 3).get(0);
         direct.settle(Settlement.Kind.RETRY, leased, 0, 1);
-        direct.acknowledge(List.of(new Leased(leased.token(), new OffsetRange(1, 2), 0, leased.batches())));
+        assertThat(direct.settle(Settlement.Kind.ACKNOWLEDGE, leased, 1, 2)).isEmpty();
         group.machine.appendTimes().note(10, 100_000, 0);
         direct.append(1, 5);
         agreedMs = OptionalLong.of(160_000);
         direct.tickLater();
-        assertThat(queue.dead(99)).isEmpty();
+        assertThat(queue.letters().uncopied(0, 99)).isEmpty();
 
         agreedMs = OptionalLong.of(160_001);
         direct.tickLater();
 
-        assertThat(queue.dead(99))
+        assertThat(queue.letters().uncopied(0, 99))
                 .as("not what is done with, what a worker has, and what is younger")
                 .extracting(DeadLetter::offset)
                 .containsExactly(0L, 3L, 4L, 5L, 6L, 7L, 8L, 9L);
         assertThat(group.machine.queues().firstUnsettled())
                 .as("nothing is lost on the way")
                 .hasValue(0);
-        queue.copied(queue.dead(99).stream().map(DeadLetter::offset).toList()).join();
+        queue.letters()
+                .copied(copies(queue.letters().uncopied(0, 99).stream()
+                        .map(DeadLetter::offset)
+                        .toList()))
+                .join();
         assertThat(group.machine.queues().firstUnsettled()).hasValue(2);
         assertThat(offsets(direct.lease("w", 99))).containsExactly(10L, 11L, 12L, 13L, 14L);
     }
@@ -166,11 +174,11 @@ class PartitionQueueTimesTest {
     void shouldTellSinceWhenTheOldestRecordWaits() {
         direct.appendKeys("a");
         direct.append(1, 1);
-        assertThat(queue.depth().oldestMs()).as("nobody has looked").isEqualTo(QueueDepth.NOTHING);
+        assertThat(queue.depth().oldest()).as("nobody has looked").isZero();
         direct.tickLater();
-        assertThat(queue.depth().oldestMs()).isEqualTo(1000);
+        assertThat(queue.depth().oldest()).isEqualTo(Duration.ofMillis(clock.millis() - 1000));
         direct.acknowledge(direct.lease("w", 2));
-        queue.lookAtOldest();
-        assertThat(queue.depth().oldestMs()).isEqualTo(QueueDepth.NOTHING);
+        queue.refreshOldest();
+        assertThat(queue.depth().oldest()).isZero();
     }
 }

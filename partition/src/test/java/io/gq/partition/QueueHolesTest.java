@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gq.core.QueueId;
 import io.gq.core.store.StateStore;
+import io.gq.partition.queue.OffsetRange;
 import io.gq.partition.queue.QueueCommand;
 import io.gq.partition.queue.QueueStep;
-import io.gq.partition.queue.QueueTable;
 import io.gq.testing.MemoryStateStore;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -39,21 +39,27 @@ class QueueHolesTest {
 
     private static Cost settle() throws IOException {
         MemoryStateStore store = new MemoryStateStore();
-        QueueTable table = new QueueTable(PartitionWorkload.GROUP, store);
+        PartitionTables table = new PartitionTables(PartitionWorkload.GROUP, store);
+        table.load();
+        table.upgrade(0);
         long index = 1;
-        apply(table, index, List.of(new QueueStep(QueueStep.Kind.OPEN, 0, 0, 1, 0, "")));
-        apply(table, ++index, List.of(new QueueStep(QueueStep.Kind.LEASE, 0, 1, 0, Long.MAX_VALUE, "stuck")));
+        apply(table, index, List.of(new QueueStep.Open(0, 1)));
+        apply(
+                table,
+                ++index,
+                List.of(new QueueStep.Grant(OffsetRange.of(0), "stuck", 0, Long.MAX_VALUE, false, false)));
         long most = 0;
         for (long from = 1; from < 2L * HOLES; from += 2 * AT_ONCE) {
             long token = ++index;
             apply(
                     table,
                     token,
-                    List.of(new QueueStep(QueueStep.Kind.LEASE, from, from + 2 * AT_ONCE, 0, Long.MAX_VALUE, "w")));
+                    List.of(new QueueStep.Grant(
+                            new OffsetRange(from, from + 2 * AT_ONCE), "w", 0, Long.MAX_VALUE, false, false)));
             for (int first = 0; first < 2; first++) { // each second record, then those between
                 List<QueueStep> steps = new ArrayList<>();
                 for (long offset = from + first; offset < from + 2 * AT_ONCE; offset += 2) {
-                    steps.add(new QueueStep(QueueStep.Kind.ACKNOWLEDGE, offset, offset + 1, token, 0, ""));
+                    steps.add(new QueueStep.Acknowledge(OffsetRange.of(offset), token, ""));
                 }
                 apply(table, ++index, steps);
                 if (from / (2 * AT_ONCE) % CHECKPOINT_EVERY == CHECKPOINT_EVERY - 1 - first) {
@@ -65,22 +71,25 @@ class QueueHolesTest {
         checkpoint(table, store);
 
         long beganNs = System.nanoTime();
-        QueueTable opened = new QueueTable(PartitionWorkload.GROUP, store);
+        PartitionTables opened = new PartitionTables(PartitionWorkload.GROUP, store);
         opened.load();
         long openMs = (System.nanoTime() - beganNs) / 1_000_000;
-        assertThat(opened.digest()).isEqualTo(table.digest()).contains("next=" + (2L * HOLES + 1));
-        assertThat(opened.firstUnsettled()).hasValue(0);
+        assertThat(opened.digest()).isEqualTo(table.digest());
+        assertThat(opened.queues().read(QUEUE, queue -> queue.head().next())).hasValue(2L * HOLES + 1);
+        assertThat(opened.queues().firstUnsettled()).hasValue(0);
         return new Cost(most, openMs);
     }
 
-    private static void checkpoint(QueueTable table, StateStore store) throws IOException {
+    private static void checkpoint(PartitionTables table, StateStore store) throws IOException {
         StateStore.Batch batch = store.batch(PartitionWorkload.GROUP);
         table.save(batch);
+        table.rows().writeChanges(batch);
         store.commit(batch);
+        table.rows().saved();
     }
 
-    private static void apply(QueueTable table, long index, List<QueueStep> steps) {
-        table.apply(new QueueCommand(QUEUE, index, steps), index, index, Long.MAX_VALUE);
+    private static void apply(PartitionTables table, long index, List<QueueStep> steps) {
+        table.queues().apply(new QueueCommand(QUEUE, index, steps), index, index, 0, Long.MAX_VALUE);
     }
 
     private static long usedBytes() {

@@ -2,41 +2,56 @@ package io.gq.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gq.partition.queue.QueuePolicy;
+import io.gq.core.QueueLimits;
+import io.gq.core.queue.QueuePolicy;
 import io.gq.testing.Seeds;
 import io.gq.testing.SimulatedGroup;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class QueueSimulationTest {
 
     private static final int SEEDS = Integer.getInteger("gq.queue.seeds", 60);
 
     /** Whatever happens to replicas: no record is lost, given out after its acknowledgement, or acknowledged twice, and all replicas agree. */
-    @Test
-    void shouldSettleEachRecordOnceThroughCrashesAndLeaderChanges() {
-        check(QueueWorkload.POLICY, 10);
+    @ParameterizedTest
+    @EnumSource
+    void shouldSettleEachRecordOnceThroughCrashesAndLeaderChanges(FeatureLevels levels) {
+        check(levels, QueueWorkload.POLICY, 10);
     }
 
     /** Nor is a record given out before those of its key that came first are done with. */
-    @Test
-    void shouldKeepTheOrderOfKeysThroughCrashesAndLeaderChanges() {
-        check(QueueWorkload.BY_KEY, 4);
+    @ParameterizedTest
+    @EnumSource
+    void shouldKeepTheOrderOfKeysThroughCrashesAndLeaderChanges(FeatureLevels levels) {
+        check(levels, QueueWorkload.BY_KEY, 4);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldKeepTheOrderOfKeysThoughRecordsHavePriorities(FeatureLevels levels) {
+        check(levels, QueueWorkload.BY_KEY_AND_PRIORITY, 4);
     }
 
     @Test
-    void shouldKeepTheOrderOfKeysThoughRecordsHavePriorities() {
-        check(QueueWorkload.BY_KEY_AND_PRIORITY, 4);
+    void shouldKeepJobsAndTheirIdsEqualOnAllReplicasAcrossTheUpgrade() {
+        check(FeatureLevels.UPGRADE, QueueWorkload.POLICY.withJobs(true).withLimits(QueueLimits.ofKeys(2)), 4);
     }
 
-    private static void check(QueuePolicy policy, int acknowledgedEach) {
-        int[] sums = new int[3];
+    private static void check(FeatureLevels levels, QueuePolicy policy, int acknowledgedEach) {
+        int[] sums = new int[4];
         Seeds.check(SEEDS, seeds -> {
-            QueueWorkload workload = new QueueWorkload(policy);
+            QueueWorkload workload = new QueueWorkload(policy, levels);
             new SimulatedGroup(seeds.seed(), 3, workload).run(1500);
             sums[0] += workload.acknowledgedByWorkers();
             sums[1] += workload.redelivered();
             sums[2] += workload.buried();
+            sums[3] += workload.migrated() ? 1 : 0;
         });
+        if (levels == FeatureLevels.UPGRADE) {
+            assertThat(sums[3]).as("upgraded while in use").isGreaterThan(SEEDS / 2);
+        }
         assertThat(sums[0]).as("acknowledged").isGreaterThan(acknowledgedEach * SEEDS);
         assertThat(sums[1]).as("given out again").isGreaterThan(SEEDS);
         assertThat(sums[2]).as("dead").isGreaterThan(SEEDS / 2);

@@ -1,8 +1,16 @@
 package io.gq.partition;
 
+import static io.gq.partition.DirectQueue.copies;
+import static io.gq.partition.DirectQueue.range;
+import static io.gq.partition.DirectQueue.settledFrom;
+import static io.gq.partition.DirectQueue.settlement;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gq.core.QueueId;
+import io.gq.core.queue.LeaseRequest;
+import io.gq.core.queue.Leased;
+import io.gq.core.queue.QueuePolicy;
+import io.gq.core.queue.Settlement;
 import io.gq.core.record.BrokerHeaders;
 import io.gq.core.record.Compression;
 import io.gq.core.record.Record;
@@ -12,11 +20,9 @@ import io.gq.core.record.RecordBatches;
 import io.gq.core.record.RecordHeader;
 import io.gq.core.replication.ReplicatedGroup;
 import io.gq.core.replication.StateMachine;
-import io.gq.partition.queue.Leased;
+import io.gq.partition.append.PartitionAppender;
 import io.gq.partition.queue.OffsetRange;
-import io.gq.partition.queue.PartitionQueue;
-import io.gq.partition.queue.QueuePolicy;
-import io.gq.partition.queue.Settlement;
+import io.gq.partition.queue.leader.QueueLeader;
 import io.gq.testing.ManualClock;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -37,26 +43,11 @@ import java.util.random.RandomGenerator;
 final class QueueWorkload extends PartitionWorkload {
 
     static final QueueId QUEUE = new QueueId(new UUID(5, 5));
-    static final QueuePolicy POLICY =
-            new QueuePolicy(Duration.ofSeconds(2), 3, Duration.ofMillis(20), Duration.ofMillis(200));
-    static final QueuePolicy BY_KEY = new QueuePolicy(
-            POLICY.lease(),
-            POLICY.attemptsMax(),
-            POLICY.retryFirst(),
-            POLICY.retryMax(),
-            true,
-            false,
-            List.of(),
-            Duration.ZERO);
-    static final QueuePolicy BY_KEY_AND_PRIORITY = new QueuePolicy(
-            POLICY.lease(),
-            POLICY.attemptsMax(),
-            POLICY.retryFirst(),
-            POLICY.retryMax(),
-            true,
-            true,
-            List.of(),
-            Duration.ofSeconds(5));
+    static final QueuePolicy POLICY = QueuePolicy.DEFAULT
+            .withAttempts(Duration.ofSeconds(2), 3)
+            .withBackoff(Duration.ofMillis(20), Duration.ofMillis(200), List.of());
+    static final QueuePolicy BY_KEY = POLICY.withOrder(true, false);
+    static final QueuePolicy BY_KEY_AND_PRIORITY = POLICY.withOrder(true, true).withHold(Duration.ofSeconds(5));
     private static final int KEYS = 25;
 
     private final QueuePolicy policy;
@@ -64,6 +55,9 @@ final class QueueWorkload extends PartitionWorkload {
     private final NavigableMap<Long, String> keys = new TreeMap<>();
 
     private long keysEnd;
+
+    private final FeatureLevels levels;
+    private int acts;
 
     private final ManualClock clock = new ManualClock();
     private final Map<Integer, Replica> replicas = new HashMap<>();
@@ -75,6 +69,7 @@ final class QueueWorkload extends PartitionWorkload {
 
     private final Set<Long> buried = new HashSet<>();
     private int redelivered;
+    private boolean deliveredAtLevel2;
     private AssertionError broken;
 
     /** A worker said that it is done, and was not answered yet. */
@@ -85,16 +80,20 @@ final class QueueWorkload extends PartitionWorkload {
     private static final class Replica {
         final PartitionStateMachine machine;
         final ReplicatedGroup group;
+        final PartitionAppender appender;
         long term = PartitionStateMachine.NOT_LEADING;
-        PartitionQueue queue;
+        QueueLeader queue;
 
-        Replica(PartitionStateMachine machine, ReplicatedGroup group) {
+        Replica(PartitionStateMachine machine, ReplicatedGroup group, PartitionAppender appender) {
+            this.appender = appender;
             this.machine = machine;
             this.group = group;
         }
     }
 
-    QueueWorkload(QueuePolicy policy) {
+    QueueWorkload(QueuePolicy policy, FeatureLevels levels) {
+        super(policy.jobs() ? CONFIG.withDeduplication(3_600_000) : CONFIG);
+        this.levels = levels;
         this.policy = policy;
     }
 
@@ -106,6 +105,11 @@ final class QueueWorkload extends PartitionWorkload {
         return redelivered;
     }
 
+    /** Whether the queue had delivered records at level 2 and was upgraded afterwards. */
+    boolean migrated() {
+        return deliveredAtLevel2 && replicas.values().stream().allMatch(replica -> replica.machine.upgraded());
+    }
+
     int buried() {
         return buried.size();
     }
@@ -113,7 +117,8 @@ final class QueueWorkload extends PartitionWorkload {
     @Override
     public void opened(int replica, StateMachine machine, ReplicatedGroup group) {
         super.opened(replica, machine, group);
-        replicas.put(replica, new Replica(partition(machine), group));
+        replicas.put(replica, new Replica(partition(machine), group, appender(replica)));
+        partition(machine).observe(() -> levels.at(acts));
     }
 
     @Override
@@ -128,7 +133,12 @@ final class QueueWorkload extends PartitionWorkload {
         for (int i = 0; i < records; i++) {
             long number = timestampMs + baseSequence + i;
             ByteBuffer key = number % KEYS == 0 ? null : bytes("key-" + number % KEYS);
-            builder.append(timestampMs, key, bytes("v"), headers((int) (number % 8), number));
+            List<RecordHeader> headers = new ArrayList<>(headers((int) (number % 8), number));
+            if (policy.jobs()) {
+                long batch = producerId == RecordBatch.NO_PRODUCER_ID ? timestampMs : baseSequence;
+                headers.add(new RecordHeader(BrokerHeaders.ID, bytes(producerId + "/" + batch + "/" + i)));
+            }
+            builder.append(timestampMs, key, bytes("v"), headers);
         }
         if (producerId != RecordBatch.NO_PRODUCER_ID) {
             builder.producer(producerId, (short) 0, baseSequence);
@@ -175,7 +185,7 @@ final class QueueWorkload extends PartitionWorkload {
             return;
         }
         Set<Long> dead = new HashSet<>(buried);
-        replica.queue.dead(Integer.MAX_VALUE).forEach(letter -> dead.add(letter.offset()));
+        replica.queue.letters().uncopied(0, Integer.MAX_VALUE).forEach(letter -> dead.add(letter.offset()));
         keys.subMap(replica.machine.logStartOffset(), offset).forEach((earlier, itsKey) -> {
             if (itsKey.equals(key)) {
                 assertThat(acknowledged.containsKey(earlier)
@@ -191,6 +201,7 @@ final class QueueWorkload extends PartitionWorkload {
 
     @Override
     public void act(RandomGenerator random) {
+        acts++;
         super.act(random);
         tellWhatBroke();
         clock.advance(Duration.ofMillis(random.nextInt(30)));
@@ -203,12 +214,15 @@ final class QueueWorkload extends PartitionWorkload {
                 replica.term = term;
                 replica.queue = term == PartitionStateMachine.NOT_LEADING
                         ? null
-                        : new PartitionQueue(
+                        : new QueueLeader(
                                 QUEUE,
+                                0,
+                                1,
                                 replica.machine,
                                 replica.group,
+                                replica.appender,
                                 policy,
-                                new PartitionQueue.Outside(
+                                new QueueLeader.Outside(
                                         clock,
                                         () -> clock.millis() * 1_000_000,
                                         random,
@@ -222,7 +236,7 @@ final class QueueWorkload extends PartitionWorkload {
     }
 
     private void work(Replica replica, RandomGenerator random) {
-        PartitionQueue queue = replica.queue;
+        QueueLeader queue = replica.queue;
         if (!queue.opened()) {
             var unused = queue.open(0, 1).exceptionally(failure -> null);
             return;
@@ -230,12 +244,14 @@ final class QueueWorkload extends PartitionWorkload {
         switch (random.nextInt(6)) {
             case 0 -> queue.tick();
             case 1, 2 -> {
-                var unused = queue.lease(
+                var unused = queue.lease(new LeaseRequest(
                                 "worker-" + random.nextInt(3),
                                 1 + random.nextInt(500),
-                                Set.of(),
                                 1 + random.nextInt(6),
-                                500)
+                                500,
+                                Set.of(),
+                                Set.of(),
+                                false))
                         .whenComplete((leased, failure) -> checked(() -> {
                             if (leased != null) {
                                 leased.forEach(one -> given(replica, one));
@@ -244,19 +260,20 @@ final class QueueWorkload extends PartitionWorkload {
             }
             case 3, 4 -> {
                 if (held.isEmpty()) {
-                    Settlement unreceived = new Settlement(
-                            Settlement.Kind.UNRECEIVED, new OffsetRange(0, 1), 1 + random.nextInt(500), null, "");
+                    Settlement unreceived =
+                            settlement(Settlement.Kind.UNRECEIVED, new OffsetRange(0, 1), 1 + random.nextInt(500), "");
                     var unused = queue.settle(List.of(unreceived)).exceptionally(failure -> List.of());
                 } else {
                     settle(queue, held.remove(random.nextInt(held.size())), random);
                 }
             }
             default -> {
-                List<Long> dead =
-                        queue.dead(3).stream().map(letter -> letter.offset()).toList();
+                List<Long> dead = queue.letters().uncopied(0, 3).stream()
+                        .map(letter -> letter.offset())
+                        .toList();
                 if (!dead.isEmpty()) {
                     buried.addAll(dead);
-                    var unused = queue.copied(dead).exceptionally(failure -> null);
+                    var unused = queue.letters().copied(copies(dead)).exceptionally(failure -> null);
                 }
             }
         }
@@ -278,15 +295,16 @@ final class QueueWorkload extends PartitionWorkload {
     }
 
     private void given(Replica replica, Leased leased) {
-        for (long offset = leased.offsets().from(); offset < leased.offsets().to(); offset++) {
+        for (long offset = leased.from(); offset < leased.to(); offset++) {
             assertThat(acknowledged).as("given out after its acknowledgement").doesNotContainKey(offset);
             checkTurn(replica, offset);
             redelivered += leased.attempts() > 0 ? 1 : 0;
         }
-        held.add(new Held(leased.token(), leased.offsets()));
+        deliveredAtLevel2 |= !replica.machine.upgraded();
+        held.add(new Held(leased.token(), range(leased)));
     }
 
-    private void settle(PartitionQueue queue, Held one, RandomGenerator random) {
+    private void settle(QueueLeader queue, Held one, RandomGenerator random) {
         Settlement.Kind kind = switch (random.nextInt(10)) {
             case 0 -> Settlement.Kind.RELEASE;
             case 1, 2 -> Settlement.Kind.RETRY;
@@ -297,7 +315,7 @@ final class QueueWorkload extends PartitionWorkload {
         if (kind == Settlement.Kind.ACKNOWLEDGE) {
             acknowledging.add(one.offsets());
         }
-        var unused = queue.settle(List.of(new Settlement(kind, one.offsets(), one.token(), null, "a test")))
+        var unused = queue.settle(List.of(settlement(kind, one.offsets(), one.token(), "a test")))
                 .whenComplete((refused, failure) -> checked(() -> {
                     if (kind != Settlement.Kind.ACKNOWLEDGE) {
                         return;
@@ -326,7 +344,7 @@ final class QueueWorkload extends PartitionWorkload {
         Set<Long> settled = new HashSet<>(acknowledged.keySet());
         settled.addAll(unsure);
         settled.addAll(buried);
-        assertThat(machine.queues().settledFrom(QUEUE, machine.logStartOffset()))
+        assertThat(settledFrom(machine, QUEUE, machine.logStartOffset()))
                 .as("done with, though nobody said so")
                 .isSubsetOf(settled);
     }

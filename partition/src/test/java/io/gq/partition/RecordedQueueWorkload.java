@@ -1,18 +1,23 @@
 package io.gq.partition;
 
+import static io.gq.partition.DirectQueue.copies;
+import static io.gq.partition.DirectQueue.settledFrom;
+import static io.gq.partition.DirectQueue.settlement;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.QueueId;
+import io.gq.core.queue.LeaseRequest;
+import io.gq.core.queue.Leased;
+import io.gq.core.queue.QueuePolicy;
+import io.gq.core.queue.Settlement;
 import io.gq.core.replication.ReplicatedGroup;
 import io.gq.core.replication.StateMachine;
-import io.gq.partition.queue.DeadLetter;
-import io.gq.partition.queue.Leased;
+import io.gq.partition.append.PartitionAppender;
 import io.gq.partition.queue.OffsetRange;
-import io.gq.partition.queue.PartitionQueue;
-import io.gq.partition.queue.QueuePolicy;
-import io.gq.partition.queue.Settlement;
+import io.gq.partition.queue.leader.DeadLetter;
+import io.gq.partition.queue.leader.QueueLeader;
 import io.gq.testing.ManualClock;
 import io.gq.testing.history.History;
 import io.gq.testing.history.LogDump;
@@ -39,8 +44,12 @@ class RecordedQueueWorkload extends RecordedWorkload {
     private static final QueueId QUEUE = new QueueId(new UUID(5, 6));
     private static final Duration LEASE = Duration.ofMillis(100);
     private static final int ATTEMPTS_MAX = 3;
-    private static final QueuePolicy POLICY =
-            new QueuePolicy(LEASE, ATTEMPTS_MAX, Duration.ofMillis(20), Duration.ofMillis(100));
+    private static final QueuePolicy POLICY = QueuePolicy.DEFAULT
+            .withAttempts(LEASE, ATTEMPTS_MAX)
+            .withBackoff(Duration.ofMillis(20), Duration.ofMillis(100), List.of());
+
+    private final FeatureLevels levels;
+    private int acts;
 
     private final ManualClock clock = new ManualClock();
     private final QueueRecorder recorder = new QueueRecorder(() -> clock.millis() * 1_000_000);
@@ -55,15 +64,21 @@ class RecordedQueueWorkload extends RecordedWorkload {
     private static final class Leader {
         final PartitionStateMachine machine;
         final ReplicatedGroup group;
+        final PartitionAppender appender;
         long term = PartitionStateMachine.NOT_LEADING;
 
         @Nullable
-        PartitionQueue queue;
+        QueueLeader queue;
 
-        Leader(PartitionStateMachine machine, ReplicatedGroup group) {
+        Leader(PartitionStateMachine machine, ReplicatedGroup group, PartitionAppender appender) {
+            this.appender = appender;
             this.machine = machine;
             this.group = group;
         }
+    }
+
+    RecordedQueueWorkload(FeatureLevels levels) {
+        this.levels = levels;
     }
 
     @Override
@@ -74,7 +89,8 @@ class RecordedQueueWorkload extends RecordedWorkload {
     @Override
     public void opened(int replica, StateMachine machine, ReplicatedGroup group) {
         super.opened(replica, machine, group);
-        leaders.put(replica, new Leader(partition(machine), group));
+        leaders.put(replica, new Leader(partition(machine), group, appender(replica)));
+        partition(machine).observe(() -> levels.at(acts));
     }
 
     @Override
@@ -85,6 +101,7 @@ class RecordedQueueWorkload extends RecordedWorkload {
 
     @Override
     public void act(RandomGenerator random) {
+        acts++;
         super.act(random);
         clock.advance(Duration.ofMillis(random.nextInt(20)));
         for (Leader replica : List.copyOf(leaders.values())) {
@@ -102,17 +119,20 @@ class RecordedQueueWorkload extends RecordedWorkload {
         }
     }
 
-    private PartitionQueue queue(Leader replica, RandomGenerator random) {
-        return new PartitionQueue(
+    private QueueLeader queue(Leader replica, RandomGenerator random) {
+        return new QueueLeader(
                 QUEUE,
+                0,
+                1,
                 replica.machine,
                 replica.group,
+                replica.appender,
                 POLICY,
-                new PartitionQueue.Outside(
+                new QueueLeader.Outside(
                         clock, () -> clock.millis() * 1_000_000, random, Runnable::run, OptionalLong::empty));
     }
 
-    private void work(Leader replica, PartitionQueue queue, RandomGenerator random) {
+    private void work(Leader replica, QueueLeader queue, RandomGenerator random) {
         if (!queue.opened()) {
             var unused = queue.open(0, 1).exceptionally(failure -> null);
             return;
@@ -122,14 +142,15 @@ class RecordedQueueWorkload extends RecordedWorkload {
             case 1, 2 -> {
                 long askedNs = recorder.now();
                 String worker = "worker-" + random.nextInt(3);
-                var unused = queue.lease(worker, 0, Set.of(), 1 + random.nextInt(4), 500)
+                var unused = queue.lease(
+                                new LeaseRequest(worker, 0, 1 + random.nextInt(4), 500, Set.of(), Set.of(), false))
                         .whenComplete((leased, failure) -> {
                             if (leased != null) {
                                 leased.forEach(one -> given(worker, one, askedNs));
                             }
                         });
             }
-            case 3 -> queue.dead(3).forEach(letter -> bury(replica, queue, letter));
+            case 3 -> queue.letters().uncopied(0, 3).forEach(letter -> bury(replica, queue, letter));
             default -> {
                 if (!held.isEmpty() && random.nextInt(8) > 0) {
                     settle(queue, held.remove(random.nextInt(held.size())), random);
@@ -139,7 +160,7 @@ class RecordedQueueWorkload extends RecordedWorkload {
     }
 
     private void given(String worker, Leased leased, long askedNs) {
-        for (long offset = leased.offsets().from(); offset < leased.offsets().to(); offset++) {
+        for (long offset = leased.from(); offset < leased.to(); offset++) {
             QueueRecorder.Held record =
                     recorder.given(worker, ORDERS, offset, leased.token(), leased.attempts(), askedNs);
             held.add(new Held(leased.token(), offset, record));
@@ -147,7 +168,7 @@ class RecordedQueueWorkload extends RecordedWorkload {
         }
     }
 
-    private void settle(PartitionQueue queue, Held one, RandomGenerator random) {
+    private void settle(QueueLeader queue, Held one, RandomGenerator random) {
         Settlement.Kind kind = switch (random.nextInt(10)) {
             case 0, 1 -> Settlement.Kind.RELEASE;
             case 2, 3 -> Settlement.Kind.RETRY;
@@ -157,7 +178,7 @@ class RecordedQueueWorkload extends RecordedWorkload {
         };
         QueueRecorder.Saying saying = one.record().says(Kind.valueOf(kind.name()));
         OffsetRange offset = new OffsetRange(one.offset(), one.offset() + 1);
-        var unused = queue.settle(List.of(new Settlement(kind, offset, one.token(), null, "a test")))
+        var unused = queue.settle(List.of(settlement(kind, offset, one.token(), "a test")))
                 .whenComplete((refused, failure) -> {
                     boolean done = refused != null && refused.get(0).isEmpty();
                     saying.answered(done ? Result.DONE : refused != null ? Result.REFUSED : result(failure));
@@ -179,14 +200,13 @@ class RecordedQueueWorkload extends RecordedWorkload {
     }
 
     /** The dead-letter topic knows a letter that it has. */
-    private void bury(Leader replica, PartitionQueue queue, DeadLetter letter) {
+    private void bury(Leader replica, QueueLeader queue, DeadLetter letter) {
         if (buried.add(letter.offset())) {
             LogDump.Row row = serve(new ForwardingStateMachine(replica.machine), letter.offset())
                     .get(0);
-            recorder.dead(new io.gq.testing.history.DeadLetter(
-                    ORDERS, row.offset(), row.value(), letter.delivery().attempts()));
+            recorder.dead(new io.gq.testing.history.DeadLetter(ORDERS, row.offset(), row.value(), letter.attempts()));
         }
-        var unused = queue.copied(List.of(letter.offset())).exceptionally(failure -> null);
+        var unused = queue.letters().copied(copies(List.of(letter.offset()))).exceptionally(failure -> null);
     }
 
     /** The simulation ends with records that the queue is not done with: somebody may have them acknowledged later. */
@@ -194,7 +214,7 @@ class RecordedQueueWorkload extends RecordedWorkload {
     public void finish(List<StateMachine> machines) {
         super.finish(machines);
         PartitionStateMachine machine = partition(machines.get(0));
-        Set<Long> settled = machine.queues().settledFrom(QUEUE, 0);
+        Set<Long> settled = settledFrom(machine, QUEUE, 0);
         assertThat(settled).as("acknowledged").containsAll(acknowledged);
         for (long offset = 0; offset < machine.highWatermark(); offset++) {
             if (!settled.contains(offset)) {

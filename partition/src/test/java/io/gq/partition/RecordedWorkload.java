@@ -119,6 +119,10 @@ class RecordedWorkload implements SimulatedGroup.Workload {
         return ((ForwardingStateMachine) machine).partition;
     }
 
+    PartitionAppender appender(int replica) {
+        return replicas.get(replica).appender;
+    }
+
     @Override
     public void opened(int replica, StateMachine machine, ReplicatedGroup group) {
         AppenderConfig config = new AppenderConfig(400, 150, 8, 3, 0, 4000);
