@@ -3,17 +3,41 @@ package io.gq.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
+import io.gq.core.QueueId;
+import io.gq.core.TopicId;
+import io.gq.core.queue.LetterId;
+import io.gq.core.record.Compression;
 import io.gq.fuzz.Bounded;
 import io.gq.fuzz.Input;
 import io.gq.partition.CommandCodec.MalformedCommandException;
+import io.gq.partition.content.Content;
+import io.gq.partition.content.IdChanges;
+import io.gq.partition.content.IdCommand;
+import io.gq.partition.content.RecordIds;
+import io.gq.partition.delay.DelayChanges;
+import io.gq.partition.delay.DelayEntry;
+import io.gq.partition.delay.Delays;
+import io.gq.partition.queue.KeyLimits;
+import io.gq.partition.queue.Mark;
+import io.gq.partition.queue.OffsetRange;
+import io.gq.partition.queue.QueueCommand;
+import io.gq.partition.queue.QueueLayout;
+import io.gq.partition.queue.QueueStep;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.UUID;
 
 /** Commands in a partition's Raft log, and what a replica that wants a snapshot says it holds. */
 public final class CommandCodecFuzzTest {
+
+    private static final QueueId QUEUE = new QueueId(new UUID(1, 2));
+    private static final OffsetRange RANGE = new OffsetRange(3, 5);
+    private static final QueueLayout LAYOUT = new QueueLayout(true, false, true, new KeyLimits(6, 7));
+    private static final Mark MARK = new Mark(8, true, 9, "a", "b", "c", "d", false);
+    private static final LetterId LETTER = new LetterId(new TopicId(new UUID(10, 11)), 12, 13);
 
     public static Map<String, byte[]> seeds() {
         Map<String, byte[]> seeds = new TreeMap<>();
@@ -26,7 +50,78 @@ public final class CommandCodecFuzzTest {
         seeds.put("command/trim", Input.array(CommandCodec.encode(trim)));
         seeds.put("command/trim-padded", Input.array(CommandCodec.encodePadded(trim, 40)));
         seeds.put("held/whole", Input.array(new SnapshotProgress(10, 12, 20, 7).encode()));
+        tableCommands(append)
+                .forEach((name, command) -> seeds.put("command/" + name, Input.array(CommandCodec.encode(command))));
         return seeds;
+    }
+
+    private static Map<String, PartitionCommand> tableCommands(PartitionCommand.Append append) {
+        var content = new Content(4, 5);
+        var withIds = append.with(
+                Delays.NONE,
+                new IdChanges(
+                        List.of(new IdChanges.Placed(0, IdChanges.Kind.WINDOWED, content)),
+                        List.of(new IdChanges.Skipped(1, 2, false, new IdChanges.Redrive(QUEUE, LETTER, content)))));
+        var id = new RecordIds.Id(3, content, new Content(4, 6), RecordIds.Mode.NEW);
+        List<QueueStep> level2 =
+                List.of(new QueueStep.Grant(RANGE, "w", 1, 2, false, false), new QueueStep.Retry(RANGE, 1, 2, "c"));
+        var named = new DelayEntry(
+                1,
+                2,
+                3,
+                Compression.NONE,
+                true,
+                new DelayEntry.Copy(4, 5, 6),
+                new DelayEntry.Named("n", 7, new UUID(8, 9), 10, 11));
+        var delays = new DelayChanges(
+                1,
+                List.of(),
+                List.of(named),
+                List.of(12L),
+                List.of(new DelayChanges.CancelledJob(12, MARK)),
+                List.of(13L),
+                14);
+        return Map.of(
+                "append-ids",
+                withIds,
+                "append-ids-inline",
+                withIds.with(List.of(delays)).inline(ByteBuffer.allocate(161)),
+                "ids-sweep",
+                new PartitionCommand.Ids(9, new IdCommand.Sweep(2, 3)),
+                "ids-backfill",
+                new PartitionCommand.Ids(9, new IdCommand.Backfill(4, List.of(id))),
+                "delay",
+                new PartitionCommand.Delay(9, delays),
+                "queue-level-2",
+                new PartitionCommand.Queue(9, new QueueCommand(QUEUE, 7, level2), false),
+                "queue-level-3",
+                new PartitionCommand.Queue(9, new QueueCommand(QUEUE, 7, everyStep()), true));
+    }
+
+    private static List<QueueStep> everyStep() {
+        return List.of(
+                new QueueStep.Open(1, 2),
+                new QueueStep.Drop(1),
+                new QueueStep.Tick(),
+                new QueueStep.Configure(LAYOUT),
+                new QueueStep.Enter(RANGE, List.of(MARK, Mark.NONE), KeyLimits.NONE),
+                new QueueStep.Reindex(RANGE, LAYOUT, List.of(new QueueStep.Marked(4, MARK))),
+                new QueueStep.Grant(RANGE, "w", 1, 2, false, true),
+                new QueueStep.Acknowledge(RANGE, 1, "ü"),
+                new QueueStep.Release(RANGE, 1, 6, 2),
+                new QueueStep.ReleaseCall(1, 2),
+                new QueueStep.Retry(RANGE, 1, 2, "c"),
+                new QueueStep.Extend(RANGE, 1, 2, "p", true),
+                new QueueStep.Bury(RANGE, 1, "c"),
+                new QueueStep.GiveUp(RANGE, "c"),
+                new QueueStep.Copied(RANGE, LETTER),
+                new QueueStep.Cancel(RANGE),
+                new QueueStep.Purge(RANGE),
+                new QueueStep.RunNow(RANGE),
+                new QueueStep.Sweep(1),
+                new QueueStep.RemoveLetter(LETTER, true),
+                new QueueStep.AdoptLetter(LETTER, 1),
+                new QueueStep.FinishAdoption());
     }
 
     @FuzzTest
