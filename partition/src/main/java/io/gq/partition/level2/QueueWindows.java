@@ -37,7 +37,7 @@ public final class QueueWindows implements ResultWindow {
                 + head.count(Delivery.State.DEAD);
         int max = demanded ? OPEN_MAX : LOOK_AHEAD_MAX;
         // Reading the log costs the same for one record as for many, so an indexed queue waits until a tenth is free.
-        return layout.indexed() && open > max / 10 * 9 ? 0 : Math.max(0, max - open);
+        return layout.indexed() && open > max / 10 * 9L ? 0 : Math.max(0, max - open);
     }
 
     @Override
