@@ -16,14 +16,19 @@ import io.gq.core.ErrorCode;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.Spec;
 
 /** {@code gq schedule}: manages schedules and delayed records. */
 @Command(
@@ -51,8 +56,21 @@ public final class ScheduleCommand extends ClientCommand {
         LIST,
         CREATE,
         DELETE,
-        DELIVER
+        DELIVER;
+
+        List<String> options() {
+            return switch (this) {
+                case LIST -> List.of("--max", "--after");
+                case CREATE -> List.of("--name", "--key", "--cron", "--zone", "--every", "--start", "--job-id", "--job-type");
+                case DELETE -> List.of("--name", "--key");
+                case DELIVER -> List.of();
+            };
+        }
     }
+
+    @Spec
+    @Nullable
+    CommandSpec command;
 
     @Parameters(index = "0", paramLabel = "ACTION", description = "One of list, create, delete and deliver.")
     Action action = Action.LIST;
@@ -101,6 +119,7 @@ public final class ScheduleCommand extends ClientCommand {
 
     @Override
     protected int run(GqClient client, Duration limit) {
+        rejectOptionsOfOtherActions();
         Schedules schedules = client.schedules().within(limit);
         try {
             switch (action) {
@@ -115,12 +134,23 @@ public final class ScheduleCommand extends ClientCommand {
         return ExitCodes.OK;
     }
 
+    private void rejectOptionsOfOtherActions() {
+        ParseResult given = Objects.requireNonNull(command).commandLine().getParseResult();
+        for (Action other : Action.values()) {
+            for (String option : other.options()) {
+                if (given.hasMatchedOption(option) && !action.options().contains(option)) {
+                    throw new UsageException(option + " does not apply to gq schedule " + action.name().toLowerCase(Locale.ROOT) + ".");
+                }
+            }
+        }
+    }
+
     private void list(Schedules schedules) {
         if (max < 1) {
             throw new UsageException("--max: " + max + " (expected: 1 or more)");
         }
-        if (name != null) {
-            throw new UsageException("--name applies only to create and delete.");
+        if (argument != null) {
+            throw new UsageException("gq schedule list takes only a topic.");
         }
         ScheduleList list = ScheduleList.read(schedules, topic, after, max);
         reply(list.json(), list.text());
