@@ -54,7 +54,7 @@ leave() {
   for pid in ${workers[@]+"${workers[@]}"}; do kill "$pid" 2> /dev/null || true; done
   wait
   if $started && ! $KEEP; then "$GQ_ROOT/scripts/stop-cluster.sh" --dir "$DIR" > /dev/null || true; fi
-  if [ "$status" -eq 0 ]; then rm -rf "$WORK"; else say "queue $QUEUE; what workers and programs wrote is left in $WORK"; fi
+  if [ "$status" -eq 0 ]; then rm -rf "$WORK"; else say "queue $QUEUE; the workers' output is kept in $WORK"; fi
   exit "$status"
 }
 

@@ -94,7 +94,7 @@ public final class ControllerStateMachine implements StateMachine {
                 try {
                     known(entry);
                 } catch (InvalidProtocolBufferException e) {
-                    LOG.debug("entry without meaning position={}", entry.position(), e);
+                    LOG.debug("unrecognized log entry position={}", entry.position(), e);
                 }
             }
         }

@@ -187,7 +187,7 @@ public final class GroupCoordinator {
             }
             long idleBeforeMs = logTimeMs() - IDLE_KEPT.toMillis();
             if (group.idleSince(idleBeforeMs) && !group.name().startsWith(CoordinatorTopic.REDRIVE_PREFIX)) {
-                LOG.info("consumer group forgotten group={} idleDays={}", group.name(), IDLE_KEPT.toDays());
+                LOG.info("consumer group expired group={} idleDays={}", group.name(), IDLE_KEPT.toDays());
                 ShardWriter.ignore(writer.write(CoordinatorCommand.newBuilder()
                         .setDeleteGroup(
                                 DeleteGroup.newBuilder().setGroup(group.name()).setIdleSinceMs(idleBeforeMs))));

@@ -196,7 +196,7 @@ final class ShardWriter {
         return CompletableFuture.allOf(appended.toArray(CompletableFuture[]::new))
                 .thenAccept(done -> trim(appended.get(0).join(), outcomes, bytes[0]))
                 .exceptionally(failure -> {
-                    LOG.info("snapshot of consumer groups broken off cause={}", String.valueOf(failure));
+                    LOG.info("consumer group snapshot aborted cause={}", String.valueOf(failure));
                     return null;
                 });
     }
@@ -206,7 +206,7 @@ final class ShardWriter {
             synchronized (this) {
                 snapshotBytes = bytes;
             }
-            LOG.info("consumer groups written anew offset={} bytes={}", begin, bytes);
+            LOG.info("consumer group snapshot written offset={} bytes={}", begin, bytes);
             log.trim(begin);
         }
     }

@@ -6,7 +6,7 @@ import io.gq.client.admin.Admin;
 import io.gq.client.admin.NewTopic;
 import io.gq.core.ErrorCode;
 
-/** Makes the topic of the other examples and shows the cluster. */
+/** Creates the topic for the other examples and describes the cluster. */
 public final class AdminExample {
 
     static final String BOOTSTRAP = "127.0.0.1:9092,127.0.0.1:9093,127.0.0.1:9094";

@@ -7,7 +7,7 @@ import io.gq.client.consumer.OffsetReset;
 import java.time.Duration;
 import java.util.List;
 
-/** Reads the topic from its first record on, until nothing comes for five seconds. */
+/** Reads the topic from the beginning, until no record arrives for five seconds. */
 public final class ConsumerExample {
 
     private ConsumerExample() {}

@@ -19,9 +19,9 @@ final class CtrlC {
         Thread runs = Thread.currentThread();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
             try {
-                System.out.println("ending; what has begun is finished");
+                System.out.println("shutting down; waiting for running handlers");
                 if (!worker.drain(PATIENCE)) {
-                    System.out.println("not all was done in " + PATIENCE.toSeconds() + " s; the rest comes again");
+                    System.out.println("handlers did not finish within " + PATIENCE.toSeconds() + " s; unfinished records will be redelivered");
                 }
                 runs.join(); // keeps the process alive until the last acknowledgements are sent
             } catch (InterruptedException e) {

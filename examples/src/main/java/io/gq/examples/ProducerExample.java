@@ -7,7 +7,7 @@ import io.gq.client.producer.ProducerRecord;
 import io.gq.core.record.Compression;
 import java.time.Duration;
 
-/** Writes ten records, and tells for each what became of it. */
+/** Writes ten records, and prints the outcome of each. */
 public final class ProducerExample {
 
     private ProducerExample() {}

@@ -73,7 +73,7 @@ final class CheckpointStore {
         try {
             return read();
         } catch (BufferUnderflowException | IndexOutOfBoundsException | IllegalArgumentException e) {
-            throw new DamagedReplicaException("checkpoint of group " + group + ": a row is not whole: " + e);
+            throw new DamagedReplicaException("checkpoint of group " + group + ": corrupt row: " + e);
         }
     }
 

@@ -85,7 +85,7 @@ final class LoggedCommands {
                     }
                 } catch (MalformedCommandException e) {
                     checkKnown(entry, e);
-                    LOG.warn("entry without meaning index={} cause=\"{}\"", entry.index(), e.getMessage());
+                    LOG.warn("unrecognized log entry index={} cause=\"{}\"", entry.index(), e.getMessage());
                 }
             }
         }

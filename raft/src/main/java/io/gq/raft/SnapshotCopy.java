@@ -249,7 +249,7 @@ final class SnapshotCopy {
             if (attempt == null || attempt.installed || attempt.brokenOff) {
                 return;
             }
-            LOG.info("snapshot copy broken off group={} reason={}", group, reason);
+            LOG.info("snapshot copy aborted group={} reason={}", group, reason);
             attempt.brokenOff = true;
             reader = attempt.reader;
         }

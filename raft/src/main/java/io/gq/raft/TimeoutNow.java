@@ -91,10 +91,10 @@ final class TimeoutNow {
                             .build())
                     .getServerReply()
                     .getSuccess();
-            LOG.info("fenced leader asked for an election group={} of={} stands={}", group.id(), follower.id(), stands);
+            LOG.info("fenced leader requested an election group={} of={} stands={}", group.id(), follower.id(), stands);
         } catch (IOException e) {
             LOG.info(
-                    "fenced leader asked for an election in vain group={} of={} cause={}",
+                    "fenced leader failed to request an election group={} of={} cause={}",
                     group.id(),
                     follower.id(),
                     e.toString());

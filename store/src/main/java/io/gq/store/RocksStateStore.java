@@ -372,8 +372,8 @@ public final class RocksStateStore implements StateStore {
             failed = false;
             notReopened = new BrokerException(
                     ErrorCode.STORAGE_ERROR,
-                    "state store " + directory + ": failed again right after it was opened anew");
-            LOG.warn("state store opened anew with what was durable directory={}", directory);
+                    "state store " + directory + ": failed again immediately after being reopened");
+            LOG.warn("state store reopened from its durable state directory={}", directory);
         } catch (RocksDBException e) {
             free(natives);
             notReopened = openFailed(directory, e);
@@ -392,7 +392,7 @@ public final class RocksStateStore implements StateStore {
         boolean recovers = e.getStatus() != null && e.getStatus().getSubCode() == Status.SubCode.NoSpace;
         if (!recovers && !failed) {
             failed = true;
-            LOG.error("state store failed, the next call opens it anew directory={} action={}", directory, what, e);
+            LOG.error("state store failed and will be reopened on next use directory={} action={}", directory, what, e);
         }
         return new IOException("state store " + directory + ": " + what + ": " + e.getMessage(), e);
     }

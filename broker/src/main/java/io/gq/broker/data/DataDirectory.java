@@ -135,7 +135,7 @@ public final class DataDirectory implements Closeable {
         checkKnown(level);
         if (level > meta.featureLevel()) {
             write(new MetaFile(meta.peer(), meta.clusterId(), meta.founders(), level));
-            log.info("data directory raised, older versions of gq do not open it any more featureLevel={}", level);
+            log.info("data directory upgraded, older versions of gq can no longer open it featureLevel={}", level);
         }
     }
 

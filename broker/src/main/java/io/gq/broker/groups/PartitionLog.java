@@ -91,12 +91,12 @@ final class PartitionLog implements ShardLog {
             try {
                 readAll();
             } catch (UnsupportedVersionException e) {
-                LOG.error("coordinator log cannot be read on partition={} offset={}", replica.name(), next, e);
+                LOG.error("cannot continue reading coordinator log partition={} offset={}", replica.name(), next, e);
                 failed = true;
                 failWaiters();
             } catch (RuntimeException e) {
                 // trimmed or closed meanwhile, or a disk in trouble
-                LOG.warn("coordinator log read anew partition={} offset={}", replica.name(), next, e);
+                LOG.warn("reloading coordinator log partition={} offset={}", replica.name(), next, e);
                 over = true;
                 failWaiters();
             }

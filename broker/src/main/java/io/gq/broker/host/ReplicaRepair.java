@@ -196,7 +196,7 @@ final class ReplicaRepair {
                     whole.add(node);
                 }
             } catch (CompletionException e) {
-                LOG.info("replica not asked whether it is whole group={} node={}", group.id(), node, e);
+                LOG.info("cannot check whether replica is intact group={} node={}", group.id(), node, e);
             }
         });
         return whole;

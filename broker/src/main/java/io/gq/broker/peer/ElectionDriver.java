@@ -463,7 +463,7 @@ public final class ElectionDriver {
             watchOutcomes();
         } else {
             metrics.couldNotStand();
-            LOG.info("could not stand for election group={} dead={}", candidate.group(), candidate.dead());
+            LOG.info("could not campaign for election group={} dead={}", candidate.group(), candidate.dead());
             later(config.electionStagger(), () -> {
                 Death death = deaths.get(candidate.dead());
                 if (death != null) {

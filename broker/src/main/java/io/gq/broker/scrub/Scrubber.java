@@ -151,7 +151,7 @@ public final class Scrubber {
             }
             return step.bytes();
         } catch (IOException | RuntimeException e) {
-            LOG.info("replica not scrubbed to its end group={} cause={}", from.id(), e.toString());
+            LOG.info("scrub of replica incomplete group={} cause={}", from.id(), e.toString());
             leaveTarget();
             return 0;
         }

@@ -88,7 +88,7 @@ record LeaderDiagnosis(boolean healthy, String sentence) {
         }
         if (partition.leader() != leader.node()) {
             return sick(head + ", but the queried broker reports "
-                    + (partition.leader() == 0 ? "nobody" : "node " + partition.leader())
+                    + (partition.leader() == 0 ? "no node" : "node " + partition.leader())
                     + " as the leader: wait for its metadata to catch up");
         }
         return new LeaderDiagnosis(true, head + ": no problem found");

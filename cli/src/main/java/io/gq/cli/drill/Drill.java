@@ -168,6 +168,7 @@ public final class Drill {
 
     /** Brokers that have just started are slow until their code is compiled. */
     private void settle() throws DrillFailure {
+        progress.println("running the load for " + settings.settle().toSeconds() + " s before the fault");
         long endNs = System.nanoTime() + settings.settle().toNanos();
         await(
                 "the load to run for " + settings.settle(),

@@ -59,7 +59,7 @@ public final class DescribeGroupCommand extends ClientCommand {
         all.addAll(group.offsets().keySet());
 
         Table table =
-                new Table("TOPIC", "PARTITION", "COMMITTED", "END", "LAG", "LAG TIME", "MEMBER", "SINCE", "BECAUSE");
+                new Table("TOPIC", "PARTITION", "COMMITTED", "END", "LAG", "LAG TIME", "MEMBER", "SINCE", "REASON");
         List<Map<String, Object>> partitions = new ArrayList<>();
         for (TopicPartition tp : all) {
             Owner owner = owners.get(tp);

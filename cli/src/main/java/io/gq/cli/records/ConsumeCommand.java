@@ -200,7 +200,7 @@ public final class ConsumeCommand implements ClusterCommand, Callable<Integer> {
                         || fromBeginning
                         || fromTime != null
                         || offset != null)) {
-            throw new UsageException("--queue cannot be combined with a topic, a group or a start position");
+            throw new UsageException("--queue cannot be combined with a topic, a group, a start position, --partition or --exit-at-end");
         }
     }
 

@@ -171,7 +171,7 @@ final class GroupReading {
             if (reason.code().kind() == ErrorCode.Kind.FATAL) {
                 throw reason;
             }
-            LOG.info("committed offsets not known yet, asking again cause={}", reason.getMessage());
+            LOG.info("cannot fetch committed offsets, retrying cause={}", reason.getMessage());
             fetcher.interrupt();
             return;
         }

@@ -341,7 +341,7 @@ public final class PeerLink {
                 () -> {
                     if (watched.isActive()) {
                         if (!due.isEmpty() && silentMs() > silenceMaxMs) {
-                            LOG.info("raft link let go, no answer link={} silentMs={}", name, silentMs());
+                            LOG.info("closing unresponsive raft link link={} silentMs={}", name, silentMs());
                             watched.close();
                         } else {
                             watchSilence(watched);
@@ -384,7 +384,7 @@ public final class PeerLink {
                 () -> {
                     Channel now = channel;
                     if (now != null && !due.isEmpty() && silentMs() > STUCK_MS) {
-                        LOG.info("raft link made anew link={} silentMs={}", name, silentMs());
+                        LOG.info("reconnecting raft link link={} silentMs={}", name, silentMs());
                         now.close();
                     }
                 },
