@@ -21,7 +21,8 @@ final class CtrlC {
             try {
                 System.out.println("shutting down; waiting for running handlers");
                 if (!worker.drain(PATIENCE)) {
-                    System.out.println("handlers did not finish within " + PATIENCE.toSeconds() + " s; unfinished records will be redelivered");
+                    System.out.println("handlers did not finish within " + PATIENCE.toSeconds()
+                            + " s; unfinished records will be redelivered");
                 }
                 runs.join(); // keeps the process alive until the last acknowledgements are sent
             } catch (InterruptedException e) {

@@ -68,7 +68,11 @@ final class DivergentTail {
                 return CompletableFuture.completedFuture(null);
             }
             TermIndex last = log.getLastEntryTermIndex();
-            LOG.info("truncated log entries that diverge from the leader group={} from={} to={}", group.id(), ours, last);
+            LOG.info(
+                    "truncated log entries that diverge from the leader group={} from={} to={}",
+                    group.id(),
+                    ours,
+                    last);
             for (long index = last.getIndex(); index >= first.getIndex(); index--) {
                 RatisInternals.notifyTruncated(log, log.getTermIndex(index));
             }

@@ -200,7 +200,8 @@ public final class ConsumeCommand implements ClusterCommand, Callable<Integer> {
                         || fromBeginning
                         || fromTime != null
                         || offset != null)) {
-            throw new UsageException("--queue cannot be combined with a topic, a group, a start position, --partition or --exit-at-end");
+            throw new UsageException(
+                    "--queue cannot be combined with a topic, a group, a start position, --partition or --exit-at-end");
         }
     }
 

@@ -61,7 +61,8 @@ public final class ScheduleCommand extends ClientCommand {
         List<String> options() {
             return switch (this) {
                 case LIST -> List.of("--max", "--after");
-                case CREATE -> List.of("--name", "--key", "--cron", "--zone", "--every", "--start", "--job-id", "--job-type");
+                case CREATE ->
+                    List.of("--name", "--key", "--cron", "--zone", "--every", "--start", "--job-id", "--job-type");
                 case DELETE -> List.of("--name", "--key");
                 case DELIVER -> List.of();
             };
@@ -139,7 +140,8 @@ public final class ScheduleCommand extends ClientCommand {
         for (Action other : Action.values()) {
             for (String option : other.options()) {
                 if (given.hasMatchedOption(option) && !action.options().contains(option)) {
-                    throw new UsageException(option + " does not apply to gq schedule " + action.name().toLowerCase(Locale.ROOT) + ".");
+                    throw new UsageException(option + " does not apply to gq schedule "
+                            + action.name().toLowerCase(Locale.ROOT) + ".");
                 }
             }
         }

@@ -83,14 +83,12 @@ public record TimedBatch(ByteBuffer batches, List<DelayedBatch> delayed, List<Re
             if (run.changed && part.remaining() > Repeat.BYTES_MAX) {
                 throw new BrokerException(
                         ErrorCode.MESSAGE_TOO_LARGE,
-                        "recurring records: " + part.remaining() + " bytes (expected: <= " + Repeat.BYTES_MAX
-                                + ")");
+                        "recurring records: " + part.remaining() + " bytes (expected: <= " + Repeat.BYTES_MAX + ")");
             }
             if (run.changed && run.records.size() > REPEATED_MAX) {
                 throw new BrokerException(
                         ErrorCode.MESSAGE_TOO_LARGE,
-                        "recurring records: " + run.records.size() + " in a batch (expected: <= " + REPEATED_MAX
-                                + ")");
+                        "recurring records: " + run.records.size() + " in a batch (expected: <= " + REPEATED_MAX + ")");
             }
             parts.add(run.waits ? DelayedRecords.wrap(part, now.orElseThrow()) : part);
             if (run.waits) {

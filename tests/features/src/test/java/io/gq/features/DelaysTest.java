@@ -135,8 +135,11 @@ class DelaysTest {
                 .containsPattern("0-0 .* call Ada")
                 .containsPattern("0-1 .* call Bob")
                 .contains("2 records wait");
-        assertThat(tool.gq("schedule", "list", "reminders", "--key", "ada").err()).contains("--key does not apply to gq schedule list");
-        assertThat(tool.gq("schedule", "delete", "reminders", "0-0", "--max", "1").err()).contains("--max does not apply to gq schedule delete");
+        assertThat(tool.gq("schedule", "list", "reminders", "--key", "ada").err())
+                .contains("--key does not apply to gq schedule list");
+        assertThat(tool.gq("schedule", "delete", "reminders", "0-0", "--max", "1")
+                        .err())
+                .contains("--max does not apply to gq schedule delete");
         assertThat(tool.gq("schedule", "delete", "reminders", "0-0").err()).contains("deleted: 1");
         assertThat(tool.gq("schedule", "delete", "reminders", "0-0").err()).contains("GQ-1800");
 
