@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.IntStream;
@@ -49,7 +50,7 @@ class RowsModelTest {
         return seeds.oneIn(6) ? Arrays.copyOf(key, seeds.between(1, 4)) : key;
     }
 
-    private static void operate(Seeds seeds, Rows rows, TreeMap<String, String> model, int count) {
+    private static void operate(Seeds seeds, Rows rows, NavigableMap<String, String> model, int count) {
         for (int i = 0; i < count; i++) {
             byte[] key = key(seeds);
             int prefix = seeds.between(0, 2);
@@ -81,7 +82,7 @@ class RowsModelTest {
         }
     }
 
-    private static void write(Seeds seeds, Rows rows, TreeMap<String, String> model, byte[] key) {
+    private static void write(Seeds seeds, Rows rows, NavigableMap<String, String> model, byte[] key) {
         byte[] value = seeds.bytes(0, seeds.oneIn(3000) ? 90_000 : 4);
         if (model.put(HEX.formatHex(key), HEX.formatHex(value)) == null && !seeds.oneIn(4)) {
             rows.insert(key, value);
@@ -90,12 +91,12 @@ class RowsModelTest {
         }
     }
 
-    private static void checkGet(Rows rows, TreeMap<String, String> model, byte[] key) {
+    private static void checkGet(Rows rows, NavigableMap<String, String> model, byte[] key) {
         byte[] value = rows.get(key);
         assertThat(value == null ? null : HEX.formatHex(value)).isEqualTo(model.get(HEX.formatHex(key)));
     }
 
-    private static List<Row> checkScan(Rows rows, TreeMap<String, String> model, byte[] from, byte[] to, int max) {
+    private static List<Row> checkScan(Rows rows, NavigableMap<String, String> model, byte[] from, byte[] to, int max) {
         List<Row> found = rows.scan(from, to, max);
         assertThat(found.stream()
                         .map(row -> Map.entry(HEX.formatHex(row.key()), HEX.formatHex(row.value())))
@@ -104,7 +105,7 @@ class RowsModelTest {
         return found;
     }
 
-    private static Map<String, String> range(TreeMap<String, String> model, byte[] from, byte[] to) {
+    private static Map<String, String> range(NavigableMap<String, String> model, byte[] from, byte[] to) {
         return model.subMap(HEX.formatHex(from), HEX.formatHex(Keys.max(from, to)));
     }
 
