@@ -92,6 +92,9 @@ public final class Commands {
         if (e instanceof UnmatchedArgumentException unmatched) {
             UnmatchedArgumentException.printSuggestions(unmatched, root.getErr());
             root.getErr().flush();
+            if (command.equals("gq") && !unmatched.isUnknownOption()) {
+                terminal.say("hint: the commands that manage topics, groups, queues and the cluster are in gq-admin");
+            }
         }
         terminal.say("hint: see " + command + " --help");
         return ExitCodes.USAGE;

@@ -63,6 +63,12 @@ public record QueuePolicy(
     public QueuePolicy validated() {
         check("lease", lease, Duration.ofMillis(100), Duration.ofDays(1));
         check("retry_first", retryFirst, Duration.ofMillis(1), DELAY_MAX);
+        if (retryMax.compareTo(retryFirst) < 0) {
+            throw invalid(
+                    "retry_max",
+                    retryMax.toMillis() + " ms",
+                    "at least the first backoff, " + retryFirst.toMillis() + " ms; raise it with --retry-max");
+        }
         check("retry_max", retryMax, retryFirst, DELAY_MAX);
         if (retries.size() > RETRIES_MAX) {
             throw invalid("retry_ms", retries.size() + " values", "at most " + RETRIES_MAX);
