@@ -1,12 +1,12 @@
 package io.gq.store;
 
-import org.rocksdb.CompactionOptionsUniversal;
-import org.rocksdb.CompactionStyle;
 import java.time.Duration;
 import java.util.List;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
+import org.rocksdb.CompactionOptionsUniversal;
+import org.rocksdb.CompactionStyle;
 import org.rocksdb.CompressionType;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
@@ -36,7 +36,10 @@ final class RocksOptions {
         TablePropertiesCollectorFactory tombstones =
                 TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
                         TOMBSTONE_WINDOW, TOMBSTONE_TRIGGER, 0);
-CompactionOptionsUniversal compaction = new CompactionOptionsUniversal().setSizeRatio(50).setMinMergeWidth(4).setMaxSizeAmplificationPercent(200);
+        CompactionOptionsUniversal compaction = new CompactionOptionsUniversal()
+                .setSizeRatio(50)
+                .setMinMergeWidth(4)
+                .setMaxSizeAmplificationPercent(200);
         Options options = new Options();
         natives.addAll(List.of(cache, memory, filter, tombstones, compaction, options));
         BlockBasedTableConfig table = new BlockBasedTableConfig()
@@ -62,7 +65,8 @@ CompactionOptionsUniversal compaction = new CompactionOptionsUniversal().setSize
                 .setAvoidFlushDuringShutdown(true)
                 .setParanoidChecks(true)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
-                // Each checkpoint adds a small file. Leveled compaction would rewrite the base level for every few of them.
+                // Each checkpoint adds a small file. Leveled compaction would rewrite the base level for every few of
+                // them.
                 .setCompactionStyle(CompactionStyle.UNIVERSAL)
                 .setCompactionOptionsUniversal(compaction)
                 .setLevel0FileNumCompactionTrigger(16)

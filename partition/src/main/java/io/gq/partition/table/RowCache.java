@@ -261,7 +261,7 @@ final class RowCache {
             int high = rows.size();
             // Queues are read at the head and written at the tail, so both ends are tried first.
             while (low < high) {
-int middle = low == 0 ? 0 : high == rows.size() ? high - 1 : (low + high) >>> 1;
+                int middle = low == 0 ? 0 : high == rows.size() ? high - 1 : (low + high) >>> 1;
                 int order = Arrays.compareUnsigned(rows.get(middle).key(), key);
                 if (order == 0) {
                     return middle;
