@@ -40,6 +40,21 @@ class JobIdentityTest {
     }
 
     @Test
+    void shouldIndexABacklogInWhichNewAndKnownJobsAlternate() {
+        // Ids of varying length, so that some entries fill up at a skipped duplicate and others at a new job.
+        jobs.enqueue(40_000, i -> job(i % 2 == 0 ? "known" : "j".repeat(1 + i % 7) + i));
+
+        direct.queue.tick();
+
+        assertThat(direct.group
+                        .machine
+                        .queues()
+                        .read(DirectQueue.ID, queue -> queue.head().next()))
+                .hasValue(40_000L);
+        assertThat(direct.queue.depth().ready()).isEqualTo(20_001);
+    }
+
+    @Test
     void shouldKnowMoreIdsThanLevel2Kept() {
         assertThat(jobs.enqueue(205_000, i -> job("j" + i))).isZero();
 

@@ -95,8 +95,8 @@ final class Backlog {
         long capacity = queue.backlogCapacity(draft.view(), demanded);
         while (draft.bytes() < MARKS_BYTES_MAX) {
             Run run = peek(capacity, READ_BYTES);
-            if (run == null) {
-                break;
+            if (run == null || draft.bytes() >= MARKS_BYTES_MAX) {
+                break; // skipping may have filled the entry
             }
             List<Mark> marks = new ArrayList<>();
             Encoder size = new Encoder();
