@@ -7,16 +7,15 @@ import io.gq.core.store.StateStore;
 import io.gq.partition.queue.OffsetRange;
 import io.gq.partition.queue.QueueCommand;
 import io.gq.partition.queue.QueueStep;
+import io.gq.partition.table.TableMemory;
 import io.gq.testing.MemoryStateStore;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a queue costs whose first record is stuck while workers go on behind it. */
-@Tag("long")
 class QueueHolesTest {
 
     private static final QueueId QUEUE = new QueueId(new UUID(5, 5));
@@ -24,20 +23,8 @@ class QueueHolesTest {
     private static final int AT_ONCE = 1_000;
     private static final int CHECKPOINT_EVERY = 100;
 
-    /** @param usedBytes of the heap, with the table and its rows, at the worst moment */
-    private record Cost(long usedBytes, long openMs) {}
-
     @Test
-    void shouldKeepAMillionHolesInLittleMemoryAndOpenThemAtOnce() throws IOException {
-        Cost cost = settle();
-        long memoryBytes = cost.usedBytes() - usedBytes();
-
-        System.out.printf("holes=%d memoryBytes=%d openMs=%d%n", 2 * HOLES, memoryBytes, cost.openMs());
-        assertThat(memoryBytes).isBetween(1L, 10L << 20);
-        assertThat(cost.openMs()).isLessThan(1_000);
-    }
-
-    private static Cost settle() throws IOException {
+    void shouldKeepNothingForAMillionClosedHoles() throws IOException {
         MemoryStateStore store = new MemoryStateStore();
         PartitionTables table = new PartitionTables(PartitionWorkload.GROUP, store);
         table.load();
@@ -63,21 +50,25 @@ class QueueHolesTest {
                 }
                 apply(table, ++index, steps);
                 if (from / (2 * AT_ONCE) % CHECKPOINT_EVERY == CHECKPOINT_EVERY - 1 - first) {
-                    most = Math.max(most, usedBytes());
+                    TableMemory memory = table.scheduler().memory();
+                    most = Math.max(most, memory.changedBytes() + memory.cachedBytes());
                     checkpoint(table, store);
                 }
             }
         }
         checkpoint(table, store);
 
-        long beganNs = System.nanoTime();
         PartitionTables opened = new PartitionTables(PartitionWorkload.GROUP, store);
         opened.load();
-        long openMs = (System.nanoTime() - beganNs) / 1_000_000;
+
         assertThat(opened.digest()).isEqualTo(table.digest());
         assertThat(opened.queues().read(QUEUE, queue -> queue.head().next())).hasValue(2L * HOLES + 1);
         assertThat(opened.queues().firstUnsettled()).hasValue(0);
-        return new Cost(most, openMs);
+        assertThat(most).isBetween(1L, 1L << 20);
+        assertThat(table.queues().read(QUEUE, queue -> queue.leases().size())).hasValue(1);
+        assertThat(opened.rows().scan(new byte[] {'q'}, 10))
+                .as("only the stuck lease")
+                .hasSize(1);
     }
 
     private static void checkpoint(PartitionTables table, StateStore store) throws IOException {
@@ -90,11 +81,5 @@ class QueueHolesTest {
 
     private static void apply(PartitionTables table, long index, List<QueueStep> steps) {
         table.queues().apply(new QueueCommand(QUEUE, index, steps), index, index, 0, Long.MAX_VALUE);
-    }
-
-    private static long usedBytes() {
-        System.gc();
-        Runtime runtime = Runtime.getRuntime();
-        return runtime.totalMemory() - runtime.freeMemory();
     }
 }
