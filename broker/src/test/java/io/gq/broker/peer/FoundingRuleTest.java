@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gq.broker.peer.FoundingRule.Answer;
 import io.gq.broker.peer.FoundingRule.Step;
+import io.gq.core.Feature;
 import io.gq.core.NodeId;
 import io.gq.core.PeerId;
 import java.util.List;
@@ -87,7 +88,8 @@ final class FoundingRuleTest {
 
     @Test
     void shouldFoundAloneWhenItIsTheOnlyController() {
-        assertThat(FoundingRule.decide(P1, Set.of(N1), Map.of())).isEqualTo(new Step.Found(List.of(P1), 2));
+        assertThat(FoundingRule.decide(P1, Set.of(N1), Map.of()))
+                .isEqualTo(new Step.Found(List.of(P1), Feature.LEVEL_KNOWN));
     }
 
     private static Answer empty(PeerId peer) {
