@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,6 +37,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /** A queue over one partition, in the test's hand. */
 final class DirectQueue {
@@ -59,6 +61,8 @@ final class DirectQueue {
     QueueLeader queue;
     private QueuePolicy policy;
     private PartitionAppender appender;
+
+    private @Nullable List<Runnable> deferred;
 
     DirectQueue(int level) {
         this.level = level;
@@ -88,10 +92,27 @@ final class DirectQueue {
                         clock,
                         () -> clock.millis() * 1_000_000,
                         new SplittableRandom(1),
-                        Runnable::run,
+                        this::execute,
                         () -> agreedMs.get()));
         queue.tick(); // applies a changed layout
         return queue;
+    }
+
+    private void execute(Runnable task) {
+        if (deferred == null) {
+            task.run();
+        } else {
+            deferred.add(task);
+        }
+    }
+
+    /** Submits requests while the leader is busy, so that they can share an entry. */
+    void together(Runnable requests) {
+        List<Runnable> tasks = new ArrayList<>();
+        deferred = tasks;
+        requests.run();
+        deferred = null;
+        tasks.forEach(Runnable::run);
     }
 
     /** Loses the tables' changes since the last checkpoint, and checks that replaying the log restores them. */

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -143,6 +144,23 @@ class PartitionQueueTest {
         assertThat(queue.settle(List.of(unreceived)).join()).containsExactly(List.of());
         direct.acknowledge(again);
         direct.acknowledge(kept);
+    }
+
+    @Test
+    void shouldNotLetACancelledCallReleaseTheNextWorkersLease() {
+        direct.append(1, 1);
+        List<CompletableFuture<List<Leased>>> calls = new ArrayList<>();
+        direct.together(() -> {
+            calls.add(queue.lease(new LeaseRequest("ann", 77, 1, 1 << 20, Set.of(), Set.of(), false)));
+            var unused = queue.settle(List.of(settlement(Settlement.Kind.UNRECEIVED, new OffsetRange(0, 1), 77, "")));
+            calls.add(queue.lease(new LeaseRequest("bob", 78, 1, 1 << 20, Set.of(), Set.of(), false)));
+        });
+        Leased cancelled = calls.get(0).join().get(0);
+        Leased held = calls.get(1).join().get(0);
+
+        assertThat(direct.settle(Settlement.Kind.RELEASE, cancelled, 0, 1)).containsExactly(new OffsetRange(0, 1));
+        assertThat(direct.lease("eve", 1)).isEmpty();
+        assertThat(direct.settle(Settlement.Kind.ACKNOWLEDGE, held, 0, 1)).isEmpty();
     }
 
     @Test

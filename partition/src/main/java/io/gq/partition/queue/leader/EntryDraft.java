@@ -58,6 +58,9 @@ final class EntryDraft {
     private int taskStart;
     private int bytes;
 
+    /** All leases of an entry share its token, so a record that it leased and released again must wait for the next entry. */
+    private boolean releasedOwnLease;
+
     EntryDraft(QueueContext queue, long nowMs, OptionalLong wallMs, RandomGenerator random, long permits) {
         this.queue = queue;
         this.layout = queue.layout();
@@ -83,6 +86,10 @@ final class EntryDraft {
 
     /** Adds a step, and returns its index in the entry. */
     int add(QueueStep step) {
+        releasedOwnLease |= step instanceof QueueStep.ReleaseCall release
+                && steps.stream()
+                        .anyMatch(
+                                earlier -> earlier instanceof QueueStep.Grant grant && grant.call() == release.call());
         QueueStep merged = steps.size() > taskStart ? merged(steps.get(steps.size() - 1), step) : null;
         if (merged == null) {
             bytes += (queue.level3()
@@ -133,7 +140,7 @@ final class EntryDraft {
     }
 
     boolean hasCapacity() {
-        return bytes < BYTES_MAX && log.bytesRead() < READ_BYTES_MAX;
+        return !releasedOwnLease && bytes < BYTES_MAX && log.bytesRead() < READ_BYTES_MAX;
     }
 
     int bytes() {
