@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The entry point of the SDK: a client for one cluster. Producers, consumers and admin clients created from it share
@@ -114,6 +115,7 @@ public final class GqClient implements AutoCloseable {
         private Duration connectTimeout = Duration.ofSeconds(2);
         private Duration metadataMaxAge = Duration.ofSeconds(60);
         private Optional<ClientTls> tls = Optional.empty();
+        private @Nullable RecordInterceptor interceptor;
 
         private Builder() {}
 
@@ -165,6 +167,12 @@ public final class GqClient implements AutoCloseable {
             return this;
         }
 
+        /** Sets an observer of sent and processed records, such as tracing. By default there is none. */
+        public Builder interceptor(RecordInterceptor observer) {
+            interceptor = observer;
+            return this;
+        }
+
         /**
          * Creates the client without connecting to a broker.
          *
@@ -190,7 +198,8 @@ public final class GqClient implements AutoCloseable {
                             System::nanoTime,
                             new Random(),
                             Builder::daemons,
-                            TimeUnit.NANOSECONDS::sleep)));
+                            TimeUnit.NANOSECONDS::sleep),
+                    interceptor));
         }
 
         private static ThreadFactory daemons(String name) {

@@ -4,6 +4,7 @@ import io.gq.client.GqException;
 import io.gq.client.internal.ClientRuntime;
 import io.gq.client.internal.Errors;
 import io.gq.client.internal.Futures;
+import io.gq.client.internal.Interception;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;
@@ -45,6 +46,7 @@ public final class Consumer implements AutoCloseable {
     private volatile boolean wokenUp;
     private @Nullable Chunk current;
     private @Nullable GroupReading group;
+    private String subscribedGroup = "";
     private final GroupConfig groupConfig;
     private volatile @Nullable HandlerRun handlers;
 
@@ -92,6 +94,7 @@ public final class Consumer implements AutoCloseable {
                 new GroupMembership(runtime, groupName, newMemberId(), subscription, groupConfig, fetcher::interrupt);
         fetcher.followGroup();
         fetcher.assign(Set.of(), Set.of(), new At.Earliest());
+        subscribedGroup = groupName;
         group = new GroupReading(runtime, config, groupConfig, fetcher, membership, start, listener);
         membership.start();
     }
@@ -123,12 +126,19 @@ public final class Consumer implements AutoCloseable {
             throw new IllegalStateException("the consumer already has a handler");
         }
         inGroup().handledBy(finished -> {
-            HandlerRun begun =
-                    new HandlerRun(runtime, fetcher, handler, groupConfig, finished, config.pollRecordsMax());
+            HandlerRun begun = new HandlerRun(
+                    runtime, fetcher, intercepted(handler), groupConfig, finished, config.pollRecordsMax());
             handlers = begun;
             return begun;
         });
         Objects.requireNonNull(handlers).run(this);
+    }
+
+    private RecordHandler intercepted(RecordHandler handler) {
+        Interception interception = runtime.interception();
+        return interception == null
+                ? handler
+                : record -> interception.process(record, subscribedGroup, 0, handler, () -> null);
     }
 
     /**

@@ -2,6 +2,7 @@ package io.gq.client.internal;
 
 import io.gq.client.ClientConfig;
 import io.gq.client.GqException;
+import io.gq.client.RecordInterceptor;
 import io.gq.core.ErrorCode;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -12,6 +13,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,6 +27,7 @@ public final class ClientRuntime implements AutoCloseable {
 
     private final ClientConfig config;
     private final Outside outside;
+    private final @Nullable Interception interception;
     private final LoopThread loop;
     private final Connections connections;
     private final MetadataCache metadata;
@@ -53,6 +56,11 @@ public final class ClientRuntime implements AutoCloseable {
     }
 
     public ClientRuntime(ClientConfig config, Outside outside) {
+        this(config, outside, null);
+    }
+
+    public ClientRuntime(ClientConfig config, Outside outside, @Nullable RecordInterceptor interceptor) {
+        this.interception = interceptor == null ? null : new Interception(interceptor);
         this.config = config;
         this.outside = outside;
         this.loop = new LoopThread(outside.threads().named("gq-client"));
@@ -71,6 +79,11 @@ public final class ClientRuntime implements AutoCloseable {
 
     public Outside outside() {
         return outside;
+    }
+
+    /** Null unless the application has set an interceptor. */
+    public @Nullable Interception interception() {
+        return interception;
     }
 
     public LoopThread loop() {

@@ -3,6 +3,7 @@ package io.gq.client.producer;
 import io.gq.client.GqException;
 import io.gq.client.internal.ClientRuntime;
 import io.gq.client.internal.Errors;
+import io.gq.client.internal.Interception;
 import io.gq.client.internal.LoopThread;
 import io.gq.client.internal.Murmur2;
 import io.gq.client.internal.TopicView;
@@ -79,6 +80,11 @@ public final class Producer implements AutoCloseable {
      *     fails with a {@link GqException}
      */
     public CompletableFuture<RecordMetadata> send(ProducerRecord record) {
+        Interception interception = runtime.interception();
+        return interception == null ? submit(record) : interception.send(record, this::submit);
+    }
+
+    private CompletableFuture<RecordMetadata> submit(ProducerRecord record) {
         try {
             return enqueue(record);
         } catch (GqException e) {

@@ -2,6 +2,7 @@ package io.gq.client.queue;
 
 import io.gq.client.GqException;
 import io.gq.client.internal.ClientRuntime;
+import io.gq.client.internal.Interception;
 import io.gq.client.internal.QueueCalls;
 import io.gq.core.ErrorCode;
 import io.gq.core.Tags;
@@ -28,11 +29,13 @@ import org.jspecify.annotations.Nullable;
 public final class QueueConsumer implements AutoCloseable {
 
     private final ClientRuntime runtime;
+    private final String queue;
     private final Leases leases;
     private final int concurrency;
     private volatile @Nullable QueueRun running;
 
-    private QueueConsumer(ClientRuntime runtime, Leases leases, int concurrency) {
+    private QueueConsumer(ClientRuntime runtime, String queue, Leases leases, int concurrency) {
+        this.queue = queue;
         this.runtime = runtime;
         this.leases = leases;
         this.concurrency = concurrency;
@@ -79,11 +82,13 @@ public final class QueueConsumer implements AutoCloseable {
 
     /** Reports a failed attempt, with a delay that replaces the queue's backoff. */
     public CompletableFuture<Void> retry(QueueRecord record, Duration delay, String cause) {
+        record.failed(cause);
         return leases.settle(SettlementKind.SETTLEMENT_KIND_RETRY, record, delay, cause);
     }
 
     /** Turns the record into a dead letter without further attempts. */
     public CompletableFuture<Void> reject(QueueRecord record, String cause) {
+        record.failed(cause);
         return leases.settle(SettlementKind.SETTLEMENT_KIND_REJECT, record, Duration.ZERO, cause);
     }
 
@@ -111,9 +116,25 @@ public final class QueueConsumer implements AutoCloseable {
             throw new IllegalStateException("run() has already been called on this worker.");
         }
         QueueRun started = new QueueRun(
-                this, leases, handler, concurrency, runtime.outside().threads().named("gq-queue-handler"));
+                this,
+                leases,
+                intercepted(handler),
+                concurrency,
+                runtime.outside().threads().named("gq-queue-handler"));
         running = started;
         started.run();
+    }
+
+    private QueueHandler intercepted(QueueHandler handler) {
+        Interception interception = runtime.interception();
+        return interception == null
+                ? handler
+                : record -> interception.process(
+                        record.record(),
+                        queue,
+                        record.attempts() + 1,
+                        unused -> handler.handle(record),
+                        record::failure);
     }
 
     /**
@@ -244,7 +265,7 @@ public final class QueueConsumer implements AutoCloseable {
             QueueInfo info = runtime.retry(
                     queueWait, e -> e.code() == ErrorCode.UNKNOWN_QUEUE, () -> calls.find(queue, blockMax));
             QueueSource source = QueueSource.of(runtime, info, name, tags, types);
-            return new QueueConsumer(runtime, new Leases(source, calls, prefetch, concurrency), concurrency);
+            return new QueueConsumer(runtime, queue, new Leases(source, calls, prefetch, concurrency), concurrency);
         }
     }
 }

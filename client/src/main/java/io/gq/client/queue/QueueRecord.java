@@ -14,6 +14,7 @@ public final class QueueRecord {
     private final int priority;
     private volatile boolean lost;
     private volatile boolean settled;
+    private volatile @Nullable String failure;
     private volatile Runnable onLost = () -> {};
 
     QueueRecord(ConsumedRecord record, Lease lease, int attempts, int priority) {
@@ -72,6 +73,16 @@ public final class QueueRecord {
 
     void settle() {
         settled = true;
+    }
+
+    void failed(String cause) {
+        failure = cause;
+    }
+
+    /** Returns why this attempt failed, or null if it has not. */
+    @Nullable
+    String failure() {
+        return failure == null && lost ? "The record was cancelled or its lease expired." : failure;
     }
 
     Lease lease() {

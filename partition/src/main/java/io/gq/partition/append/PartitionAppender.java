@@ -106,7 +106,7 @@ public final class PartitionAppender implements AutoCloseable {
         }
         RecordBatch header = RecordBatch.at(batch, batch.position());
         List<RecordIds.Id> ids = RecordIds.in(header);
-        return new WaitingBatch(batch, ids.isEmpty() ? Content.of(header) : null, ids);
+        return new WaitingBatch(batch, ids.isEmpty() ? Content.of(header, machine.level3()) : null, ids);
     }
 
     /**
@@ -173,7 +173,7 @@ public final class PartitionAppender implements AutoCloseable {
                 batch,
                 Delays.NONE,
                 compares(),
-                byContent ? Content.of(RecordBatch.at(produced, produced.position())) : null);
+                byContent ? Content.of(RecordBatch.at(produced, produced.position()), true) : null);
         return append(waiting, () -> {
             checkSize(produced.remaining());
             if (waiting.sizeInBytes() > BROKER_BATCH_BYTES_MAX || waiting.commandBytes() > COMMAND_BYTES_MAX) {

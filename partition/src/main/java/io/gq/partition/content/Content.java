@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,13 +21,22 @@ public record Content(long high, long low) {
     /** Stands for nothing: the record at this place repeats another one with its id. */
     public static final Content REPEATED = new Content(0, 0);
 
-    /** @throws io.gq.core.record.CorruptBatchException where the bytes are wrong */
-    public static Content of(RecordBatch batch) {
+    /** W3C trace context, which differs between two sends of the same record. */
+    private static final Set<String> TRACE_HEADERS = Set.of("traceparent", "tracestate");
+
+    /**
+     * @param ignoreTrace false below feature level 3, where the next leader may be a broker that hashes every header
+     * @throws io.gq.core.record.CorruptBatchException where the bytes are wrong
+     */
+    public static Content of(RecordBatch batch, boolean ignoreTrace) {
         MessageDigest digest = sha256();
         for (Record record : batch.records()) {
             add(digest, record.key());
             add(digest, record.value());
             for (RecordHeader header : record.headers()) {
+                if (ignoreTrace && TRACE_HEADERS.contains(header.key())) {
+                    continue;
+                }
                 add(digest, ByteBuffer.wrap(header.key().getBytes(StandardCharsets.UTF_8)));
                 add(digest, header.value());
             }
