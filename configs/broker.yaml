@@ -342,6 +342,8 @@ http:
 logging:
   # Minimum log level: trace, debug, info, warn or error.
   level: info
+  # Levels of individual packages or classes, such as ["io.gq.raft=debug", "org.apache.ratis=info"].
+  loggers: []
   # Log format: text or json.
   format: text
   # The log file is rotated at this size.

@@ -7,6 +7,6 @@
       <maxHistory>${gq.log.days:-14}</maxHistory>
       <filesMax>${gq.log.files:-10}</filesMax>
     </rollingPolicy>
-    <encoder class="ch.qos.logback.classic.encoder.JsonEncoder"/>
+    <encoder class="io.gq.broker.config.PartitionJsonEncoder"/>
   </appender>
 </included>

@@ -1,5 +1,5 @@
 <included>
   <appender name="log" class="ch.qos.logback.core.ConsoleAppender">
-    <encoder class="ch.qos.logback.classic.encoder.JsonEncoder"/>
+    <encoder class="io.gq.broker.config.PartitionJsonEncoder"/>
   </appender>
 </included>

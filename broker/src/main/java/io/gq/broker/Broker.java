@@ -1,6 +1,7 @@
 package io.gq.broker;
 
 import io.gq.broker.config.BrokerConfig;
+import io.gq.broker.config.LogLevels;
 import io.gq.broker.config.TopicDefaultsInForce;
 import io.gq.broker.data.DataDirectory;
 import io.gq.broker.host.ClusterMember;
@@ -44,6 +45,7 @@ public final class Broker implements AutoCloseable {
     private final BrokerConfig config;
     private final Authorizer authorizer;
     private final BrokerRuntime runtime;
+    private final LogLevels logLevels;
     private final NodeState state;
     private final NodeAddresses addresses;
     private final FrontDoors doors;
@@ -67,6 +69,7 @@ public final class Broker implements AutoCloseable {
         this.config = config;
         this.authorizer = authorizer;
         this.runtime = runtime;
+        this.logLevels = new LogLevels(config.logging().level());
         this.state = new NodeState(runtime);
         this.addresses = new NodeAddresses(
                 config, state.peers(), runtime.scheduler(), runtime.threads().calls());
@@ -88,6 +91,7 @@ public final class Broker implements AutoCloseable {
     }
 
     private void startParts() throws IOException, InterruptedException {
+        runtime.live().onChange(BrokerConfig::logging, logLevels::apply);
         requirePorts();
         NodeStorage disk = NodeStorage.open(runtime, state.hosted()::storedBytes);
         storage = disk;
@@ -155,6 +159,7 @@ public final class Broker implements AutoCloseable {
             }
         });
         load.start();
+        NodeMonitoring.register(runtime, state);
         NodeGauges.register(
                 runtime.metrics(),
                 state.hosted(),
@@ -238,5 +243,6 @@ public final class Broker implements AutoCloseable {
             disk.release();
         }
         runtime.metrics().close();
+        logLevels.restore();
     }
 }

@@ -1,6 +1,7 @@
 package io.gq.broker;
 
 import io.gq.broker.config.BrokerConfig;
+import io.gq.broker.config.LiveConfig;
 import io.gq.broker.metrics.BrokerMetrics;
 import io.gq.core.NodeId;
 import io.gq.core.time.Scheduler;
@@ -13,11 +14,13 @@ import java.util.function.Supplier;
 /**
  * What the parts of a node take from outside: its settings, clocks, randomness and threads, and where they count.
  *
+ * @param config the settings at startup; read those that can change from {@code live}
  * @param nanoClock monotonic, nanoseconds
  * @param startedNs when this node did, by it
  */
 record BrokerRuntime(
         BrokerConfig config,
+        LiveConfig live,
         InstantSource clock,
         LongSupplier nanoClock,
         long startedNs,
@@ -35,6 +38,7 @@ record BrokerRuntime(
                 config.storage().flusherThreads());
         return new BrokerRuntime(
                 config,
+                new LiveConfig(config),
                 InstantSource.system(),
                 System::nanoTime,
                 System.nanoTime(),
@@ -48,7 +52,7 @@ record BrokerRuntime(
     /** The same, but for what time it is and when something is due. */
     BrokerRuntime withTime(MovableTime time) {
         return new BrokerRuntime(
-                config, time::instant, time::nanoTime, time.nanoTime(), random, ids, threads, time, metrics);
+                config, live, time::instant, time::nanoTime, time.nanoTime(), random, ids, threads, time, metrics);
     }
 
     NodeId node() {

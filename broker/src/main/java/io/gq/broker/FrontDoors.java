@@ -64,12 +64,12 @@ final class FrontDoors {
                 runtime.nanoClock(),
                 runtime.scheduler(),
                 runtime.config().produce(),
-                runtime.config().fetch(),
+                () -> runtime.live().current().fetch(),
                 node.services(),
                 runtime.metrics().frontDoor());
         open(new GrpcFrontDoor(
                 runtime.nanoClock(),
-                runtime.config(),
+                runtime.live(),
                 threads.serving(),
                 authorizer,
                 runtime.metrics().frontDoor(),
@@ -77,6 +77,8 @@ final class FrontDoors {
                 List.of(
                         new AdminEndpoint(node.services(), node.operators(), threads.calls()),
                         new GroupsEndpoint(node.services().groups()),
+                        node.maintenance().configEndpoint(),
+                        node.maintenance().diagnosticsEndpoint(),
                         new QueuesEndpoint(node.services().queues()),
                         new SchedulesEndpoint(node.services().schedules()),
                         peers),

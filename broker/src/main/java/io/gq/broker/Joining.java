@@ -161,6 +161,7 @@ final class Joining {
         RuntimeThreads threads = runtime.threads();
         return new ClusterMember.Environment(
                 runtime.config(),
+                runtime.live(),
                 storage.directory().peer(),
                 runtime.clock(),
                 runtime.nanoClock(),

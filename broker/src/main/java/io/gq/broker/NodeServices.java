@@ -7,6 +7,7 @@ import io.gq.broker.admin.ReplicaAdmin;
 import io.gq.broker.admin.UpgradeFinalization;
 import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.config.ControllerAddress;
+import io.gq.broker.config.LiveConfig;
 import io.gq.broker.groups.ShardedGroupService;
 import io.gq.broker.host.ControllerHost;
 import io.gq.broker.letters.ClusterLetterTopic;
@@ -37,9 +38,12 @@ import io.gq.controller.image.TopicImage;
 import io.gq.core.Feature;
 import io.gq.core.NodeId;
 import io.gq.core.TopicId;
+import io.gq.core.service.ByteBudget;
 import io.gq.core.service.ClusterService;
+import io.gq.core.service.ConfigService;
 import io.gq.core.service.FetchService;
 import io.gq.core.service.GroupService;
+import io.gq.core.service.PartitionBudgets;
 import io.gq.core.service.ProcessBudgets;
 import io.gq.core.service.ProduceService;
 import io.gq.core.service.ProducerIdService;
@@ -60,6 +64,7 @@ final class NodeServices {
     private final NodeState state;
     private final NodeStorage storage;
     private final NodeLoad load;
+    private final NodeMaintenance maintenance;
     private final ControllerProposals proposals;
     private final BooleanSupplier stopping;
     private final List<NodeId> controllers;
@@ -88,6 +93,7 @@ final class NodeServices {
         this.state = state;
         this.storage = storage;
         this.load = load;
+        this.maintenance = new NodeMaintenance(runtime, state, storage, clients, authorizer);
         this.proposals = proposals;
         this.stopping = stopping;
         controllers = config.controllers().stream().map(ControllerAddress::node).toList();
@@ -138,6 +144,15 @@ final class NodeServices {
     /** Proposes to the controller's leader. */
     ControllerClient controller() {
         return controller;
+    }
+
+    /** Each call passes the authorizer. */
+    ConfigService configService() {
+        return maintenance.configService();
+    }
+
+    NodeMaintenance maintenance() {
+        return maintenance;
     }
 
     /** Asks replicas on other nodes. */
@@ -282,9 +297,11 @@ final class NodeServices {
     }
 
     private ProcessBudgets budgets() {
-        return ProcessBudgets.limited(
-                config.produce().processBytesMax().bytes(),
-                config.produce().partitionBytesMax().bytes(),
-                config.fetch().processBytesMax().bytes());
+        LiveConfig live = runtime.live();
+        return new ProcessBudgets(
+                new ByteBudget(() -> live.current().produce().processBytesMax().bytes()),
+                new PartitionBudgets(
+                        () -> live.current().produce().partitionBytesMax().bytes()),
+                new ByteBudget(() -> live.current().fetch().processBytesMax().bytes()));
     }
 }

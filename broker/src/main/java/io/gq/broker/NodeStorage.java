@@ -26,6 +26,7 @@ import io.gq.partition.table.TableMemory;
 import io.gq.raft.RaftHost;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +55,11 @@ final class NodeStorage {
                 runtime.threads().calls(),
                 QuotaDisk.of(
                         DiskGuard.Disk.of(directory.path()),
-                        config.storage().storedBytesMax().bytes(),
+                        () -> runtime.live()
+                                .current()
+                                .storage()
+                                .storedBytesMax()
+                                .bytes(),
                         storedBytes),
                 config.storage().diskReserveBytes().bytes(),
                 config.storage().diskCheckInterval());
@@ -67,6 +72,10 @@ final class NodeStorage {
     }
 
     void start() {
+        runtime.live()
+                .onChange(
+                        BrokerConfig::storage,
+                        storage -> guard.reserve(storage.diskReserveBytes().bytes()));
         guard.start();
     }
 
@@ -99,7 +108,10 @@ final class NodeStorage {
             PeerClients clients,
             NodeEvents events)
             throws IOException {
-        SyncGate syncs = new SyncGate(runtime.config().storage().syncsMax());
+        SyncGate syncs = new SyncGate(
+                runtime.config().storage().syncsMax(),
+                runtime.nanoClock(),
+                runtime.metrics().timer("gq_disk_sync", "Duration of the syncs of segments and Raft logs", Map.of()));
         RaftHost.gateSyncs(syncs);
         StorageConfig storage = runtime.config().storage();
         long heapBytes = storage.tableHeapBytes(Runtime.getRuntime().maxMemory());

@@ -85,6 +85,9 @@ public enum ErrorCode {
     // 1800: delayed records.
     UNKNOWN_SCHEDULE(1800, Kind.NOT_FOUND, "the record was already delivered or cancelled; see gq schedule list"),
 
+    // 2120: broker settings.
+    RESTART_REQUIRED(2120, Kind.FATAL, "change it in the configuration file and restart the broker"),
+
     // 1900: defects of ours.
     INTERNAL(1900, Kind.UNKNOWN_OUTCOME, "check the broker's log and report the error as a bug");
 

@@ -14,6 +14,7 @@ import java.util.Set;
  * All settings of one node. What they mean stands in {@code configs/broker.yaml}; their names and defaults stand in {@link
  * Options}.
  *
+ * @param given the text that was parsed, to which {@link LiveConfig} applies changes
  * @param clusterName a label on metrics and log lines; may be empty
  * @param rack where the node stands, so that replicas are spread; may be empty
  * @param logDir where the broker's log file goes; standard output where absent
@@ -23,6 +24,7 @@ import java.util.Set;
  * @param maxMessageSize the largest record batch taken, with its header
  */
 public record BrokerConfig(
+        GivenValues given,
         String clusterName,
         NodeId nodeId,
         String rack,

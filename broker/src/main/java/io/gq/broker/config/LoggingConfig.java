@@ -12,7 +12,13 @@ import java.time.Duration;
  * @param compress closed files are gzipped
  */
 public record LoggingConfig(
-        Level level, Format format, ByteSize fileBytesMax, int filesMax, Duration ageMax, boolean compress) {
+        Level level,
+        LoggerLevels loggers,
+        Format format,
+        ByteSize fileBytesMax,
+        int filesMax,
+        Duration ageMax,
+        boolean compress) {
 
     /** The least severe lines that are written. */
     public enum Level {

@@ -24,6 +24,7 @@ final class Options {
 
     static BrokerConfig bind(Settings s) {
         return s.section(() -> new BrokerConfig(
+                s.given(),
                 s.text("cluster_name", ""),
                 s.value("node_id", "1", text -> new NodeId(Integer.parseInt(text)), "a positive integer"),
                 s.text("rack", ""),
@@ -128,6 +129,7 @@ final class Options {
                         s.text("http.metrics_path", "/metrics"))),
                 s.section(() -> new LoggingConfig(
                         s.choice("logging.level", LoggingConfig.Level.INFO),
+                        s.value("logging.loggers", "", LoggerLevels::parse, LoggerLevels.EXPECTED),
                         s.choice("logging.format", LoggingConfig.Format.TEXT),
                         s.size("logging.file_bytes_max", "64MB"),
                         s.integer("logging.files_max", 10),

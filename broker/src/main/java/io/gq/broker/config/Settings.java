@@ -33,6 +33,10 @@ final class Settings {
         return asked;
     }
 
+    GivenValues given() {
+        return new GivenValues(given);
+    }
+
     List<Problem> problems() {
         return problems;
     }

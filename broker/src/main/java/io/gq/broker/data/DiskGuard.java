@@ -52,7 +52,7 @@ public final class DiskGuard {
     private final Scheduler scheduler;
     private final Executor executor;
     private final Disk disk;
-    private final long reserveBytes;
+    private volatile long reserveBytes;
     private final Duration interval;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
@@ -73,6 +73,14 @@ public final class DiskGuard {
     public synchronized void start() {
         check();
         polling = scheduler.every(interval, () -> executor.execute(this::check));
+    }
+
+    /** Checks the disk against a new reserve. The margin for resuming writes does not apply to this check. */
+    public synchronized void reserve(long bytes) {
+        reserveBytes = bytes;
+        if (polling != null) {
+            become(look(State.OK));
+        }
     }
 
     public synchronized void stop() {
@@ -114,9 +122,11 @@ public final class DiskGuard {
     }
 
     private synchronized void check() {
-        State before = state;
-        State now = look(before);
-        if (now == before) {
+        become(look(state));
+    }
+
+    private void become(State now) {
+        if (now == state) {
             return;
         }
         state = now;

@@ -7,7 +7,7 @@ import java.util.function.LongSupplier;
 public final class QuotaDisk implements DiskGuard.Disk {
 
     private final DiskGuard.Disk disk;
-    private final long quotaBytes;
+    private final LongSupplier quotaBytes;
     private final LongSupplier storedBytes;
 
     /**
@@ -16,11 +16,11 @@ public final class QuotaDisk implements DiskGuard.Disk {
      * @param quotaBytes 0: none, the disk as it is
      * @param storedBytes what record batches take now
      */
-    public static DiskGuard.Disk of(DiskGuard.Disk disk, long quotaBytes, LongSupplier storedBytes) {
-        return quotaBytes == 0 ? disk : new QuotaDisk(disk, quotaBytes, storedBytes);
+    public static DiskGuard.Disk of(DiskGuard.Disk disk, LongSupplier quotaBytes, LongSupplier storedBytes) {
+        return new QuotaDisk(disk, quotaBytes, storedBytes);
     }
 
-    private QuotaDisk(DiskGuard.Disk disk, long quotaBytes, LongSupplier storedBytes) {
+    private QuotaDisk(DiskGuard.Disk disk, LongSupplier quotaBytes, LongSupplier storedBytes) {
         this.disk = disk;
         this.quotaBytes = quotaBytes;
         this.storedBytes = storedBytes;
@@ -28,7 +28,8 @@ public final class QuotaDisk implements DiskGuard.Disk {
 
     @Override
     public long freeBytes() throws IOException {
-        return Math.min(disk.freeBytes(), Math.max(0, quotaBytes - storedBytes.getAsLong()));
+        long quota = quotaBytes.getAsLong();
+        return quota == 0 ? disk.freeBytes() : Math.min(disk.freeBytes(), Math.max(0, quota - storedBytes.getAsLong()));
     }
 
     @Override

@@ -35,6 +35,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /** The service {@code gq.v1.Broker}: what producers and consumers call. Safe for use by many threads. */
 public final class BrokerEndpoint implements BindableService {
@@ -64,7 +65,7 @@ public final class BrokerEndpoint implements BindableService {
             LongSupplier nanoTime,
             Scheduler scheduler,
             ProduceConfig produceConfig,
-            FetchConfig fetchConfig,
+            Supplier<FetchConfig> fetchConfig,
             Services services,
             FrontDoorMetrics metrics) {
         this.services = services;

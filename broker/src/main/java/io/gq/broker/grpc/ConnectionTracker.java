@@ -12,6 +12,7 @@ import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.slf4j.Logger;
@@ -24,8 +25,8 @@ final class ConnectionTracker extends ServerTransportFilter {
 
     private final String listener;
     private final int connectionsMax;
-    private final long produceBytesMax;
-    private final long fetchBytesMax;
+    private final LongSupplier produceBytesMax;
+    private final LongSupplier fetchBytesMax;
     private final Authenticator authenticator;
     private final FrontDoorMetrics metrics;
     private final AtomicInteger open = new AtomicInteger();
@@ -33,8 +34,8 @@ final class ConnectionTracker extends ServerTransportFilter {
     ConnectionTracker(
             String listener,
             int connectionsMax,
-            long produceBytesMax,
-            long fetchBytesMax,
+            LongSupplier produceBytesMax,
+            LongSupplier fetchBytesMax,
             Authenticator authenticator,
             FrontDoorMetrics metrics) {
         this.listener = listener;

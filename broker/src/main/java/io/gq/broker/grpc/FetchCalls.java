@@ -30,21 +30,22 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /** Reads: one long poll a call. Bytes go from the service's buffers into the answer without a copy. Safe for use by many threads. */
 final class FetchCalls {
 
     private final FetchService service;
     private final ClusterService cluster;
-    private final FetchConfig config;
+    private final Supplier<FetchConfig> limits;
     private final ByteBudget process;
     private final LongSupplier nanoTime;
     private final FrontDoorMetrics metrics;
 
-    FetchCalls(Services services, FetchConfig config, LongSupplier nanoTime, FrontDoorMetrics metrics) {
+    FetchCalls(Services services, Supplier<FetchConfig> limits, LongSupplier nanoTime, FrontDoorMetrics metrics) {
         this.service = services.fetch();
         this.cluster = services.cluster();
-        this.config = config;
+        this.limits = limits;
         this.process = services.budgets().fetch();
         this.nanoTime = nanoTime;
         this.metrics = metrics;
@@ -117,6 +118,7 @@ final class FetchCalls {
     }
 
     private FetchQuery query(FetchRequest request) {
+        FetchConfig config = limits.get();
         List<PartitionQuery> partitions = new ArrayList<>();
         for (FetchPartition p : checkCount(request.getPartitionsList())) {
             partitions.add(new PartitionQuery(
@@ -207,12 +209,13 @@ final class FetchCalls {
 
     private ReadLevel level(io.gq.proto.v1.ReadLevel asked) {
         ReadLevel level = Requests.level(asked);
-        return level == ReadLevel.COMMITTED && !config.followerReads() ? ReadLevel.LEADER : level;
+        return level == ReadLevel.COMMITTED && !limits.get().followerReads() ? ReadLevel.LEADER : level;
     }
 
     private <T> List<T> checkCount(List<T> partitions) {
-        if (partitions.isEmpty() || partitions.size() > config.partitionsMax()) {
-            throw Requests.invalid("partitions", partitions.size(), "1 to " + config.partitionsMax());
+        if (partitions.isEmpty() || partitions.size() > limits.get().partitionsMax()) {
+            throw Requests.invalid(
+                    "partitions", partitions.size(), "1 to " + limits.get().partitionsMax());
         }
         return partitions;
     }

@@ -4,6 +4,7 @@ import io.gq.broker.config.AppendConfig;
 import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.config.HostPort;
 import io.gq.broker.config.Listener;
+import io.gq.broker.config.LiveConfig;
 import io.gq.broker.config.ServerConfig;
 import io.gq.broker.security.Authenticator;
 import io.gq.broker.security.Authorizer;
@@ -60,6 +61,7 @@ public final class GrpcFrontDoor implements FrontDoor {
 
     private final LongSupplier nanoTime;
     private final BrokerConfig config;
+    private final LiveConfig live;
     private final Executor executor;
     private final FrontDoorMetrics metrics;
     private final BrokerEndpoint clients;
@@ -79,7 +81,7 @@ public final class GrpcFrontDoor implements FrontDoor {
      */
     public GrpcFrontDoor(
             LongSupplier nanoTime,
-            BrokerConfig config,
+            LiveConfig live,
             Executor executor,
             Authorizer authorizer,
             FrontDoorMetrics metrics,
@@ -87,7 +89,8 @@ public final class GrpcFrontDoor implements FrontDoor {
             List<BindableService> others,
             Map<String, Executor> apart) {
         this.nanoTime = nanoTime;
-        this.config = config;
+        this.config = live.current();
+        this.live = live;
         this.executor = executor;
         this.gate = new CallGate(authorizer, metrics);
         this.metrics = metrics;
@@ -187,8 +190,8 @@ public final class GrpcFrontDoor implements FrontDoor {
                 .addTransportFilter(new ConnectionTracker(
                         listener.name(),
                         limits.connectionsMax(),
-                        config.produce().connectionBytesMax().bytes(),
-                        config.fetch().connectionBytesMax().bytes(),
+                        () -> live.current().produce().connectionBytesMax().bytes(),
+                        () -> live.current().fetch().connectionBytesMax().bytes(),
                         new Authenticator(Set.copyOf(config.peerIdentities())),
                         metrics))
                 // a dead letter from another broker has to fit, whatever max_message_size is now

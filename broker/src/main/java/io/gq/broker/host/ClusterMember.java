@@ -1,6 +1,7 @@
 package io.gq.broker.host;
 
 import io.gq.broker.config.BrokerConfig;
+import io.gq.broker.config.LiveConfig;
 import io.gq.broker.metadata.ImageHolder;
 import io.gq.broker.metadata.LeaderTable;
 import io.gq.broker.metadata.PeerTable;
@@ -72,6 +73,7 @@ public final class ClusterMember {
      */
     public record Environment(
             BrokerConfig config,
+            LiveConfig live,
             PeerId self,
             InstantSource clock,
             LongSupplier nanoClock,
@@ -314,6 +316,8 @@ public final class ClusterMember {
         preferredLeaders.start();
         fullDisk.start();
         scrubber.start();
+        env.live().onChange(BrokerConfig::scrub, scrubber::reconfigure);
+        env.live().onChange(BrokerConfig::balance, preferredLeaders::reconfigure);
     }
 
     /** Nothing new is begun; leaders are still here. */

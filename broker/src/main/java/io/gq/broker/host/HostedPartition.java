@@ -39,6 +39,7 @@ public final class HostedPartition implements ScrubTarget {
     private final DelayedDispatcher deliveries;
     private final IdMaintenance ids;
     private final CommitWaiters waiters;
+    private final ReplicaTraffic traffic = new ReplicaTraffic();
     private volatile boolean serving;
 
     HostedPartition(
@@ -90,6 +91,10 @@ public final class HostedPartition implements ScrubTarget {
 
     public PartitionAppender appender() {
         return appender;
+    }
+
+    public ReplicaTraffic traffic() {
+        return traffic;
     }
 
     public CommitWaiters waiters() {

@@ -47,12 +47,13 @@ final class PreferredLeaderMover {
         CompletableFuture<Void> handOver(Duration timeout);
     }
 
-    private final BalanceConfig config;
+    private BalanceConfig config;
     private final Supplier<List<MisplacedLeader>> misplaced;
     private final Predicate<NodeId> takesOver;
     private final Scheduler scheduler;
     private final LongSupplier nanoClock;
     private final Map<TopicPartition, Long> waitingSince = new HashMap<>();
+    private boolean stopped;
     private int underWay;
     private int failures;
     private long failedAt;
@@ -73,13 +74,22 @@ final class PreferredLeaderMover {
         this.nanoClock = nanoClock;
     }
 
-    void start() {
-        if (config.enabled()) {
+    synchronized void start() {
+        if (config.enabled() && !stopped) {
             ticking = scheduler.every(config.interval(), this::tick);
         }
     }
 
-    void stop() {
+    synchronized void reconfigure(BalanceConfig changed) {
+        config = changed;
+        ticking.cancel();
+        waitingSince.clear();
+        failures = 0;
+        start();
+    }
+
+    synchronized void stop() {
+        stopped = true;
         ticking.cancel();
     }
 

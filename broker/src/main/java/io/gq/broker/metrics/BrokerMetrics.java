@@ -18,8 +18,10 @@ import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.DoubleSupplier;
@@ -130,6 +132,29 @@ public final class BrokerMetrics implements AutoCloseable {
     }
 
     /**
+     * Counters that come and go.
+     *
+     * @param increments called at each scrape for the growth since the previous one; a series that it omits is removed
+     */
+    public void counters(String name, String help, Supplier<List<Labelled>> increments) {
+        Set<Counter> exported = new HashSet<>();
+        beforeScrape.add(() -> {
+            Set<Counter> gone = new HashSet<>(exported);
+            exported.clear();
+            for (Labelled increment : increments.get()) {
+                Counter counter = Counter.builder(name)
+                        .description(help)
+                        .tags(tags(increment.labels()))
+                        .register(registry);
+                counter.increment(increment.value());
+                exported.add(counter);
+                gone.remove(counter);
+            }
+            gone.forEach(registry::remove);
+        });
+    }
+
+    /**
      * Durations, as a histogram from 1 ms to 30 s.
      *
      * @param name without a unit; {@code _seconds} is added
@@ -145,7 +170,7 @@ public final class BrokerMetrics implements AutoCloseable {
     }
 
     /** All of it, in the Prometheus text format. */
-    public String scrape() {
+    public synchronized String scrape() {
         beforeScrape.forEach(Runnable::run);
         return registry.scrape();
     }

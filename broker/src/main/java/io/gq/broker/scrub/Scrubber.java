@@ -41,7 +41,7 @@ public final class Scrubber {
     private static final long STRETCH_BYTES_MAX = 1 << 20;
     private static final Duration PAUSE_MIN = Duration.ofMillis(1);
 
-    private final ScrubConfig config;
+    private ScrubConfig config;
     private final Supplier<? extends Collection<? extends ScrubTarget>> targets;
     private final BiConsumer<GroupId, String> rebuild;
     private final ScrubMetrics metrics;
@@ -57,6 +57,11 @@ public final class Scrubber {
     private long roundBytes;
     private int roundDamage;
     private boolean stopped;
+    private boolean inRound;
+    private boolean firstRound = true;
+    private Scheduler.Cancellable timer = () -> {};
+    /** Invalidates a step that was already handed to the executor when its timer was cancelled. */
+    private long generation;
 
     /**
      * @param targets the replicas that serve now, asked for each round
@@ -83,11 +88,35 @@ public final class Scrubber {
     }
 
     /** Nothing happens where scrubbing is off. */
-    public void start() {
-        if (config.enabled()) {
-            boolean soon = config.interval().compareTo(FIRST_DELAY_MAX) < 0;
-            later(soon ? config.interval() : FIRST_DELAY_MAX, this::beginRound);
+    public synchronized void start() {
+        begunNanos = nanoClock.getAsLong();
+        resume();
+    }
+
+    /** Takes effect immediately, once started. A pass that is disabled halfway continues when it is enabled again. */
+    public synchronized void reconfigure(ScrubConfig changed) {
+        config = changed;
+        generation++;
+        timer.cancel();
+        if (!config.enabled() && target != null) {
+            left.addFirst(target); // its open file would keep a deleted segment on disk
+            leaveTarget();
         }
+        resume();
+    }
+
+    private void resume() {
+        if (stopped || !config.enabled()) {
+            return;
+        }
+        if (inRound) {
+            later(PAUSE_MIN, this::stretch);
+            return;
+        }
+        Duration interval =
+                firstRound && config.interval().compareTo(FIRST_DELAY_MAX) > 0 ? FIRST_DELAY_MAX : config.interval();
+        Duration rest = interval.minusNanos(nanoClock.getAsLong() - begunNanos);
+        later(rest.compareTo(PAUSE_MIN) < 0 ? PAUSE_MIN : rest, this::beginRound);
     }
 
     /** No stretch begins after it. */
@@ -98,7 +127,14 @@ public final class Scrubber {
     }
 
     private void later(Duration delay, Runnable work) {
-        scheduler.after(delay, () -> executor.execute(work));
+        long scheduled = generation;
+        timer = scheduler.after(delay, () -> executor.execute(() -> runIfCurrent(scheduled, work)));
+    }
+
+    private synchronized void runIfCurrent(long scheduled, Runnable work) {
+        if (scheduled == generation) {
+            work.run();
+        }
     }
 
     private synchronized void beginRound() {
@@ -106,6 +142,8 @@ public final class Scrubber {
             return;
         }
         begunNanos = nanoClock.getAsLong();
+        inRound = true;
+        firstRound = false;
         roundBytes = 0;
         roundDamage = 0;
         try {
@@ -183,8 +221,8 @@ public final class Scrubber {
         metrics.completed(clock.millis());
         Duration took = Duration.ofNanos(nanoClock.getAsLong() - begunNanos);
         LOG.debug("scrub round complete bytes={} damage={} took={}", roundBytes, roundDamage, took);
-        Duration rest = config.interval().minus(took);
-        later(rest.compareTo(PAUSE_MIN) < 0 ? PAUSE_MIN : rest, this::beginRound);
+        inRound = false;
+        resume();
     }
 
     private int stretchBytes() {

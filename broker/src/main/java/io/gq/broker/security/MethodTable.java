@@ -30,6 +30,8 @@ public final class MethodTable {
             "gq.v1.Admin/AlterTopic",
             "gq.v1.Admin/AddPartitions",
             "gq.v1.Admin/DescribeCluster",
+            "gq.v1.Config/Describe",
+            "gq.v1.Config/Alter",
             "gq.v1.Groups/Heartbeat",
             "gq.v1.Groups/Leave",
             "gq.v1.Groups/Commit",
@@ -60,11 +62,13 @@ public final class MethodTable {
     private static final List<String> OPERATE = List.of(
             "gq.v1.Admin/TransferLeader",
             "gq.v1.Admin/BalanceLeaders",
+            "gq.v1.Diagnostics/Inspect",
             "gq.v1.Admin/RecoverPartition",
             "gq.v1.Admin/VerifyPartition",
             "gq.v1.Admin/FinalizeUpgrade");
 
     private static final List<String> PEER = List.of(
+            "gq.v1.Config/Apply",
             "gq.v1.Peer/Probe",
             "gq.v1.Peer/Found",
             "gq.v1.Peer/CompareAges",

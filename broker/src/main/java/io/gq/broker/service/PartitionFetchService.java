@@ -51,7 +51,17 @@ public final class PartitionFetchService implements FetchService {
         return CompletableFuture.allOf(replicas.toArray(CompletableFuture[]::new))
                 .handle((done, failure) -> null)
                 .thenCompose(ignored -> new LongPoll(query, replicas, scheduler, reads).start())
-                .thenCompose(fetched -> confirmed(replicas, fetched));
+                .thenCompose(fetched -> confirmed(replicas, counted(replicas, fetched)));
+    }
+
+    private static List<Fetched> counted(List<CompletableFuture<HostedPartition>> replicas, List<Fetched> fetched) {
+        for (int i = 0; i < fetched.size(); i++) {
+            int bytes = fetched.get(i).batches().remaining();
+            if (bytes > 0) {
+                replicas.get(i).join().traffic().fetched(bytes);
+            }
+        }
+        return fetched;
     }
 
     /** That an offset is beyond the end is said by a leader only once it has confirmed that it leads. */

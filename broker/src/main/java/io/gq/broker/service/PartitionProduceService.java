@@ -91,6 +91,7 @@ public final class PartitionProduceService implements ProduceService {
         CompletableFuture<Produced> produced = new CompletableFuture<>();
         Scheduler.Cancellable timer = scheduler.after(
                 timeout, () -> produced.completeExceptionally(late(replica, topic, partition, timeout)));
+        int bytes = batch.remaining();
         PartitionAppender appender = replica.appender();
 
         CompletableFuture<Appended> appending =
@@ -100,6 +101,7 @@ public final class PartitionProduceService implements ProduceService {
             if (failure != null) {
                 produced.completeExceptionally(ErrorMapping.toBrokerException(failure));
             } else {
+                replica.traffic().produced(bytes);
                 produced.complete(new Produced(
                         appended.baseOffset(),
                         appended.term(),

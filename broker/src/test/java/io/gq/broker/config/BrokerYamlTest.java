@@ -39,7 +39,10 @@ class BrokerYamlTest {
 
     @Test
     void shouldEqualTheDefaultsWhenBrokerYamlIsLoaded() {
-        assertThat(load("broker.yaml")).isEqualTo(BrokerConfig.defaults());
+        assertThat(load("broker.yaml"))
+                .usingRecursiveComparison()
+                .ignoringFields("given")
+                .isEqualTo(BrokerConfig.defaults());
     }
 
     @Test

@@ -4,10 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.core.status.Status;
+import io.gq.core.GroupId;
+import io.gq.core.TopicPartition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -72,6 +76,20 @@ class LoggingSetupTest {
             assertThat(files).hasSize(3); // two closed ones and the open one
         }
         assertNoTrouble();
+    }
+
+    @Test
+    void shouldAddTopicAndPartitionFieldsToJson() throws IOException {
+        LoggingSetup.apply(config("json"));
+        GroupId group = new GroupId(new UUID(1, 2));
+        PartitionJsonEncoder.resolveGroupsWith(
+                id -> Optional.of(new TopicPartition("logs", 3)).filter(known -> id.equals(group)));
+
+        LoggerFactory.getLogger("io.gq.some").warn("term={} group={}", 1, group);
+        LoggerFactory.getLogger("io.gq.some").warn("partition={}", new TopicPartition("mail", 0));
+
+        assertThat(Files.readString(dir.resolve("broker.log")))
+                .contains("{\"topic\":\"logs\",\"partition\":3,\"", "{\"topic\":\"mail\",\"partition\":0,\"");
     }
 
     private static void assertNoTrouble() {

@@ -17,13 +17,14 @@ class QuotaDiskTest {
     void shouldHaveWhatIsLeftOfTheQuotaButNoMoreThanTheDisk() throws IOException {
         AtomicLong stored = new AtomicLong(300);
         DiskGuard.Disk disk = DiskGuard.Disk.of(dir);
-        DiskGuard.Disk small = QuotaDisk.of(disk, 1000, stored::get);
+        DiskGuard.Disk small = QuotaDisk.of(disk, () -> 1000, stored::get);
 
         assertThat(small.freeBytes()).isEqualTo(700);
         stored.set(1001);
         assertThat(small.freeBytes()).isZero();
-        assertThat(QuotaDisk.of(disk, Long.MAX_VALUE, stored::get).freeBytes()).isBetween(1L, Long.MAX_VALUE - 1002);
-        assertThat(QuotaDisk.of(disk, 0, stored::get)).isSameAs(disk);
+        assertThat(QuotaDisk.of(disk, () -> Long.MAX_VALUE, stored::get).freeBytes())
+                .isBetween(1L, Long.MAX_VALUE - 1002);
+        assertThat(QuotaDisk.of(disk, () -> 0, stored::get).freeBytes()).isGreaterThan(1000);
         small.probe();
         assertThat(dir).isEmptyDirectory();
     }

@@ -2,6 +2,7 @@ package io.gq.broker.grpc;
 
 import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.config.ConfigLoader;
+import io.gq.broker.config.LiveConfig;
 import io.gq.broker.config.TestFlags;
 import io.gq.broker.security.Authorizer;
 import io.gq.broker.security.AuthorizingServices;
@@ -49,7 +50,7 @@ final class FrontDoorFixture implements AutoCloseable {
                 nanos::get,
                 scheduler,
                 config.produce(),
-                config.fetch(),
+                config::fetch,
                 AuthorizingServices.of(
                         authorizer,
                         id -> Optional.empty(),
@@ -69,7 +70,7 @@ final class FrontDoorFixture implements AutoCloseable {
                 FrontDoorMetrics.NONE);
         door = new GrpcFrontDoor(
                 System::nanoTime,
-                config,
+                new LiveConfig(config),
                 executor,
                 authorizer,
                 FrontDoorMetrics.NONE,

@@ -109,6 +109,35 @@ class ScrubberTest {
         assertThat(time.pending()).isZero();
     }
 
+    @Test
+    void shouldFollowChangesOfRateAndInterval() throws Exception {
+        replica(200);
+        Duration week = Duration.ofDays(7);
+        ScrubConfig off = new ScrubConfig(new ByteSize(0), week);
+        Scrubber scrubber = scrubber(off);
+        scrubber.start();
+        time.advance(Duration.ofHours(1));
+
+        scrubber.reconfigure(new ScrubConfig(new ByteSize(RATE / 2), week));
+        scrubber.reconfigure(new ScrubConfig(new ByteSize(RATE), week));
+        time.advance(Duration.ofSeconds(1));
+        long read = counts.bytes;
+        assertThat(read).isBetween(RATE - 1000L, RATE + 20_000L);
+
+        scrubber.reconfigure(off);
+        time.advance(Duration.ofHours(1));
+        assertThat(counts.bytes).isEqualTo(read);
+
+        scrubber.reconfigure(new ScrubConfig(new ByteSize(10L * RATE), week));
+        time.advance(Duration.ofSeconds(1));
+        assertThat(counts.rounds).isEqualTo(1);
+
+        scrubber.reconfigure(new ScrubConfig(new ByteSize(10L * RATE), Duration.ofMinutes(30)));
+        time.advance(Duration.ofSeconds(1));
+        assertThat(counts.rounds).isEqualTo(2);
+        assertThat(time.failures()).isEmpty();
+    }
+
     private Scrubber scrubber(Duration interval) {
         return scrubber(new ScrubConfig(new ByteSize(RATE), interval));
     }

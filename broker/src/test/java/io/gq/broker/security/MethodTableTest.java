@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gq.proto.v1.AdminGrpc;
 import io.gq.proto.v1.BrokerGrpc;
+import io.gq.proto.v1.ConfigGrpc;
+import io.gq.proto.v1.DiagnosticsGrpc;
 import io.gq.proto.v1.GroupsGrpc;
 import io.gq.proto.v1.PeerGrpc;
 import io.gq.proto.v1.QueuesGrpc;
@@ -26,6 +28,8 @@ class MethodTableTest {
                         BrokerGrpc.getServiceDescriptor(),
                         AdminGrpc.getServiceDescriptor(),
                         GroupsGrpc.getServiceDescriptor(),
+                        ConfigGrpc.getServiceDescriptor(),
+                        DiagnosticsGrpc.getServiceDescriptor(),
                         QueuesGrpc.getServiceDescriptor(),
                         SchedulesGrpc.getServiceDescriptor(),
                         PeerGrpc.getServiceDescriptor(),

@@ -1,5 +1,6 @@
 package io.gq.client.admin;
 
+import io.gq.client.BrokerAddress;
 import io.gq.client.GqException;
 import io.gq.client.internal.AdminCalls;
 import io.gq.client.internal.AnyBroker;
@@ -7,15 +8,20 @@ import io.gq.client.internal.AnyBroker.CallFailed;
 import io.gq.client.internal.AnyBroker.Reply;
 import io.gq.client.internal.ClientRuntime;
 import io.gq.client.internal.Errors;
+import io.gq.client.internal.MaintenanceCalls;
 import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;
 import io.gq.proto.v1.AddPartitionsRequest;
+import io.gq.proto.v1.AlterConfigRequest;
 import io.gq.proto.v1.AlterTopicRequest;
 import io.gq.proto.v1.BalanceLeadersRequest;
 import io.gq.proto.v1.BalanceLeadersResponse;
+import io.gq.proto.v1.ConfigChange;
+import io.gq.proto.v1.ConfigResponse;
 import io.gq.proto.v1.CreateTopicRequest;
 import io.gq.proto.v1.DeleteTopicRequest;
 import io.gq.proto.v1.DescribeClusterRequest;
+import io.gq.proto.v1.DescribeConfigRequest;
 import io.gq.proto.v1.DescribeTopicRequest;
 import io.gq.proto.v1.DescribeTopicResponse;
 import io.gq.proto.v1.FinalizeUpgradeRequest;
@@ -29,6 +35,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
 /**
@@ -210,6 +217,69 @@ public final class Admin implements AutoCloseable {
 
     public ClusterDescription describeCluster() {
         return Descriptions.cluster(plain(AdminCalls.DESCRIBE_CLUSTER, DescribeClusterRequest.getDefaultInstance()));
+    }
+
+    /**
+     * Returns the settings of running brokers. A broker that does not respond is returned with an error.
+     *
+     * @param nodes the brokers' ids, or empty for all
+     */
+    public List<BrokerSettings> describeConfig(Collection<Integer> nodes) {
+        return settings(
+                MaintenanceCalls.DESCRIBE_CONFIG,
+                DescribeConfigRequest.newBuilder().addAllNodeIds(nodes).build());
+    }
+
+    /**
+     * Changes settings of running brokers until they restart, and returns the new values. A broker that does not respond
+     * does not stop the others, so check each {@link BrokerSettings#error()}. The call is idempotent.
+     *
+     * @param nodes the brokers' ids, or empty for all
+     * @param reset the settings to return to their startup values
+     * @throws GqException INVALID_CONFIG or RESTART_REQUIRED if any broker rejects the change; nothing is changed then
+     */
+    public List<BrokerSettings> alterConfig(
+            Collection<Integer> nodes, Map<String, String> set, Collection<String> reset) {
+        return changeConfig(nodes, ConfigChange.newBuilder().putAllSet(set).addAllReset(reset));
+    }
+
+    /** Returns what {@link #alterConfig} would, without changing anything. */
+    public List<BrokerSettings> validateConfig(
+            Collection<Integer> nodes, Map<String, String> set, Collection<String> reset) {
+        return changeConfig(
+                nodes,
+                ConfigChange.newBuilder().putAllSet(set).addAllReset(reset).setValidateOnly(true));
+    }
+
+    private List<BrokerSettings> changeConfig(Collection<Integer> nodes, ConfigChange.Builder change) {
+        return settings(
+                MaintenanceCalls.ALTER_CONFIG,
+                AlterConfigRequest.newBuilder()
+                        .addAllNodeIds(nodes)
+                        .setChange(change)
+                        .build());
+    }
+
+    private <Q> List<BrokerSettings> settings(MethodDescriptor<Q, ConfigResponse> method, Q request) {
+        try {
+            return plain(method, request).getBrokersList().stream()
+                    .map(BrokerSettings::of)
+                    .toList();
+        } catch (GqException e) {
+            throw e.code() == ErrorCode.UNSUPPORTED_VERSION
+                    ? new GqException(
+                            e.code(), "Listing and changing settings needs brokers of version 0.3.0 or newer.", e)
+                    : e;
+        }
+    }
+
+    /**
+     * Requests a report on its machine from the broker at this address. Unlike the other calls, it neither blocks nor retries.
+     *
+     * @return a future that fails with a {@link GqException}, such as UNSUPPORTED_VERSION for a broker before 0.3.0
+     */
+    public CompletableFuture<BrokerInspection> inspect(BrokerAddress address) {
+        return BrokerInspection.request(runtime, address, timeout);
     }
 
     /** Reports each broker's version and whether the upgrade can be finalized, without changing anything. */

@@ -2,6 +2,8 @@ package io.gq.core.io;
 
 import java.io.IOException;
 import java.util.concurrent.Semaphore;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 
 /**
  * Lets few syncs be under way at a time, in the order they come. Linux' writeback throttling admits a handful of buffered writes to a
@@ -18,9 +20,18 @@ public final class SyncGate {
     }
 
     private final Semaphore free;
+    private final LongSupplier nanoClock;
+    private final LongConsumer durations;
 
     /** @param syncsMax under way at a time, at least 1 */
     public SyncGate(int syncsMax) {
+        this(syncsMax, () -> 0, nanos -> {});
+    }
+
+    /** @param durations receives the nanoseconds of each sync, without its wait for a turn */
+    public SyncGate(int syncsMax, LongSupplier nanoClock, LongConsumer durations) {
+        this.nanoClock = nanoClock;
+        this.durations = durations;
         if (syncsMax < 1) {
             throw new IllegalArgumentException("syncsMax: " + syncsMax + " (expected: >= 1)");
         }
@@ -28,20 +39,22 @@ public final class SyncGate {
     }
 
     public void pass(Sync sync) throws IOException {
-        enter();
+        long enteredNanos = enter();
         try {
             sync.run();
         } finally {
-            leave();
+            leave(enteredNanos);
         }
     }
 
-    /** Waits for a turn, whatever interrupts; {@link #leave} must follow. */
-    public void enter() {
+    /** Waits for a turn, whatever interrupts; {@link #leave} must follow with the returned time. */
+    public long enter() {
         free.acquireUninterruptibly();
+        return nanoClock.getAsLong();
     }
 
-    public void leave() {
+    public void leave(long enteredNanos) {
         free.release();
+        durations.accept(nanoClock.getAsLong() - enteredNanos);
     }
 }

@@ -3,6 +3,7 @@ package io.gq.core.service;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
 /**
  * A bound on bytes held. What is already here is charged even above the limit; who wants more waits until there is room. So the bound
@@ -10,11 +11,16 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class ByteBudget {
 
-    private final long limit;
+    private final LongSupplier limit;
     private final AtomicLong used = new AtomicLong();
     private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
 
     public ByteBudget(long limit) {
+        this(() -> limit);
+    }
+
+    /** Follows a limit that changes. Waiting tasks notice a higher one at the next release. */
+    public ByteBudget(LongSupplier limit) {
         this.limit = limit;
     }
 
@@ -23,11 +29,11 @@ public final class ByteBudget {
     }
 
     public long limit() {
-        return limit;
+        return limit.getAsLong();
     }
 
     public boolean hasRoom() {
-        return used.get() < limit;
+        return used.get() < limit();
     }
 
     /** Counts bytes that are already held. */
@@ -40,7 +46,7 @@ public final class ByteBudget {
         long before;
         do {
             before = used.get();
-            if (before > 0 && before + bytes > limit) {
+            if (before > 0 && before + bytes > limit()) {
                 return false;
             }
         } while (!used.compareAndSet(before, before + bytes));

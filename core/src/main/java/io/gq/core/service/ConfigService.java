@@ -37,7 +37,8 @@ public interface ConfigService {
     record Change(Map<String, String> set, Set<String> reset, boolean validateOnly) {}
 
     /** @param error why the broker did not respond, in which case there are no settings */
-    record BrokerSettings(NodeId node, List<Setting> settings, @Nullable BrokerException error) {}
+    record BrokerSettings(
+            NodeId node, List<Setting> settings, @Nullable BrokerException error) {}
 
     /**
      * @param value the value in effect, or {@code (hidden)} for a secret

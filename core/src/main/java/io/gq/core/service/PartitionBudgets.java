@@ -2,6 +2,7 @@ package io.gq.core.service;
 
 import io.gq.core.Invariant;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
 
 /** A byte budget for each partition that has bytes in flight, and only for those: names that clients make up leave nothing behind. */
 public final class PartitionBudgets {
@@ -9,10 +10,14 @@ public final class PartitionBudgets {
     /** A partition as a request names it. */
     public record Key(String topic, int partition) {}
 
-    private final long limit;
+    private final LongSupplier limit;
     private final ConcurrentHashMap<Key, ByteBudget> budgets = new ConcurrentHashMap<>();
 
     public PartitionBudgets(long limit) {
+        this(() -> limit);
+    }
+
+    public PartitionBudgets(LongSupplier limit) {
         this.limit = limit;
     }
 

@@ -32,12 +32,12 @@ class GatedFilesTest {
 
             CompletableFuture<Void> synced = CompletableFuture.runAsync(() -> force(file));
             assertThatThrownBy(() -> synced.get(100, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutException.class);
-            gate.leave();
+            gate.leave(0);
 
             synced.get(10, TimeUnit.SECONDS);
         }
         gate.enter(); // it was given back
-        gate.leave();
+        gate.leave(0);
         files.syncDirectory(directory);
         assertThat(files.list(directory)).containsExactly(Path.of("f"));
     }

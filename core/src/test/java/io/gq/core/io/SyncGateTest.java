@@ -12,6 +12,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class SyncGateTest {
@@ -70,5 +71,13 @@ class SyncGateTest {
         } catch (InterruptedException e) {
             throw new IOException(e);
         }
+    }
+
+    @Test
+    void shouldReportTheDurationOfEachSync() throws IOException {
+        AtomicLong nanos = new AtomicLong(100);
+        List<Long> durations = new ArrayList<>();
+        new SyncGate(1, nanos::get, durations::add).pass(() -> nanos.addAndGet(7));
+        assertThat(durations).containsExactly(7L);
     }
 }

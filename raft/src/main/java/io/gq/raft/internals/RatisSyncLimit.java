@@ -60,8 +60,8 @@ public final class RatisSyncLimit extends MetricRegistries {
                 return Timekeeper.NOOP;
             }
             goFirst(Thread.currentThread());
-            gate.get().enter();
-            return gate.get()::leave;
+            long enteredNanos = gate.get().enter();
+            return () -> gate.get().leave(enteredNanos);
         }
     };
 

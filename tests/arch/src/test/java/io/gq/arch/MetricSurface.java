@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 /** The broker's metric names as Prometheus sees them. They are read from the source because many meters are registered on first use. */
 final class MetricSurface {
 
-    private static final Pattern REGISTRATION = Pattern.compile("(counter|timer|)\\(\\s*\"(gq_[a-z0-9_]+)\"");
+    private static final Pattern REGISTRATION = Pattern.compile("(counters?|timer|)\\(\\s*\"(gq_[a-z0-9_]+)\"");
 
     private MetricSurface() {}
 
@@ -33,7 +33,7 @@ final class MetricSurface {
     private static String exportedName(MatchResult registration) {
         String name = registration.group(2);
         return switch (registration.group(1)) {
-            case "counter" -> name + "_total";
+            case "counter", "counters" -> name + "_total";
             case "timer" -> name + "_seconds";
             default -> name;
         };

@@ -1,0 +1,45 @@
+package io.gq.broker;
+
+import io.gq.broker.config.LoggingConfig;
+import io.gq.broker.config.PartitionJsonEncoder;
+import io.gq.broker.metadata.ImageHolder;
+import io.gq.broker.metrics.BrokerMetrics;
+import io.gq.broker.metrics.ReplicationGauges;
+import io.gq.broker.metrics.TopicMeters;
+import io.gq.core.TopicPartition;
+import java.util.Map;
+
+/** Connects a broker's state to the metrics and log fields that are derived from it. */
+final class NodeMonitoring {
+
+    private NodeMonitoring() {}
+
+    static void register(BrokerRuntime runtime, NodeState state) {
+        BrokerMetrics metrics = runtime.metrics();
+        new TopicMeters(state.hosted()).register(metrics);
+        new ReplicationGauges(runtime.node(), state.hosted(), state.images(), state.member(), state::heardLately)
+                .register(metrics);
+        metrics.gauge(
+                "gq_config_overrides",
+                "Settings changed with set-config, which a restart will revert",
+                Map.of(),
+                runtime.live()::overrideCount);
+        metrics.gauge(
+                "gq_disk_reserve_bytes",
+                "Free bytes below which produce requests are rejected",
+                Map.of(),
+                () -> runtime.live().current().storage().diskReserveBytes().bytes());
+        metrics.gauge(
+                "gq_clock_timestamp_seconds",
+                "Unix time according to this broker's wall clock",
+                Map.of(),
+                () -> runtime.clock().millis() / 1000.0);
+        if (runtime.config().logging().format() == LoggingConfig.Format.JSON) {
+            ImageHolder images = state.images();
+            PartitionJsonEncoder.resolveGroupsWith(id -> images.image()
+                    .group(id)
+                    .map(group -> new TopicPartition(
+                            group.topic().name(), group.partition().partition())));
+        }
+    }
+}

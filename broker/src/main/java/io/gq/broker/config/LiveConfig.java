@@ -1,0 +1,166 @@
+package io.gq.broker.config;
+
+import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
+import io.gq.core.NearestName;
+import io.gq.core.service.ConfigService;
+import io.gq.core.service.ConfigService.Change;
+import io.gq.core.service.ConfigService.Setting;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A broker's startup configuration plus the changes made at run time, which are validated by the same rules. Changes are not stored,
+ * so that they work with a full disk or without a quorum, and so that a restart undoes a bad one. Thread-safe.
+ */
+public final class LiveConfig {
+
+    /** Every user of these settings must read them through {@link #current} or subscribe with {@link #onChange}. */
+    public static final Set<String> DYNAMIC = Set.of(
+            "balance.delay",
+            "balance.enabled",
+            "balance.interval",
+            "balance.moves_max",
+            "fetch.connection_bytes_max",
+            "fetch.partition_bytes_max",
+            "fetch.process_bytes_max",
+            "fetch.response_bytes_max",
+            "logging.level",
+            "logging.loggers",
+            "produce.connection_bytes_max",
+            "produce.partition_bytes_max",
+            "produce.process_bytes_max",
+            "scrub.bytes_per_second",
+            "scrub.interval",
+            "storage.disk_reserve_bytes",
+            "storage.stored_bytes_max");
+
+    private static final Logger LOG = LoggerFactory.getLogger(LiveConfig.class);
+    private static final Pattern SECRET = Pattern.compile("(password|secret|token|credentials|key|key_file)$");
+    private static final int ASSIGNMENT_CHARS_MAX = 4096;
+
+    private final GivenValues given;
+    private final Map<String, EffectiveSetting> startup;
+    private final List<BiConsumer<BrokerConfig, BrokerConfig>> listeners = new ArrayList<>();
+    private volatile Map<String, RawValue> overrides = Map.of();
+    private volatile BrokerConfig current;
+
+    public LiveConfig(BrokerConfig config) {
+        given = config.given();
+        current = config;
+        Settings settings = given.overriddenBy(Map.of());
+        Options.bind(settings);
+        startup = settings.asked();
+    }
+
+    /** Costs one volatile read. */
+    public BrokerConfig current() {
+        return current;
+    }
+
+    /** Returns the number of settings that a restart would revert. */
+    public int overrideCount() {
+        return overrides.size();
+    }
+
+    /** Calls the listener with a section's current value now, and with its new value after each change. */
+    public synchronized <T> void onChange(Function<BrokerConfig, T> section, Consumer<T> listener) {
+        listeners.add((before, after) -> {
+            if (!section.apply(before).equals(section.apply(after))) {
+                listener.accept(section.apply(after));
+            }
+        });
+        listener.accept(section.apply(current));
+    }
+
+    /**
+     * Applies all of a change or none of it, and returns every setting. May block.
+     *
+     * @throws BrokerException INVALID_CONFIG or RESTART_REQUIRED
+     */
+    public synchronized List<Setting> apply(String principal, Change change) {
+        Map<String, RawValue> next = overridesAfter(change);
+        if (!next.equals(overrides)) {
+            Settings settings = given.overriddenBy(next);
+            BrokerConfig after = Options.bind(settings);
+            if (!settings.problems().isEmpty()) {
+                throw new InvalidConfigException(
+                        settings.problems().stream().distinct().toList());
+            }
+            if (!change.validateOnly()) {
+                LOG.warn(
+                        "settings changed until restart principal={} set={} reset={}",
+                        principal,
+                        change.set(),
+                        change.reset());
+                BrokerConfig before = current;
+                overrides = next;
+                current = after;
+                listeners.forEach(listener -> listener.accept(before, after));
+            }
+        }
+        return startup.values().stream()
+                .map(setting -> describe(setting, next.get(setting.key())))
+                .toList();
+    }
+
+    private Map<String, RawValue> overridesAfter(Change change) {
+        Map<String, RawValue> next = new HashMap<>(overrides);
+        for (String key : change.reset()) {
+            check(key, "");
+            if (change.set().containsKey(key)) {
+                throw invalid(key + " cannot be both set and reset.");
+            }
+            next.remove(key);
+        }
+        change.set().forEach((key, value) -> {
+            check(key, value);
+            next.put(key, new RawValue(value.trim(), ConfigService.RUNTIME_ORIGIN));
+        });
+        return next;
+    }
+
+    /** The messages omit the value, which may be a secret. */
+    private void check(String key, String value) {
+        if (key.length() + value.length() > ASSIGNMENT_CHARS_MAX
+                || value.chars().anyMatch(Character::isISOControl)) {
+            throw invalid("A setting must be one line of at most " + ASSIGNMENT_CHARS_MAX + " characters.");
+        }
+        if (DYNAMIC.contains(key)) {
+            return;
+        }
+        if (startup.containsKey(key) || ListenerKey.parse(key).isPresent()) {
+            throw new BrokerException(ErrorCode.RESTART_REQUIRED, "Changing " + key + " needs a restart.");
+        }
+        throw invalid("There is no broker setting '" + key + "'; the closest is "
+                + NearestName.of(key, startup.keySet()).orElseThrow() + ".");
+    }
+
+    private static Setting describe(EffectiveSetting setting, @Nullable RawValue override) {
+        String key = setting.key();
+        return new Setting(
+                key,
+                shown(key, override == null ? setting.value() : override.text()),
+                override == null ? setting.origin() : override.origin(),
+                shown(key, setting.value()),
+                !DYNAMIC.contains(key));
+    }
+
+    private static String shown(String key, String value) {
+        return !value.isEmpty() && SECRET.matcher(key).find() ? "(hidden)" : value;
+    }
+
+    private static BrokerException invalid(String message) {
+        return new BrokerException(ErrorCode.INVALID_CONFIG, message);
+    }
+}

@@ -1,0 +1,86 @@
+package io.gq.client.admin;
+
+import io.gq.client.BrokerAddress;
+import io.gq.client.internal.Calls;
+import io.gq.client.internal.ClientRuntime;
+import io.gq.client.internal.Errors;
+import io.gq.client.internal.MaintenanceCalls;
+import io.gq.proto.v1.InspectBrokerRequest;
+import io.gq.proto.v1.InspectBrokerResponse;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A broker's report on its machine.
+ *
+ * @param filesMax its limit on open files, or 0 if unknown
+ * @param unreachable the listeners of other brokers to which it could not connect
+ */
+public record BrokerInspection(
+        int node,
+        ClockOffset clock,
+        Disk disk,
+        long filesOpen,
+        long filesMax,
+        int replicasRebuilding,
+        int replicasDistrusted,
+        List<FailedConnection> unreachable) {
+
+    public BrokerInspection {
+        unreachable = List.copyOf(unreachable);
+    }
+
+    /** How far the broker's wall clock is ahead of the client's, give or take {@code uncertaintyMs} of network delay. */
+    public record ClockOffset(long aheadMs, long uncertaintyMs) {}
+
+    /**
+     * The volume of the data directory, with sizes limited by the broker's quota.
+     *
+     * @param state OK, FULL or UNWRITABLE
+     * @param fileSystem such as {@code ext4}, or empty if unknown
+     */
+    public record Disk(String state, long freeBytes, long totalBytes, long reserveBytes, String fileSystem) {}
+
+    /** A failed attempt to connect to a listener of the broker {@code node}. */
+    public record FailedConnection(int node, String listener, String address, String cause) {}
+
+    static CompletableFuture<BrokerInspection> request(ClientRuntime runtime, BrokerAddress address, Duration timeout) {
+        InstantSource time = runtime.outside().clock();
+        return runtime.connections()
+                .to(address)
+                .thenCompose(connection -> {
+                    long sentMs = time.millis();
+                    return Calls.unary(
+                                    connection.channel(),
+                                    MaintenanceCalls.INSPECT,
+                                    InspectBrokerRequest.getDefaultInstance(),
+                                    timeout)
+                            .thenApply(response -> of(response, sentMs, time.millis()));
+                })
+                .exceptionallyCompose(
+                        failure -> CompletableFuture.failedFuture(Errors.fromCall("Inspect at " + address, failure)));
+    }
+
+    private static BrokerInspection of(InspectBrokerResponse response, long sentMs, long receivedMs) {
+        long aheadAtMostMs = response.getReceivedMs() - sentMs;
+        long aheadAtLeastMs = response.getRespondedMs() - receivedMs;
+        return new BrokerInspection(
+                response.getNodeId(),
+                new ClockOffset((aheadAtMostMs + aheadAtLeastMs) / 2, Math.abs(aheadAtMostMs - aheadAtLeastMs) / 2),
+                new Disk(
+                        response.getDiskState(),
+                        response.getDiskFreeBytes(),
+                        response.getDiskTotalBytes(),
+                        response.getDiskReserveBytes(),
+                        response.getFileSystem()),
+                response.getFilesOpen(),
+                response.getFilesMax(),
+                response.getReplicasRebuilding(),
+                response.getReplicasDistrusted(),
+                response.getUnreachableList().stream()
+                        .map(u -> new FailedConnection(u.getNodeId(), u.getListener(), u.getAddress(), u.getCause()))
+                        .toList());
+    }
+}
