@@ -7,6 +7,9 @@ import io.gq.cli.cluster.RecoverPartitionsCommand;
 import io.gq.cli.cluster.TransferLeaderCommand;
 import io.gq.cli.cluster.VerifyCommand;
 import io.gq.cli.cluster.WhyNoLeaderCommand;
+import io.gq.cli.config.DescribeConfigCommand;
+import io.gq.cli.config.SetConfigCommand;
+import io.gq.cli.doctor.DoctorCommand;
 import io.gq.cli.group.DeleteGroupCommand;
 import io.gq.cli.group.DescribeGroupCommand;
 import io.gq.cli.group.ListGroupsCommand;
@@ -67,8 +70,11 @@ public final class GqAdmin {
                 .addSubcommand(new DeleteTopicCommand(terminal))
                 .addSubcommand(new AddPartitionsCommand(terminal))
                 .addSubcommand(new DescribeClusterCommand(terminal))
+                .addSubcommand(new DescribeConfigCommand(terminal))
+                .addSubcommand(new SetConfigCommand(terminal))
                 .addSubcommand(new TransferLeaderCommand(terminal))
                 .addSubcommand(new BalanceLeadersCommand(terminal))
+                .addSubcommand(new DoctorCommand(terminal))
                 .addSubcommand(new WhyNoLeaderCommand(terminal))
                 .addSubcommand(new RecoverPartitionsCommand(terminal))
                 .addSubcommand(new VerifyCommand(terminal))

@@ -4,6 +4,7 @@ import io.gq.client.BrokerAddress;
 import io.gq.client.GqClient;
 import io.gq.client.GqException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import picocli.CommandLine.Mixin;
@@ -59,9 +60,13 @@ public final class CommonOptions {
         return timeout.isZero() ? otherwise : timeout;
     }
 
+    public List<BrokerAddress> bootstrapAddresses() {
+        return BrokerAddress.parseList(bootstrap);
+    }
+
     public GqClient connect() {
         return tls.apply(GqClient.builder())
-                .bootstrap(BrokerAddress.parseList(bootstrap))
+                .bootstrap(bootstrapAddresses())
                 .clientName("gq-cli")
                 .build();
     }

@@ -1,0 +1,39 @@
+package io.gq.cli.doctor;
+
+import io.gq.cli.support.AdminCommand;
+import io.gq.cli.support.CommandHelp;
+import io.gq.cli.support.Subject;
+import io.gq.cli.support.Terminal;
+import io.gq.client.admin.Admin;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code gq-admin doctor}. */
+@Command(
+        name = "doctor",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = {
+            "Check the cluster and explain how to fix each problem.",
+            "Checks addresses, quorum, replicas, disks, clocks, file limits, versions and settings. It changes"
+                    + " nothing, and also works without a quorum. Exits with 10 if it finds an error."
+        })
+@CommandHelp(
+        subject = Subject.RECOVERY,
+        examples = {"gq-admin doctor", "gq-admin doctor --strict -o json"})
+public final class DoctorCommand extends AdminCommand {
+
+    @Option(names = "--strict", description = "Also exit with 10 for warnings and skipped checks.")
+    boolean strict;
+
+    public DoctorCommand(Terminal terminal) {
+        super(terminal);
+    }
+
+    @Override
+    protected int run(Admin admin) {
+        DoctorReport report = DoctorReport.of(Survey.collect(admin, common.bootstrapAddresses()));
+        reply(report.json(), report.text());
+        return report.exitCode(strict);
+    }
+}

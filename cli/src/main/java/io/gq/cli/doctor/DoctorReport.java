@@ -1,0 +1,80 @@
+package io.gq.cli.doctor;
+
+import io.gq.cli.support.ExitCodes;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** The findings of all checks, by the check's name. */
+record DoctorReport(Map<String, List<Finding>> checks) {
+
+    static DoctorReport of(Survey survey) {
+        Map<String, List<Finding>> checks = new LinkedHashMap<>();
+        checks.put("addresses", AddressCheck.addresses(survey));
+        checks.put("quorum", RedundancyChecks.quorum(survey));
+        checks.put("replicas", RedundancyChecks.replicas(survey));
+        checks.put("disks", MachineChecks.disks(survey));
+        checks.put("clocks", MachineChecks.clocks(survey));
+        checks.put("files", MachineChecks.files(survey));
+        checks.put("versions", ConsistencyChecks.versions(survey));
+        checks.put("settings", ConsistencyChecks.settings(survey));
+        return new DoctorReport(checks);
+    }
+
+    int exitCode(boolean strict) {
+        boolean failed = strict ? status() != Finding.Severity.OK : status() == Finding.Severity.ERROR;
+        return failed ? ExitCodes.UNHEALTHY : ExitCodes.OK;
+    }
+
+    String text() {
+        StringBuilder text = new StringBuilder();
+        checks.forEach((name, findings) -> {
+            if (findings.isEmpty()) {
+                text.append(line(name, "ok", ""));
+            }
+            for (Finding finding : findings) {
+                text.append(line(name, finding.severity().label(), finding.problem()));
+                text.append(line("", "", "-> " + finding.action()));
+            }
+        });
+        return text.toString();
+    }
+
+    Map<String, Object> json() {
+        List<Map<String, Object>> all = new ArrayList<>();
+        checks.forEach((name, findings) -> {
+            Map<String, Object> check = new LinkedHashMap<>();
+            check.put("check", name);
+            check.put("status", worst(findings.stream()).label());
+            check.put("findings", findings.stream().map(DoctorReport::json).toList());
+            all.add(check);
+        });
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("status", status().label());
+        json.put("checks", all);
+        return json;
+    }
+
+    private static Map<String, Object> json(Finding finding) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("severity", finding.severity().label());
+        json.put("problem", finding.problem());
+        json.put("action", finding.action());
+        return json;
+    }
+
+    private Finding.Severity status() {
+        return worst(checks.values().stream().flatMap(List::stream));
+    }
+
+    private static Finding.Severity worst(Stream<Finding> findings) {
+        return findings.map(Finding::severity).max(Comparator.naturalOrder()).orElse(Finding.Severity.OK);
+    }
+
+    private static String line(String check, String status, String text) {
+        return "%-10s %-8s %s".formatted(check, status, text).stripTrailing() + "\n";
+    }
+}
