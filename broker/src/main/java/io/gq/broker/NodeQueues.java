@@ -1,5 +1,9 @@
 package io.gq.broker;
 
+import io.gq.broker.groups.QueueShareGroups;
+import io.gq.broker.groups.ShardedClassicGroups;
+import io.gq.broker.groups.ShardedGroupService;
+import io.gq.broker.groups.ShardedKafkaGroups;
 import io.gq.broker.letters.ClusterLetterTopic;
 import io.gq.broker.letters.DeadLetters;
 import io.gq.broker.limits.SharedLimits;
@@ -11,9 +15,10 @@ import io.gq.broker.queues.LocalQueuePeer;
 import io.gq.broker.queues.QueueAdmin;
 import io.gq.broker.queues.QueueMetrics;
 import io.gq.broker.queues.QueueSync;
+import io.gq.broker.queues.ShareQueues;
 import io.gq.broker.service.DiskRoom;
+import io.gq.core.service.GroupProtocols;
 import io.gq.core.service.GroupService;
-import io.gq.core.service.QueueService;
 import io.gq.core.service.TopicService;
 import io.gq.partition.queue.leader.QueueLeader;
 
@@ -60,7 +65,7 @@ final class NodeQueues {
         queues.start(runtime.scheduler());
     }
 
-    QueueService service(TopicService authorizedTopics) {
+    LeaderQueueService service(TopicService authorizedTopics) {
         QueueSync sync = new QueueSync(
                 runtime.scheduler(), cluster.peers(), state.leaders(), state::heardLately, cluster.timeout());
         return new LeaderQueueService(
@@ -79,6 +84,14 @@ final class NodeQueues {
                         sync,
                         cluster.timeout()),
                 queues);
+    }
+
+    GroupProtocols groupProtocols(ShardedGroupService groups, LeaderQueueService service) {
+        ShareQueues shares = new ShareQueues(cluster, runtime.random(), service.admin());
+        return new GroupProtocols(
+                new ShardedKafkaGroups(state.images(), groups, shares),
+                new ShardedClassicGroups(groups),
+                new QueueShareGroups(groups, shares, service.shareDelivery()));
     }
 
     QueuePeer peer(GroupService groups) {

@@ -20,6 +20,7 @@ import io.gq.broker.peer.PeerClients;
 import io.gq.broker.peer.QueuePeer;
 import io.gq.broker.peer.QueuePeerClient;
 import io.gq.broker.peer.ReplicaClient;
+import io.gq.broker.queues.LeaderQueueService;
 import io.gq.broker.security.Authorizer;
 import io.gq.broker.security.AuthorizingServices;
 import io.gq.broker.service.ControllerTopicService;
@@ -42,7 +43,6 @@ import io.gq.core.service.ByteBudget;
 import io.gq.core.service.ClusterService;
 import io.gq.core.service.ConfigService;
 import io.gq.core.service.FetchService;
-import io.gq.core.service.GroupService;
 import io.gq.core.service.PartitionBudgets;
 import io.gq.core.service.ProcessBudgets;
 import io.gq.core.service.ProduceService;
@@ -116,11 +116,12 @@ final class NodeServices {
                 runtime.scheduler(),
                 config.cluster().requestTimeout());
         TopicService topics = topics();
-        GroupService groups = groups();
+        ShardedGroupService groups = groups();
         NodeQueues queues = queues(clients, topics);
         queuePeer = queues.peer(groups);
         Function<TopicId, Optional<String>> names =
                 id -> state.images().image().topic(id).map(TopicImage::name);
+        LeaderQueueService queueService = queues.service(AuthorizingServices.topics(authorizer, names, topics));
         services = AuthorizingServices.of(
                 authorizer,
                 names,
@@ -131,7 +132,8 @@ final class NodeServices {
                         cluster(),
                         producerIds(),
                         groups,
-                        queues.service(AuthorizingServices.topics(authorizer, names, topics)),
+                        queues.groupProtocols(groups, queueService),
+                        queueService,
                         schedules(),
                         budgets()));
     }
@@ -239,7 +241,7 @@ final class NodeServices {
                 config.maxMessageSize().toIntExact());
     }
 
-    private GroupService groups() {
+    private ShardedGroupService groups() {
         ShardedGroupService groups = new ShardedGroupService(new ShardedGroupService.Environment(
                 router,
                 state.images(),

@@ -36,6 +36,8 @@ final class CommandDecider {
             case ALLOCATE_PRODUCER_IDS ->
                 ProducerIdBlocks.allocate(image, command.getAllocateProducerIds(), timestampMs);
             case RAISE_FEATURE_LEVEL -> FeatureLevels.raise(image, command.getRaiseFeatureLevel(), timestampMs);
+            case ALTER_GROUP_SETTINGS ->
+                GroupSettingsControl.alter(image, command.getAlterGroupSettings(), timestampMs);
             case PUT_QUEUE -> QueueControl.put(image, command.getPutQueue(), timestampMs);
             case ALTER_QUEUE -> QueueControl.alter(image, command.getAlterQueue(), timestampMs);
             case DELETE_QUEUE -> QueueControl.delete(image, command.getDeleteQueue(), timestampMs);

@@ -25,6 +25,7 @@ import io.gq.core.queue.QueuePolicy;
 import io.gq.core.service.TopicSpec;
 import io.gq.proto.v1.AddPartitionsCommand;
 import io.gq.proto.v1.AllocateProducerIds;
+import io.gq.proto.v1.AlterGroupSettingsCommand;
 import io.gq.proto.v1.AlterQueueCommand;
 import io.gq.proto.v1.AlterTopicCommand;
 import io.gq.proto.v1.BrokerRun;
@@ -50,6 +51,7 @@ import java.util.UUID;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the commands the controller's leader proposes: everything that needs a clock, a random number or a view of the load happens
@@ -162,6 +164,37 @@ public final class ControllerProposals {
                         .setPutQueue(PutQueueCommand.newBuilder()
                                 .setTopicId(Wire.topicId(found.id()))
                                 .setQueue(Wire.queue(queue))));
+    }
+
+    /**
+     * Creates a share group's queue.
+     *
+     * @param replaced the group's current queue on the topic, or null if it has none
+     * @throws BrokerException UNKNOWN_TOPIC, QUEUE_EXISTS
+     */
+    public Proposal putShareQueue(ClusterImage image, TopicId topic, QueueImage queue, @Nullable QueueImage replaced) {
+        PutQueueCommand.Builder put =
+                PutQueueCommand.newBuilder().setTopicId(Wire.topicId(topic)).setQueue(Wire.queue(queue));
+        if (replaced != null) {
+            put.setReplaces(Wire.queue(replaced).getQueueId());
+        }
+        return propose(
+                image,
+                command(image)
+                        .setNeedsFeatureLevel(Feature.KAFKA_GROUPS.level())
+                        .setPutQueue(put));
+    }
+
+    /** @throws BrokerException INVALID_CONFIG, INVALID_REQUEST */
+    public Proposal alterGroupSettings(ClusterImage image, String group, Map<String, String> set, List<String> unset) {
+        return propose(
+                image,
+                command(image)
+                        .setNeedsFeatureLevel(Feature.KAFKA_GROUPS.level())
+                        .setAlterGroupSettings(AlterGroupSettingsCommand.newBuilder()
+                                .setGroup(group)
+                                .putAllSet(set)
+                                .addAllUnset(unset)));
     }
 
     /**

@@ -1,19 +1,29 @@
 package io.gq.coordinator;
 
+import static io.gq.core.service.GroupService.METADATA_MAX;
+import static io.gq.core.service.GroupService.NAME_MAX;
+import static io.gq.core.service.GroupService.SESSION_MAX;
+import static io.gq.core.service.GroupService.SESSION_MIN;
+
 import io.gq.coordinator.assign.Assignor;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.Feature;
+import io.gq.core.Features;
 import io.gq.core.service.ClassicGroupService;
 import io.gq.core.service.GroupService;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
 
 /** Refuses bad input before anything is written. */
 final class Checks {
 
-    private static final int NAME_MAX = 255;
-    private static final int METADATA_MAX = 4096;
-    private static final Duration SESSION_MIN = Duration.ofSeconds(1);
-    private static final Duration SESSION_MAX = Duration.ofHours(1);
+    /** A commit is one record in the shard's log. */
+    private static final int COMMIT_BYTES_MAX = 768 << 10;
+
+    private static final int OFFSET_BYTES = 24;
 
     private Checks() {}
 
@@ -22,11 +32,24 @@ final class Checks {
     }
 
     static void heartbeat(GroupService.Heartbeat heartbeat) {
-        group(heartbeat.group());
-        name("member_id", heartbeat.member(), 1);
-        name("instance_id", heartbeat.instance(), 0);
+        member(heartbeat.group(), heartbeat.member(), heartbeat.instance());
         session(heartbeat.session());
         heartbeat.subscription().ifPresent(Checks::subscription);
+    }
+
+    static void member(String group, String member, String instance) {
+        group(group);
+        name("member_id", member, 1);
+        name("instance_id", instance, 0);
+    }
+
+    static void kafkaGroups(Features features, String operation) {
+        if (!features.has(Feature.KAFKA_GROUPS)) {
+            throw new BrokerException(
+                    ErrorCode.UNSUPPORTED_VERSION,
+                    operation + " requires feature level " + Feature.KAFKA_GROUPS.level()
+                            + ". Upgrade every broker, then run gq-admin finalize-upgrade.");
+        }
     }
 
     private static void session(Duration session) {
@@ -56,6 +79,19 @@ final class Checks {
             throw invalid("protocols", "none", "at least one assignment protocol");
         }
         join.protocols().forEach(protocol -> name("protocol", protocol.name(), 1));
+    }
+
+    static void commitSize(List<GroupService.Offset> offsets) {
+        long bytes = Stream.concat(
+                        offsets.stream().map(GroupService.Offset::metadata),
+                        offsets.stream().map(GroupService.Offset::name).distinct())
+                .mapToLong(text -> (long) OFFSET_BYTES + text.getBytes(StandardCharsets.UTF_8).length)
+                .sum();
+        if (bytes > COMMIT_BYTES_MAX) {
+            throw new BrokerException(
+                    ErrorCode.MESSAGE_TOO_LARGE,
+                    "offset commit: " + bytes + " bytes (expected: <= " + COMMIT_BYTES_MAX + ")");
+        }
     }
 
     static void offset(GroupService.Offset offset) {

@@ -20,7 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.random.RandomGenerator;
@@ -36,10 +35,11 @@ final class ClassicGroups {
     private final ShardWriter writer;
     private final Sessions sessions;
     private final Scheduler scheduler;
-    private final RandomGenerator random;
+    private final MemberIds ids;
     private final JoinRounds rounds;
     private final Map<String, Set<Sync>> waiting = new ConcurrentHashMap<>();
     private final Map<String, Awaited> awaited = new ConcurrentHashMap<>();
+    private final Map<String, Long> assignedMs = new ConcurrentHashMap<>();
     private volatile boolean leading;
 
     /** A generation whose leader has not assigned yet. */
@@ -53,7 +53,7 @@ final class ClassicGroups {
         this.writer = writer;
         this.sessions = sessions;
         this.scheduler = scheduler;
-        this.random = random;
+        this.ids = new MemberIds(random);
         this.rounds = new JoinRounds(machine, writer, sessions, scheduler, this::answerSyncs);
     }
 
@@ -65,6 +65,7 @@ final class ClassicGroups {
     void refuse(BrokerException why) {
         leading = false;
         rounds.refuse(why);
+        assignedMs.clear();
         awaited.keySet().forEach(group -> await(group, null));
         waiting.values().forEach(syncs -> syncs.forEach(sync -> sync.answer().completeExceptionally(why)));
     }
@@ -74,6 +75,11 @@ final class ClassicGroups {
         rounds.look(group);
         answerSyncs(group);
         Group now = machine.group(group).orElse(null);
+        if (now == null || !now.generation().getAssigned()) {
+            assignedMs.remove(group);
+        } else {
+            assignedMs.putIfAbsent(group, machine.timeMs());
+        }
         boolean assigning = leading
                 && now != null
                 && now.classic()
@@ -121,14 +127,57 @@ final class ClassicGroups {
         rounds.leave(group, member);
     }
 
-    CompletableFuture<Joined> join(Join join) {
+    CompletableFuture<Void> leave(String name, String member, String instance) {
+        Group group = machine.group(name).orElse(null);
+        GroupMember holder = group == null ? null : group.holder(instance);
+        if (!instance.isEmpty()
+                && (holder == null || !(member.isEmpty() || holder.getMemberId().equals(member)))) {
+            throw Refusals.gone(group, name, member, instance).asException();
+        }
+        String id = holder == null ? member : holder.getMemberId();
+        boolean reserved = ids.release(name, id);
+        rounds.leave(name, id);
+        if (!reserved && (group == null || !group.members().containsKey(id))) {
+            throw Refusals.unknownMember(name, id).asException();
+        }
+        // A reserved id may be part of a generation that is being written.
+        return writer.remove(name, id, "left").thenAccept(applied -> {});
+    }
+
+    boolean isJoining(String group) {
+        return rounds.open(group);
+    }
+
+    /** The log time of the group's assignment, or of this leader's election if that was later. */
+    long assignedMs(String group) {
+        return assignedMs.getOrDefault(group, machine.timeMs());
+    }
+
+    String reserveId(Join join) {
+        check(join, machine.group(join.group()).orElse(null));
+        return ids.reserve(join);
+    }
+
+    private static void check(Join join, @Nullable Group group) {
         Checks.join(join);
-        Group group = machine.group(join.group()).orElse(null);
         if (group != null && !group.members().isEmpty() && !group.classic()) {
             throw Refusals.otherKind(group).asException();
         }
+    }
+
+    CompletableFuture<Joined> join(Join join) {
+        Group group = machine.group(join.group()).orElse(null);
+        check(join, group);
+        // An evicted cooperative consumer must learn that it lost its partitions before it claims them in a join.
+        if (!join.member().isEmpty()
+                && (group == null || !group.members().containsKey(join.member()))
+                && !ids.isReserved(join.group(), join.member())) {
+            throw Refusals.gone(group, join.group(), join.member(), join.instance())
+                    .asException();
+        }
         GroupMember holder = group == null ? null : group.holder(join.instance());
         CompletableFuture<Joined> answer = new CompletableFuture<>();
+        CompletableFuture<?> unused = answer.thenRun(() -> ids.release(join.group(), join.member()));
         if (holder == null || holder.getMemberId().equals(join.member())) {
             rounds.join(new JoinRound.Call(join.group(), member(join), false, answer));
         } else if (join.member().isEmpty()) {
@@ -170,10 +219,7 @@ final class ClassicGroups {
                         .setName(protocol.name())
                         .setMetadata(ByteString.copyFrom(protocol.metadata().duplicate()))));
         return GroupMember.newBuilder()
-                .setMemberId(
-                        join.member().isEmpty()
-                                ? new UUID(random.nextLong(), random.nextLong()).toString()
-                                : join.member())
+                .setMemberId(join.member().isEmpty() ? ids.generate(join) : join.member())
                 .setInstanceId(join.instance())
                 .setClientId(join.consumer().clientId())
                 .setHost(join.consumer().host())

@@ -6,7 +6,10 @@ import io.gq.proto.v1.ClaimedTopic;
 import io.gq.proto.v1.GroupMember;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 
 /** Groups as people and tools see them. */
 final class Descriptions {
@@ -47,6 +50,47 @@ final class Descriptions {
                 offsets(group));
     }
 
+    /** Describes a classic group from the subscriptions and assignments that its consumers exchanged. */
+    static GroupService.Description ofClassic(Group group, TopicCatalog catalog, Duration sinceAssignment) {
+        Map<String, TopicCatalog.Topic> topics = new HashMap<>();
+        catalog.topics().forEach(topic -> topics.put(topic.name(), topic));
+        String assignor = group.generation().getProtocol();
+        String reason = "generation " + group.generation().getNumber() + " (" + assignor + ")";
+        List<GroupService.Member> members = new ArrayList<>();
+        for (GroupMember member : group.members().values()) {
+            List<GroupService.MemberPartition> partitions = new ArrayList<>();
+            ConsumerProtocol.assignment(member.getClassic()).forEach((name, indexes) -> {
+                TopicCatalog.Topic topic = topics.get(name);
+                for (int index : indexes) {
+                    if (topic != null && index >= 0 && index < topic.racks().size()) {
+                        partitions.add(new GroupService.MemberPartition(
+                                Ids.topic(topic.id()), name, index, sinceAssignment, reason));
+                    }
+                }
+            });
+            members.add(new GroupService.Member(
+                    member.getMemberId(),
+                    member.getInstanceId(),
+                    consumer(member),
+                    new GroupService.Subscription(
+                            List.copyOf(ConsumerProtocol.subscription(member.getClassic())
+                                    .orElse(Set.of())),
+                            "",
+                            assignor),
+                    Duration.ofMillis(member.getSessionTimeoutMs()),
+                    partitions));
+        }
+        return new GroupService.Description(group.name(), group.epoch(), 0, members, offsets(group));
+    }
+
+    static GroupService.Consumer consumer(GroupMember member) {
+        return new GroupService.Consumer(member.getClientId(), member.getHost(), member.getRack());
+    }
+
+    static GroupService.Subscription subscription(GroupMember member) {
+        return new GroupService.Subscription(member.getTopicsList(), member.getPattern(), member.getAssignor());
+    }
+
     private static GroupService.Member member(Group group, GroupMember member, long timeMs) {
         List<GroupService.MemberPartition> partitions = new ArrayList<>();
         for (ClaimedTopic topic : group.topics().values()) {
@@ -65,11 +109,8 @@ final class Descriptions {
         return new GroupService.Member(
                 member.getMemberId(),
                 member.getInstanceId(),
-                new GroupService.Consumer(member.getClientId(), member.getHost(), member.getRack()),
-                new GroupService.Subscription(
-                        member.getTopicsList(),
-                        member.getPattern(),
-                        group.classic() ? group.generation().getProtocol() : member.getAssignor()),
+                consumer(member),
+                subscription(member),
                 Duration.ofMillis(member.getSessionTimeoutMs()),
                 partitions);
     }

@@ -1,6 +1,7 @@
 package io.gq.coordinator;
 
 import com.google.protobuf.ByteString;
+import io.gq.core.service.GroupService;
 import io.gq.proto.v1.Claim;
 import io.gq.proto.v1.ClaimedTopic;
 import io.gq.proto.v1.ClassicGeneration;
@@ -8,10 +9,14 @@ import io.gq.proto.v1.GroupMember;
 import io.gq.proto.v1.GroupRecord;
 import io.gq.proto.v1.SubscribedTopics;
 import io.gq.proto.v1.TopicOffsets;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -111,6 +116,22 @@ public record Group(
         return claimed == null || partition < 0 || partition >= claimed.getPartitionsCount()
                 ? null
                 : claimed.getPartitions(partition);
+    }
+
+    /** Returns the partitions whose claims match, by topic. */
+    List<GroupService.Assigned> partitions(Predicate<Claim> matches) {
+        List<GroupService.Assigned> found = new ArrayList<>();
+        for (ClaimedTopic topic : topics.values()) {
+            List<Integer> indexes = IntStream.range(0, topic.getPartitionsCount())
+                    .filter(index -> matches.test(topic.getPartitions(index)))
+                    .boxed()
+                    .toList();
+            if (!indexes.isEmpty()) {
+                found.add(new GroupService.Assigned(
+                        Ids.topic(topic.getTopicId()), topic.getName(), topic.getFirstPartitions(), indexes));
+            }
+        }
+        return found;
     }
 
     GroupRecord toRecord() {

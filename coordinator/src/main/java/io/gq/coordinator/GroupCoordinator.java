@@ -4,9 +4,12 @@ import com.google.protobuf.ByteString;
 import io.gq.core.BrokerException;
 import io.gq.core.CoordinatorTopic;
 import io.gq.core.ErrorCode;
+import io.gq.core.TopicId;
 import io.gq.core.service.ClassicGroupService;
 import io.gq.core.service.ClassicGroupService.Membership;
 import io.gq.core.service.GroupService;
+import io.gq.core.service.GroupView;
+import io.gq.core.service.KafkaGroupService;
 import io.gq.core.time.Scheduler;
 import io.gq.proto.v1.CommitOffsets;
 import io.gq.proto.v1.CoordinatorCommand;
@@ -20,8 +23,11 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
@@ -52,6 +58,9 @@ public final class GroupCoordinator {
     private final Handovers handovers;
     private final Plans plans;
     private final ClassicGroups classic;
+    private final ConsumerHeartbeats consumers;
+    private final ShareGroups shares;
+    private final OffsetDeletion deletion;
     private volatile @Nullable LogTime leading;
 
     /** Log time goes on from where it was when this replica became the leader. */
@@ -84,6 +93,9 @@ public final class GroupCoordinator {
         this.heartbeats = new Heartbeats(machine, writer, sessions, scheduler);
         this.plans = new Plans(machine, writer, catalog, scheduler, () -> leading != null);
         this.classic = new ClassicGroups(machine, writer, sessions, scheduler, random);
+        this.consumers = new ConsumerHeartbeats(machine, writer, sessions, catalog, nanoTime);
+        this.shares = new ShareGroups(machine, catalog, nanoTime);
+        this.deletion = new OffsetDeletion(writer);
     }
 
     private long logTimeMs() {
@@ -133,9 +145,12 @@ public final class GroupCoordinator {
     /** This replica leads, and has applied everything that earlier leaders wrote. */
     public void lead() {
         sessions.clear();
+        consumers.clear();
+        shares.clear();
         handovers.begin(machine.groups());
         leading = new LogTime(machine.timeMs(), nanoTime.getAsLong());
         classic.lead();
+        deletion.purgeDeletedTopics(machine.groups(), catalog.get());
         for (Group group : machine.groups()) {
             group.members().values().forEach(member -> sessions.heard(group.name(), member));
             classic.look(group.name());
@@ -160,6 +175,7 @@ public final class GroupCoordinator {
         if (leading == null) {
             return;
         }
+        shares.expireSessions();
         for (Sessions.Silent silent : sessions.expired()) {
             Sessions.Key key = silent.key();
             machine.group(key.group())
@@ -171,7 +187,10 @@ public final class GroupCoordinator {
                                     silent.lost()
                                             ? "lost its connection"
                                             : "sent no heartbeat for " + member.getSessionTimeoutMs() + " ms")),
-                            () -> sessions.forget(key.group(), key.member()));
+                            () -> {
+                                sessions.forget(key.group(), key.member());
+                                consumers.forget(key);
+                            });
         }
     }
 
@@ -181,6 +200,7 @@ public final class GroupCoordinator {
             return;
         }
         TopicCatalog topics = catalog.get();
+        deletion.purgeDeletedTopics(machine.groups(), topics);
         for (Group group : machine.groups()) {
             if (!group.members().isEmpty() && TargetPlanner.outgrown(group, topics)) {
                 plans.planSoon(group.name(), "topics changed");
@@ -199,10 +219,26 @@ public final class GroupCoordinator {
 
     /** Cancelling the answer says that the consumer's connection broke. */
     public CompletableFuture<GroupService.Assignment> heartbeat(GroupService.Heartbeat heartbeat) {
-        requireLeading();
+        requireConsumerGroup(heartbeat.group());
         CompletableFuture<GroupService.Assignment> answer = heartbeats.answer(heartbeat);
         handovers.reading(heartbeat.group(), heartbeat.reading());
         return answer;
+    }
+
+    public CompletableFuture<KafkaGroupService.HeartbeatResult> heartbeat(KafkaGroupService.Heartbeat heartbeat) {
+        requireConsumerGroup(heartbeat.group());
+        handovers.reading(heartbeat.group(), Objects.requireNonNullElse(heartbeat.owned(), List.of()));
+        return consumers.heartbeat(heartbeat);
+    }
+
+    public ShareGroups shares() {
+        requireLeading();
+        return shares;
+    }
+
+    public CompletableFuture<Void> leave(String group, String member, String instance) {
+        requireLeading();
+        return classic.leave(group, member, instance);
     }
 
     public CompletableFuture<Void> leave(String group, String member) {
@@ -212,8 +248,13 @@ public final class GroupCoordinator {
     }
 
     public CompletableFuture<ClassicGroupService.Joined> join(ClassicGroupService.Join join) {
-        requireLeading();
+        requireConsumerGroup(join.group());
         return classic.join(join);
+    }
+
+    public String reserveMemberId(ClassicGroupService.Join join) {
+        requireConsumerGroup(join.group());
+        return classic.reserveId(join);
     }
 
     public CompletableFuture<ByteBuffer> sync(Membership member, Map<String, ByteBuffer> assignments) {
@@ -231,17 +272,25 @@ public final class GroupCoordinator {
         classic.heartbeat(member);
     }
 
-    /** As below, for a member of a classic group. */
+    /** See {@link KafkaGroupService#commit}. */
     public CompletableFuture<List<@Nullable BrokerException>> commit(
             Membership member, List<GroupService.Offset> offsets) {
         requireLeading();
-        classic.heard(member);
+        Checks.commitSize(offsets);
+        Group group = machine.group(member.group()).orElse(null);
+        if (group != null && !group.classic() && group.members().containsKey(member.member())) {
+            if (member.generation() > group.epoch()) {
+                throw Refusals.staleEpoch(member.group(), member.generation()).asException();
+            }
+        } else if (!member.member().isEmpty() || member.generation() >= 0) {
+            classic.heard(member);
+        }
         return commit(member.group(), member.member(), member.generation(), offsets);
     }
 
     public CompletableFuture<List<@Nullable BrokerException>> commit(
             String group, String member, int epoch, List<GroupService.Offset> offsets) {
-        requireLeading();
+        requireConsumerGroup(group);
         Checks.group(group);
         Map<ByteString, TopicOffsets.Builder> topics = new LinkedHashMap<>();
         for (GroupService.Offset offset : offsets) {
@@ -277,7 +326,32 @@ public final class GroupCoordinator {
     }
 
     public CompletableFuture<GroupService.Description> describe(String group) {
-        return known(group).thenApply(found -> Descriptions.of(found, logTimeMs()));
+        return known(group)
+                .thenApply(found -> found.classic()
+                        ? Descriptions.ofClassic(
+                                found,
+                                catalog.get(),
+                                Duration.ofMillis(Math.max(0, logTimeMs() - classic.assignedMs(group))))
+                        : Descriptions.of(found, logTimeMs()));
+    }
+
+    public CompletableFuture<GroupView> view(String group) {
+        return shares().exists(group)
+                ? CompletableFuture.completedFuture(shares.view(group, true))
+                : known(group).thenApply(found -> GroupViews.of(found, classic.isJoining(group), true));
+    }
+
+    /** @param inShard whether a group belongs to this shard */
+    public List<GroupView> views(Predicate<String> inShard) {
+        List<GroupView> views = new ArrayList<>();
+        shares().names().stream().filter(inShard).forEach(group -> views.add(shares.view(group, false)));
+        machine.groups().forEach(group -> views.add(GroupViews.of(group, classic.isJoining(group.name()), false)));
+        return views;
+    }
+
+    /** See {@link KafkaGroupService#deleteOffsets}. */
+    public CompletableFuture<Set<TopicId>> deleteOffsets(String group, List<GroupService.Partitions> partitions) {
+        return known(group).thenCompose(found -> deletion.delete(found, catalog.get(), partitions));
     }
 
     /** A leader that was replaced without knowing would answer from the past. */
@@ -309,6 +383,15 @@ public final class GroupCoordinator {
         return writer.write(CoordinatorCommand.newBuilder()
                         .setDeleteGroup(DeleteGroup.newBuilder().setGroup(group)))
                 .thenAccept(Applied::orThrow);
+    }
+
+    private void requireConsumerGroup(String group) {
+        requireLeading();
+        if (machine.group(group).isEmpty() && shares.exists(group)) {
+            throw new BrokerException(
+                    ErrorCode.PROTOCOL_MISMATCH,
+                    "Group '" + group + "' is a share group, not a consumer group. Use another group id.");
+        }
     }
 
     private void requireLeading() {

@@ -11,6 +11,7 @@ import io.gq.proto.v1.BeginGeneration;
 import io.gq.proto.v1.CommitOffsets;
 import io.gq.proto.v1.CoordinatorCommand;
 import io.gq.proto.v1.DeleteGroup;
+import io.gq.proto.v1.DeleteOffsets;
 import io.gq.proto.v1.GroupMember;
 import io.gq.proto.v1.GroupOffsets;
 import io.gq.proto.v1.PutMember;
@@ -142,6 +143,8 @@ public final class GroupMachine {
                 step(command, command.getAssignGeneration().getGroup(), assign(command.getAssignGeneration()));
             case COMMIT_OFFSETS ->
                 step(command, command.getCommitOffsets().getGroup(), commit(command.getCommitOffsets()));
+            case DELETE_OFFSETS ->
+                step(command, command.getDeleteOffsets().getGroup(), delete(command.getDeleteOffsets()));
             case DELETE_GROUP -> step(command, command.getDeleteGroup().getGroup(), delete(command.getDeleteGroup()));
             case COMMAND_NOT_SET -> throw unknown(command);
         };
@@ -275,6 +278,22 @@ public final class GroupMachine {
         OffsetCommit.Result result = OffsetCommit.apply(before, command, timeMs);
         groups.put(command.getGroup(), result.group());
         return new Applied(null, "", result.refused());
+    }
+
+    private Applied delete(DeleteOffsets command) {
+        Group before = groups.get(command.getGroup());
+        if (before == null) {
+            return Refusals.unknownGroup(command.getGroup());
+        }
+        if (before.membersEpoch() != command.getMembersEpoch()) {
+            return Applied.refused(
+                    ErrorCode.NOT_READY,
+                    "The members of group '" + command.getGroup() + "' changed; retry the request.");
+        }
+        CommitOffsets deletion = OffsetCommit.deleting(command.getGroup(), command.getTopicsList());
+        groups.put(
+                command.getGroup(), OffsetCommit.apply(before, deletion, timeMs).group());
+        return Applied.DONE;
     }
 
     private Applied delete(DeleteGroup command) {

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 final class GroupSnapshot {
 
     private static final int PART_BYTES = 256 << 10;
-    private static final int PARTITIONS_TOGETHER = 1_000;
+    private static final int PIECE_BYTES = 32 << 10;
 
     private GroupSnapshot() {}
 
@@ -51,8 +51,15 @@ final class GroupSnapshot {
 
     private static List<List<PartitionOffset>> pieces(List<PartitionOffset> all) {
         List<List<PartitionOffset>> pieces = new ArrayList<>();
-        for (int from = 0; from < all.size(); from += PARTITIONS_TOGETHER) {
-            pieces.add(all.subList(from, Math.min(all.size(), from + PARTITIONS_TOGETHER)));
+        int from = 0;
+        int bytes = 0;
+        for (int to = 1; to <= all.size(); to++) {
+            bytes += all.get(to - 1).getSerializedSize();
+            if (bytes >= PIECE_BYTES || to == all.size()) {
+                pieces.add(all.subList(from, to));
+                from = to;
+                bytes = 0;
+            }
         }
         return pieces;
     }

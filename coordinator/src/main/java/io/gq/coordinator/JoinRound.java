@@ -40,7 +40,10 @@ final class JoinRound {
             ClassicGeneration generation = group.generation();
             boolean assignsAnew =
                     generation.getAssigned() && generation.getLeader().equals(id()) && !back;
-            return known != null && GroupEditor.sameWishes(known, member) && !assignsAnew;
+            return known != null
+                    && !assignsAnew
+                    && (GroupEditor.sameWishes(known, member)
+                            || (back && ConsumerProtocol.sameSubscription(known.getClassic(), member.getClassic())));
         }
     }
 
@@ -155,7 +158,7 @@ final class JoinRound {
                                 : List.of()));
     }
 
-    private static Joiner joiner(GroupMember member, String protocol) {
+    static Joiner joiner(GroupMember member, String protocol) {
         ByteBuffer metadata = member.getClassic().getProtocolsList().stream()
                 .filter(known -> known.getName().equals(protocol))
                 .map(known -> known.getMetadata().asReadOnlyByteBuffer())

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.gq.core.ErrorCode;
 import io.gq.proto.v1.Claim;
 import io.gq.proto.v1.CommitOffsets;
+import io.gq.proto.v1.PartitionList;
 import io.gq.proto.v1.PartitionOffset;
 import io.gq.proto.v1.TopicOffsets;
 import java.util.ArrayList;
@@ -23,6 +24,19 @@ final class OffsetCommit {
     record Result(Group group, List<Applied.Refused> refused) {}
 
     private OffsetCommit() {}
+
+    /** Returns a commit that deletes the offsets of these partitions. */
+    static CommitOffsets deleting(String group, List<PartitionList> topics) {
+        CommitOffsets.Builder commit = CommitOffsets.newBuilder().setGroup(group);
+        for (PartitionList topic : topics) {
+            TopicOffsets.Builder offsets = commit.addTopicsBuilder().setTopicId(topic.getTopicId());
+            topic.getPartitionsList()
+                    .forEach(partition -> offsets.addPartitionsBuilder()
+                            .setPartition(partition)
+                            .setOffset(-1));
+        }
+        return commit.build();
+    }
 
     static Result apply(Group group, CommitOffsets command, long timeMs) {
         List<Applied.Refused> refused = new ArrayList<>();

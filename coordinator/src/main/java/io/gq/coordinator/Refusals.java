@@ -66,4 +66,10 @@ final class Refusals {
     static Applied rebalancing(String group) {
         return Applied.refused(ErrorCode.REBALANCE_IN_PROGRESS, "Group '" + group + "' is rebalancing; rejoin it.");
     }
+
+    static Applied staleEpoch(String group, int epoch) {
+        return Applied.refused(
+                ErrorCode.STALE_MEMBER_EPOCH,
+                "Epoch " + epoch + " is not the member's current epoch in group '" + group + "'.");
+    }
 }

@@ -124,7 +124,7 @@ final class TargetPlanner {
         return member.getPattern().isEmpty() ? List.of() : List.of(member.getPattern());
     }
 
-    private static String name(GroupMember member) {
+    static String name(GroupMember member) {
         return member.getInstanceId().isEmpty() ? member.getMemberId() : member.getInstanceId();
     }
 
@@ -141,11 +141,11 @@ final class TargetPlanner {
         return new Situation.Topic(topic.id(), partitions);
     }
 
-    private static Set<ByteString> subscribed(GroupMember member, TopicCatalog catalog) {
+    static Set<ByteString> subscribed(GroupMember member, TopicCatalog catalog) {
         return matching(member.getTopicsList(), patterns(member), catalog);
     }
 
-    private static Set<ByteString> matching(List<String> topics, List<String> patterns, TopicCatalog catalog) {
+    static Set<ByteString> matching(List<String> topics, List<String> patterns, TopicCatalog catalog) {
         Set<String> names = new HashSet<>(topics);
         List<Pattern> compiled = patterns.stream().map(Pattern::compile).toList();
         Set<ByteString> ids = new HashSet<>();

@@ -1,10 +1,14 @@
 package io.gq.coordinator;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
 import com.google.protobuf.ByteString;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.Feature;
 import io.gq.core.Features;
+import io.gq.core.GroupSettings;
 import io.gq.testing.ManualScheduler;
 import io.gq.testing.Seeds;
 import java.nio.ByteBuffer;
@@ -14,9 +18,11 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 
 /** A shard with three replicas and one log, in one thread and simulated time: leaders change, appends take time, and some are never answered. */
 final class SimulatedShard {
@@ -39,6 +45,7 @@ final class SimulatedShard {
     private final Seeds seeds;
     private final List<ByteBuffer> records = new ArrayList<>();
     private final TreeMap<String, Integer> topics = new TreeMap<>();
+    private final Map<String, Set<String>> shareQueues = new TreeMap<>();
     private int logStart;
     private int catalogVersion = 1;
     private int leader;
@@ -87,6 +94,30 @@ final class SimulatedShard {
     void topic(String name, int partitions) {
         topics.put(name, partitions);
         catalogVersion++;
+    }
+
+    void deleteTopic(String name) {
+        topics.remove(name);
+        catalogVersion++;
+    }
+
+    void shareQueues(String group, String... onTopics) {
+        shareQueues.put(group, Set.of(onTopics));
+        catalogVersion++;
+    }
+
+    /** Lets an append complete. */
+    <T> T await(CompletableFuture<T> call) {
+        scheduler.advance(Duration.ofMillis(20));
+        assertThat(call).isDone();
+        return call.join();
+    }
+
+    static void assertFails(ErrorCode code, Runnable call) {
+        Throwable failure = catchThrowable(call::run);
+        assertThat(failure instanceof CompletionException ? failure.getCause() : failure)
+                .isInstanceOfSatisfying(
+                        BrokerException.class, e -> assertThat(e.code()).isEqualTo(code));
     }
 
     void featureLevel(int level) {
@@ -138,6 +169,22 @@ final class SimulatedShard {
             @Override
             public Collection<Topic> topics() {
                 return all;
+            }
+
+            @Override
+            public GroupSettings settings(String group) {
+                return GroupSettings.DEFAULT;
+            }
+
+            @Override
+            public Map<String, List<Topic>> shareGroups() {
+                Map<String, List<Topic>> groups = new TreeMap<>();
+                shareQueues.forEach((group, names) -> groups.put(
+                        group,
+                        all.stream()
+                                .filter(topic -> names.contains(topic.name()))
+                                .toList()));
+                return groups;
             }
         };
     }

@@ -74,6 +74,12 @@ public enum ErrorCode {
     REBALANCE_IN_PROGRESS(1605, Kind.FATAL, "the group is rebalancing; rejoin it"),
     STALE_GENERATION(1606, Kind.FATAL, "the group has rebalanced without this consumer; rejoin it"),
 
+    // 2020: Kafka consumer groups.
+    INSTANCE_IN_USE(2020, Kind.FATAL, "stop the consumer that has this instance id, or wait for its session to expire"),
+    UNKNOWN_ASSIGNOR(2021, Kind.FATAL, "use uniform, range or round_robin"),
+    INVALID_PATTERN(2022, Kind.FATAL, "use a regular expression in RE2 syntax"),
+    STALE_MEMBER_EPOCH(2023, Kind.FATAL, "retry with the member's current epoch, or rejoin the group"),
+
     // 1700: queues.
     UNKNOWN_QUEUE(1700, Kind.NOT_FOUND, "see gq-admin list-queues"),
     QUEUE_EXISTS(1701, Kind.FATAL, "choose another name or use the existing queue"),

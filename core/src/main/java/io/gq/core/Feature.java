@@ -21,6 +21,8 @@ public enum Feature {
     DEDUPLICATION(2),
     /** A consumer group records its subscription, so that topics created later are read from their first record. */
     GROUP_SUBSCRIPTIONS(3),
+    /** Kafka's consumer protocol, share groups, group settings, and deleting offsets of a group that has members. */
+    KAFKA_GROUPS(3),
     /** Queue, job and delay tables that are read from the state store, and the commands and queue operations that depend on them. */
     STORED_TABLES(3);
 

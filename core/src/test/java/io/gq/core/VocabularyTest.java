@@ -91,7 +91,7 @@ class VocabularyTest {
     void shouldGiveEachErrorItsOwnNumber() {
         assertThat(Arrays.stream(ErrorCode.values()).map(ErrorCode::number)).doesNotHaveDuplicates();
         for (ErrorCode code : ErrorCode.values()) {
-            assertThat(code.number()).isBetween(1000, 1999);
+            assertThat(code.number()).isBetween(1000, 2999);
             assertThat(code.label()).isEqualTo("GQ-" + code.number());
             assertThat(code.hint()).isNotBlank().doesNotEndWith(".");
             assertThat(code.retriable()).isEqualTo(code.kind() == ErrorCode.Kind.RETRIABLE);

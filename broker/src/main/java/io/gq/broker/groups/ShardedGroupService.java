@@ -19,6 +19,7 @@ import io.gq.core.CoordinatorTopic;
 import io.gq.core.GroupId;
 import io.gq.core.NodeId;
 import io.gq.core.service.GroupService;
+import io.gq.core.service.GroupView;
 import io.gq.core.service.Principal;
 import io.gq.core.time.Scheduler;
 import java.time.Duration;
@@ -156,13 +157,42 @@ public final class ShardedGroupService implements GroupService {
         }
     }
 
-    private GroupCoordinator coordinator(String group) {
-        TopicImage made = env.images().ready().topic(CoordinatorTopic.NAME).orElse(null);
-        if (made == null) {
-            throw topic.make();
-        }
-        PartitionImage partition = made.partitions()
-                .get(CoordinatorTopic.shardOf(group, made.partitions().size()));
+    private TopicImage coordinatorTopic() {
+        return env.images().ready().topic(CoordinatorTopic.NAME).orElseThrow(topic::make);
+    }
+
+    private static PartitionImage shardOf(TopicImage topic, String group) {
+        return topic.partitions()
+                .get(CoordinatorTopic.shardOf(group, topic.partitions().size()));
+    }
+
+    /** @throws BrokerException with a retriable code if the group's shard has no leader */
+    NodeId leaderOf(String group) {
+        TopicImage made = coordinatorTopic();
+        PartitionImage partition = shardOf(made, group);
+        return env.leaders()
+                .leaderOf(partition.group())
+                .orElseThrow(() -> env.router().elsewhere(made, partition))
+                .node();
+    }
+
+    /** Returns the groups of every type that this broker coordinates. */
+    List<GroupView> views() {
+        List<GroupView> views = new ArrayList<>();
+        shards.forEach((id, shard) -> {
+            if (shard.replica().leadsReady()) {
+                views.addAll(shard.coordinator()
+                        .views(group ->
+                                shardOf(coordinatorTopic(), group).group().equals(id)));
+            }
+        });
+        return views;
+    }
+
+    /** @throws BrokerException with a retriable code unless this broker leads the group's shard */
+    GroupCoordinator coordinator(String group) {
+        TopicImage made = coordinatorTopic();
+        PartitionImage partition = shardOf(made, group);
         Shard shard = shards.get(partition.group());
         if (shard == null || !shard.replica().leadsReady()) {
             throw env.router().elsewhere(made, partition);

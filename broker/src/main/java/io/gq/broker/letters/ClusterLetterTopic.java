@@ -76,7 +76,7 @@ public final class ClusterLetterTopic implements LetterTopic {
     public Info findOrCreate() {
         if (find().isEmpty()) {
             Blocking.await(cluster.topics().create(Principal.ANONYMOUS, newTopic(name()), cluster.timeout()));
-            LOG.warn("recreated a deleted dead-letter topic queue={} topic={}", queue.name(), name());
+            LOG.warn("created a missing dead-letter topic queue={} topic={}", queue.name(), name());
         }
         return find().orElseThrow(() -> unavailable(name()));
     }

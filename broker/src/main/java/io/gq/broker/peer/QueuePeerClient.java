@@ -17,6 +17,7 @@ import io.gq.proto.v1.LetterBatch;
 import io.gq.proto.v1.QueueDepthRequest;
 import io.gq.proto.v1.QueueDepthResponse;
 import io.gq.proto.v1.QueuePartitionDepth;
+import io.gq.proto.v1.QueueProgress;
 import io.gq.proto.v1.QueuesGrpc;
 import io.gq.proto.v1.ReadLettersRequest;
 import io.gq.proto.v1.ReadLettersResponse;
@@ -88,18 +89,27 @@ public final class QueuePeerClient {
 
     /** Returns the partitions that the node leads and that have opened the queue. */
     public CompletableFuture<List<Integer>> syncQueue(NodeId node, String queue, long imageVersion, Duration timeout) {
+        return sync(node, queue, imageVersion, timeout)
+                .thenApply(SyncQueueResponse::getPartitionsList)
+                .exceptionallyCompose(
+                        failure -> ErrorMapping.toBrokerException(failure).code() == ErrorCode.UNSUPPORTED_VERSION
+                                ? partitionsWithDepth(node, queue, timeout)
+                                : CompletableFuture.failedFuture(failure));
+    }
+
+    /** Returns the progress of the queue's partitions that the broker leads. Needs feature level 3. */
+    public CompletableFuture<List<QueueProgress>> progress(
+            NodeId node, String queue, long imageVersion, Duration timeout) {
+        return sync(node, queue, imageVersion, timeout).thenApply(SyncQueueResponse::getProgressList);
+    }
+
+    private CompletableFuture<SyncQueueResponse> sync(NodeId node, String queue, long imageVersion, Duration timeout) {
         SyncQueueRequest request = SyncQueueRequest.newBuilder()
                 .setClusterId(clusterId.get())
                 .setQueue(queue)
                 .setImageVersion(imageVersion)
                 .build();
-        CompletableFuture<SyncQueueResponse> response =
-                clients.call(node, timeout.toMillis(), (stub, out) -> stub.syncQueue(request, out));
-        return response.thenApply(SyncQueueResponse::getPartitionsList)
-                .exceptionallyCompose(
-                        failure -> ErrorMapping.toBrokerException(failure).code() == ErrorCode.UNSUPPORTED_VERSION
-                                ? partitionsWithDepth(node, queue, timeout)
-                                : CompletableFuture.failedFuture(failure));
+        return clients.call(node, timeout.toMillis(), (stub, out) -> stub.syncQueue(request, out));
     }
 
     /** A 0.2.0 broker lacks SyncQueue, but reports a depth only for partitions that have opened the queue. */

@@ -51,6 +51,15 @@ public final class LeaderQueueService implements QueueService {
         this.workers = new WorkerRegistry(env.nanoTime());
     }
 
+    /** Serves share consumers, which are listed among the queues' workers. */
+    public ShareDelivery shareDelivery() {
+        return new ShareDelivery(env, queues, workers);
+    }
+
+    public QueueAdmin admin() {
+        return admin;
+    }
+
     @Override
     public CompletableFuture<Queue> create(Principal principal, NewQueue queue) {
         return admin.create(principal, queue);

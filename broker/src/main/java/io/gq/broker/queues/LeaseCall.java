@@ -14,9 +14,11 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** A worker's long poll: tries the local partitions in turn, and again whenever one may have records. Thread-safe. */
 final class LeaseCall {
@@ -34,6 +36,7 @@ final class LeaseCall {
     private final AtomicInteger wakeUps = new AtomicInteger();
 
     private volatile boolean expired;
+    private volatile @Nullable QueueLeader lastTried;
 
     /** A partition that serves the queue, and the duration of its leases. */
     record Candidate(QueueLeader leader, Duration lease) {}
@@ -61,6 +64,11 @@ final class LeaseCall {
         wake();
         onDone(scheduler.after(waitMax, () -> expire(scheduler))::cancel);
         return response;
+    }
+
+    /** Returns the partition that granted the lease, once the response holds records. */
+    QueueLeader grantor() {
+        return Objects.requireNonNull(lastTried);
     }
 
     /** Ends the wait. */
@@ -117,6 +125,7 @@ final class LeaseCall {
             return;
         }
         Candidate partition = remaining.next();
+        lastTried = partition.leader();
         CompletableFuture<?> unused = partition.leader().lease(request).whenComplete((leased, failure) -> {
             if (leased == null || leased.isEmpty()) { // another worker was faster, or the leader changed
                 tryNext(remaining, seen);
@@ -134,7 +143,7 @@ final class LeaseCall {
     }
 
     /** If the release fails, the records are redelivered when their lease expires. */
-    private static void release(QueueLeader leader, List<Leased> leased) {
+    static void release(QueueLeader leader, List<Leased> leased) {
         CompletableFuture<?> unused = leader.settle(leased.stream()
                 .map(one -> new Settlement(
                         Settlement.Kind.RELEASE, one.partition(), one.from(), one.to(), one.token(), Duration.ZERO, ""))

@@ -6,7 +6,9 @@ import io.gq.broker.limits.SharedLimits;
 import io.gq.controller.image.ClusterImage.PlacedQueue;
 import io.gq.controller.image.QueueImage;
 import io.gq.controller.image.TopicImage;
+import io.gq.core.queue.QueueDepth;
 import io.gq.partition.queue.leader.QueueLeader;
+import io.gq.proto.v1.QueueProgress;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -88,13 +90,24 @@ final class LedQueue {
             return first;
         }
         if (opening.compareAndSet(false, true)) {
-            boolean fromStart = queue().fromStart() || partition() >= queue().firstPartitions();
-            long start =
-                    fromStart ? replica.view().logStartOffset() : replica.view().highWatermark();
+            long start = queue().startOffset(
+                            partition(),
+                            replica.view().logStartOffset(),
+                            replica.view().highWatermark());
             CompletableFuture<?> unused =
                     leader.open(start, imageVersion).whenComplete((done, failure) -> opening.set(false));
         }
         return false;
+    }
+
+    /** May read the disk. */
+    QueueProgress progress() {
+        QueueDepth depth = leader.depth();
+        return QueueProgress.newBuilder()
+                .setPartition(partition())
+                .setFirstUnsettled(leader.firstUnsettled())
+                .setUnsettledRecords(depth.ready() + depth.leased() + depth.waiting())
+                .build();
     }
 
     void tick() {

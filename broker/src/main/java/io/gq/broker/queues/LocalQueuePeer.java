@@ -101,10 +101,15 @@ public record LocalQueuePeer(
                         new BrokerException(ErrorCode.NOT_READY, "This broker's cluster metadata is behind.")));
         return arrived.thenRun(timer::cancel)
                 .thenApplyAsync(done -> queues.sync(request.getQueue()), reads)
-                .thenApply(serving -> SyncQueueResponse.newBuilder()
-                        .addAllPartitions(
-                                serving.stream().map(LedQueue::partition).toList())
-                        .build());
+                .thenApplyAsync(
+                        serving -> SyncQueueResponse.newBuilder()
+                                .addAllPartitions(serving.stream()
+                                        .map(LedQueue::partition)
+                                        .toList())
+                                .addAllProgress(
+                                        serving.stream().map(LedQueue::progress).toList())
+                                .build(),
+                        reads);
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.gq.controller.topic.QueueControl;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.Feature;
+import io.gq.core.TopicId;
 import io.gq.core.TopicName;
 import io.gq.core.queue.QueuePolicy;
 import io.gq.core.service.Principal;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** Creates, alters, deletes and lists queues, as specified by {@link QueueService}. Thread-safe. */
 public final class QueueAdmin {
@@ -99,6 +101,13 @@ public final class QueueAdmin {
         return createIfMissing(principal, queue.deadLetterTopic())
                 .thenCompose(created -> changes.propose(proposal))
                 .thenCompose(image -> opened(image, find(image, queue.name())));
+    }
+
+    /** @param replaced the share group's current queue on the topic, or null if it has none */
+    CompletableFuture<Queue> putShareQueue(TopicId topic, QueueImage queue, @Nullable QueueImage replaced) {
+        Proposal proposal = proposals.putShareQueue(images.ready(), topic, queue, replaced);
+        // The dead-letter topic is created with the first dead letter, so most groups add no topic.
+        return changes.propose(proposal).thenCompose(image -> opened(image, find(image, queue.name())));
     }
 
     private CompletableFuture<?> createIfMissing(Principal principal, String topic) {

@@ -14,7 +14,7 @@ import io.gq.core.service.QueueService;
 /** Validates queue requests; each check throws a {@link BrokerException}. */
 final class QueueChecks {
 
-    private static final int RECORDS_MAX = 10_000;
+    static final int RECORDS_MAX = 10_000;
     private static final int NAME_MAX = 255;
     private static final int RANGE_MAX = 100_000;
 

@@ -1,6 +1,7 @@
 package io.gq.broker.security;
 
 import io.gq.core.TopicId;
+import io.gq.core.service.GroupProtocols;
 import io.gq.core.service.Services;
 import io.gq.core.service.TopicService;
 import java.util.Optional;
@@ -34,6 +35,13 @@ public final class AuthorizingServices {
                     return services.producerIds().allocate(principal);
                 },
                 new AuthorizedGroups(authorizer, services.groups()),
+                new GroupProtocols(
+                        new AuthorizedKafkaGroups(
+                                permissions, services.groupProtocols().groups()),
+                        new AuthorizedClassicGroups(
+                                permissions, services.groupProtocols().classic()),
+                        new AuthorizedShareGroups(
+                                permissions, services.groupProtocols().shares())),
                 new AuthorizedQueues(authorizer, services.queues()),
                 new AuthorizedSchedules(permissions, services.schedules()),
                 services.budgets());

@@ -13,6 +13,8 @@ public enum Operation {
     /** Settings and number of partitions. */
     ALTER_TOPIC,
     DELETE_GROUP,
+    /** Change a group's settings. */
+    ALTER_GROUP,
     CREATE_QUEUE,
     DELETE_QUEUE,
     /** Change a queue's settings, pause it or resume it. */

@@ -35,6 +35,16 @@ record Permissions(Authorizer authorizer, Function<TopicId, Optional<String>> na
         }
     }
 
+    /** @throws BrokerException UNAUTHORIZED if it is not allowed */
+    void checkGroup(Principal principal, Operation operation, String group) {
+        authorizer.check(principal, operation, Resource.group(group));
+    }
+
+    /** @throws BrokerException UNAUTHORIZED unless the caller may consume the topic */
+    void checkFetch(Principal principal, TopicId topic) {
+        check(principal, Operation.FETCH, new TopicSpec(Optional.of(topic), ""));
+    }
+
     private String name(TopicSpec topic) {
         return topic.name().isEmpty() ? topic.id().flatMap(names).orElseGet(topic::toString) : topic.name();
     }

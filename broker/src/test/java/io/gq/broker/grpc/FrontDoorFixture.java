@@ -8,6 +8,7 @@ import io.gq.broker.security.Authorizer;
 import io.gq.broker.security.AuthorizingServices;
 import io.gq.broker.security.FakeTopics;
 import io.gq.core.service.Address;
+import io.gq.core.service.GroupProtocols;
 import io.gq.core.service.ProcessBudgets;
 import io.gq.core.service.Services;
 import io.grpc.ManagedChannel;
@@ -61,6 +62,7 @@ final class FrontDoorFixture implements AutoCloseable {
                                 services,
                                 services,
                                 groups,
+                                new GroupProtocols(null, null, null),
                                 queues,
                                 new FakeSchedules(),
                                 ProcessBudgets.limited(

@@ -101,8 +101,9 @@ public final class DescribeGroupCommand extends ClientCommand {
     /** What people know it by. */
     private static String called(GroupDescription.Member member) {
         String name = member.instanceId().isEmpty() ? member.clientId() : member.instanceId();
-        return (name.isEmpty() ? "" : name + " ")
-                + member.id().substring(0, Math.min(8, member.id().length())) + " " + member.host();
+        // The id of a classic Kafka consumer starts with its name.
+        String id = member.id().startsWith(name + "-") ? member.id().substring(name.length() + 1) : member.id();
+        return (name.isEmpty() ? "" : name + " ") + id.substring(0, Math.min(8, id.length())) + " " + member.host();
     }
 
     private static Map<String, Object> json(GroupDescription.Member member) {

@@ -2,6 +2,7 @@ package io.gq.controller.image;
 
 import io.gq.core.Feature;
 import io.gq.core.GroupId;
+import io.gq.core.GroupSettings;
 import io.gq.core.NodeId;
 import io.gq.core.TopicId;
 import java.util.Comparator;
@@ -85,6 +86,17 @@ public final class ClusterImage {
                 .findFirst();
     }
 
+    /** The settings of a consumer or share group. */
+    public GroupSettings groupSettings(String group) {
+        ConfiguredGroup configured = parts.configuredGroups.get(group);
+        return configured == null ? GroupSettings.DEFAULT : configured.settings();
+    }
+
+    /** The consumer and share groups that override a setting, by name. */
+    public List<ConfiguredGroup> configuredGroups() {
+        return parts.configuredGroups.values();
+    }
+
     /** The partition a group serves; empty for a group of a deleted topic and for one never assigned. */
     public Optional<GroupImage> group(GroupId group) {
         GroupPlace place = parts.groups.get(group);
@@ -148,6 +160,8 @@ public final class ClusterImage {
     /** A partition together with its topic. */
     public record GroupImage(TopicImage topic, PartitionImage partition) {}
 
+    public record ConfiguredGroup(String name, GroupSettings settings) {}
+
     /** Where a group belongs. */
     record GroupPlace(TopicId topic, int partition) {}
 
@@ -162,6 +176,7 @@ public final class ClusterImage {
         PersistentMap<String, TopicImage> topics = PersistentMap.empty(Comparator.naturalOrder());
         PersistentMap<TopicId, String> names = PersistentMap.empty(Comparator.comparing(TopicId::value));
         PersistentMap<TopicId, DeletedTopicImage> deleted = PersistentMap.empty(Comparator.comparing(TopicId::value));
+        PersistentMap<String, ConfiguredGroup> configuredGroups = PersistentMap.empty(Comparator.naturalOrder());
         /** Groups of topics and of tombstones. */
         PersistentMap<GroupId, GroupPlace> groups = PersistentMap.empty(Comparator.comparing(GroupId::value));
 
@@ -176,6 +191,7 @@ public final class ClusterImage {
             copy.topics = topics;
             copy.names = names;
             copy.deleted = deleted;
+            copy.configuredGroups = configuredGroups;
             copy.groups = groups;
             return copy;
         }

@@ -3,6 +3,7 @@ package io.gq.controller.image;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.gq.core.Feature;
+import io.gq.core.GroupSettings;
 import io.gq.core.Invariant;
 import io.gq.core.NodeId;
 import io.gq.core.PeerId;
@@ -11,6 +12,7 @@ import io.gq.core.UnsupportedVersionException;
 import io.gq.proto.v1.BrokerRecord;
 import io.gq.proto.v1.ClusterImageRecord;
 import io.gq.proto.v1.DeletedTopicRecord;
+import io.gq.proto.v1.GroupSettingsRecord;
 import io.gq.proto.v1.TopicRecord;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -62,6 +64,10 @@ public final class ClusterImageCodec {
                 .setLastTimestampMs(image.lastTimestampMs());
         image.brokers().forEach(broker -> builder.addBrokers(toRecord(broker)));
         image.topics().forEach(topic -> builder.addTopics(toRecord(topic)));
+        image.configuredGroups()
+                .forEach(group -> builder.addGroupSettings(GroupSettingsRecord.newBuilder()
+                        .setGroup(group.name())
+                        .putAllOverrides(group.settings().overrides())));
         image.deletedTopics().forEach(deleted -> builder.addDeletedTopics(toRecord(deleted)));
         return builder.build();
     }
@@ -91,6 +97,9 @@ public final class ClusterImageCodec {
                 }
                 delta.topic(topic);
             }
+            stored.getGroupSettingsList()
+                    .forEach(
+                            group -> delta.groupSettings(group.getGroup(), new GroupSettings(group.getOverridesMap())));
             stored.getDeletedTopicsList().forEach(deleted -> delta.tombstone(fromRecord(deleted)));
             return delta.build();
         } catch (Invariant.Violation e) { // bytes that contradict themselves are no defect of ours

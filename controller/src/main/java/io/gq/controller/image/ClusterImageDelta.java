@@ -1,5 +1,6 @@
 package io.gq.controller.image;
 
+import io.gq.core.GroupSettings;
 import io.gq.core.Invariant;
 import io.gq.core.NodeId;
 import io.gq.core.TopicId;
@@ -26,6 +27,13 @@ public final class ClusterImageDelta {
     public ClusterImageDelta featureLevel(int level) {
         Invariant.check(level >= parts.featureLevel, "feature level %d after %d", level, parts.featureLevel);
         parts.featureLevel = level;
+        return this;
+    }
+
+    public ClusterImageDelta groupSettings(String group, GroupSettings settings) {
+        parts.configuredGroups = settings.overrides().isEmpty()
+                ? parts.configuredGroups.without(group)
+                : parts.configuredGroups.with(group, new ClusterImage.ConfiguredGroup(group, settings));
         return this;
     }
 

@@ -2,17 +2,42 @@ package io.gq.controller.image;
 
 import io.gq.core.QueueId;
 import io.gq.core.queue.QueuePolicy;
+import java.util.Map;
 
 /**
  * A queue over the records of a topic.
  *
  * @param firstPartitions the topic's partition count when the queue was created; later partitions are read from their first record
  * @param fromStart whether the original partitions are also read from their first record
+ * @param shareGroup the Kafka share group that consumes the queue, or empty
+ * @param startOffsets the partitions that are read from an explicit offset instead
  */
-public record QueueImage(QueueId id, String name, int firstPartitions, boolean fromStart, QueuePolicy policy) {
+public record QueueImage(
+        QueueId id,
+        String name,
+        int firstPartitions,
+        boolean fromStart,
+        QueuePolicy policy,
+        String shareGroup,
+        Map<Integer, Long> startOffsets) {
+
+    public QueueImage {
+        startOffsets = Map.copyOf(startOffsets);
+    }
+
+    public QueueImage(QueueId id, String name, int firstPartitions, boolean fromStart, QueuePolicy policy) {
+        this(id, name, firstPartitions, fromStart, policy, "", Map.of());
+    }
+
+    /** Returns the offset at which the queue opens in a partition whose log has these bounds. */
+    public long startOffset(int partition, long logStart, long logEnd) {
+        long wanted =
+                startOffsets.getOrDefault(partition, fromStart || partition >= firstPartitions ? logStart : logEnd);
+        return Math.max(logStart, Math.min(logEnd, wanted));
+    }
 
     public QueueImage withPolicy(QueuePolicy changed) {
-        return new QueueImage(id, name, firstPartitions, fromStart, changed);
+        return new QueueImage(id, name, firstPartitions, fromStart, changed, shareGroup, startOffsets);
     }
 
     /** The reason why partitions cannot be added to the topic, or empty if they can. */

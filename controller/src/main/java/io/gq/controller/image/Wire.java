@@ -120,6 +120,8 @@ public final class Wire {
                 .setQueueId(topicId(new TopicId(queue.id().value())))
                 .setFirstPartitions(queue.firstPartitions())
                 .setFromStart(queue.fromStart())
+                .setShareGroup(queue.shareGroup())
+                .putAllStartOffsets(queue.startOffsets())
                 .setLeaseMs(policy.lease().toMillis())
                 .setAttemptsMax(policy.attemptsMax())
                 .setRetryFirstMs(policy.retryFirst().toMillis())
@@ -161,6 +163,8 @@ public final class Wire {
                                 Rate.of(stored.getRate()),
                                 stored.getKeyRunningMax(),
                                 Rate.of(stored.getKeyRate())),
-                        stored.getPaused()));
+                        stored.getPaused()),
+                stored.getShareGroup(),
+                stored.getStartOffsetsMap());
     }
 }

@@ -41,7 +41,12 @@ public final class QueueControl {
         }
         PlacedQueue present = image.queue(queue.name()).orElse(null);
         if (present != null && !present.queue().id().equals(queue.id())) {
-            return Decision.refused(image, ErrorCode.QUEUE_EXISTS, existsMessage(present));
+            List<QueueImage> others = new ArrayList<>(topic.queues());
+            if (!Wire.queue(present.queue()).getQueueId().equals(command.getReplaces())
+                    || !others.remove(present.queue())) {
+                return Decision.refused(image, ErrorCode.QUEUE_EXISTS, existsMessage(present));
+            }
+            return store(image, topic.withQueues(others), queue, timestampMs);
         }
         return store(image, topic, queue, timestampMs);
     }

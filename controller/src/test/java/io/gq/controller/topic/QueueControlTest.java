@@ -12,8 +12,10 @@ import io.gq.controller.image.ClusterImageCodec;
 import io.gq.controller.image.QueueImage;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.QueueId;
 import io.gq.core.QueueLimits;
 import io.gq.core.Rate;
+import io.gq.core.TopicId;
 import io.gq.core.queue.QueuePolicy;
 import io.gq.core.service.TopicSpec;
 import io.gq.proto.v1.AlterQueueCommand;
@@ -25,6 +27,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 class QueueControlTest {
@@ -158,5 +161,35 @@ class QueueControlTest {
                 .isInstanceOfSatisfying(
                         BrokerException.class, e -> assertThat(e.code()).isEqualTo(code))
                 .hasMessageContaining(message);
+    }
+
+    @Test
+    void shouldReplaceShareQueueOnlyIfItIsTheExpectedOne() {
+        TopicId orders = image.topic("orders").orElseThrow().id();
+        ClusterImage created =
+                proposals.putShareQueue(image, orders, shareQueue(1), null).preview();
+
+        ClusterImage reset = proposals
+                .putShareQueue(created, orders, shareQueue(2), shareQueue(1))
+                .preview();
+
+        ClusterImage restored = ClusterImageCodec.decode(ByteBuffer.wrap(ClusterImageCodec.encode(reset)));
+        assertThat(restored.topic(orders).orElseThrow().queues()).containsExactly(shareQueue(2));
+        assertThatThrownBy(() -> proposals.putShareQueue(reset, orders, shareQueue(3), shareQueue(1)))
+                .hasMessageContaining("already exists");
+    }
+
+    @Test
+    void shouldKeepStartOffsetWithinTheLog() {
+        assertThat(shareQueue(7).startOffset(0, 5, 10)).isEqualTo(7);
+        assertThat(shareQueue(1).startOffset(0, 5, 10)).isEqualTo(5);
+        assertThat(shareQueue(99).startOffset(0, 5, 10)).isEqualTo(10);
+        assertThat(shareQueue(7).startOffset(1, 5, 10)).isEqualTo(10);
+        assertThat(shareQueue(7).startOffset(2, 5, 10)).as("an added partition").isEqualTo(5);
+    }
+
+    private static QueueImage shareQueue(long start) {
+        return new QueueImage(
+                new QueueId(new UUID(1, start)), "share.g.orders", 2, false, POLICY, "g", Map.of(0, start));
     }
 }

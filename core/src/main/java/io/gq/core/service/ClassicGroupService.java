@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Consumer groups that assign by themselves, as Kafka's classic protocol has it: all members join together, which begins a generation of the
@@ -16,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *   join ---> sync ---> heartbeat, commit ---> (REBALANCE_IN_PROGRESS) ---> join
  * </pre>
  *
- * A member leaves by {@link GroupService#leave}, and the offsets are those of {@link GroupService}. Results complete exceptionally with a
+ * Members commit offsets through {@link KafkaGroupService}. Methods throw or fail with a
  * {@link BrokerException}: UNKNOWN_MEMBER, STALE_GENERATION and REBALANCE_IN_PROGRESS say that the member has to join again, MEMBER_FENCED that
  * another one has its instance id, PROTOCOL_MISMATCH that the group's members are of another kind. Every call may be repeated. Safe for use by
  * many threads.
@@ -27,7 +26,7 @@ public interface ClassicGroupService {
     record Protocol(String name, ByteBuffer metadata) {}
 
     /**
-     * @param member as it was called before, or a new name drawn for it; empty: one is drawn
+     * @param member its current or reserved id; if empty, the coordinator generates one
      * @param instance id of a static member, which keeps its assignment while it restarts; else empty
      * @param session after so long a silence the member is removed
      * @param rebalance so long the others wait for it to join again
@@ -74,6 +73,9 @@ public interface ClassicGroupService {
     /** A member as it names itself once it has joined. */
     record Membership(String group, String member, String instance, int generation) {}
 
+    /** Returns an id for a new member to join with, so that retrying a join that timed out does not add a second member. */
+    String reserveMemberId(Principal principal, Join join);
+
     /** Waits until all members have joined, or those that have not are removed. Cancelling the answer says that the connection broke. */
     CompletableFuture<Joined> join(Principal principal, Join join);
 
@@ -87,7 +89,6 @@ public interface ClassicGroupService {
 
     CompletableFuture<Void> heartbeat(Principal principal, Membership member);
 
-    /** @return for each offset why it was refused, null if it was committed */
-    CompletableFuture<List<@Nullable BrokerException>> commit(
-            Principal principal, Membership member, List<GroupService.Offset> offsets);
+    /** Removes a member. A static one may be named by its instance id alone. */
+    CompletableFuture<Void> leave(Principal principal, String group, String member, String instance);
 }

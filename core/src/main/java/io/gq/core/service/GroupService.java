@@ -14,6 +14,15 @@ import org.jspecify.annotations.Nullable;
  */
 public interface GroupService {
 
+    /** The maximum length of a group name, member id or instance id. */
+    int NAME_MAX = 255;
+
+    /** The maximum length of the metadata of a committed offset. */
+    int METADATA_MAX = 4096;
+
+    Duration SESSION_MIN = Duration.ofSeconds(1);
+    Duration SESSION_MAX = Duration.ofHours(1);
+
     /** What a member subscribes to. */
     record Subscription(List<String> topics, String pattern, String assignor) {
         public Subscription {

@@ -8,6 +8,7 @@ public record Services(
         ClusterService cluster,
         ProducerIdService producerIds,
         GroupService groups,
+        GroupProtocols groupProtocols,
         QueueService queues,
         ScheduleService schedules,
         ProcessBudgets budgets) {}

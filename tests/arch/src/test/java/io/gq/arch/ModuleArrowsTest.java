@@ -38,7 +38,8 @@ class ModuleArrowsTest {
             List.of("host"),
             List.of("service", "verify"),
             List.of("letters", "limits"),
-            List.of("groups", "queues"),
+            List.of("queues"),
+            List.of("groups"),
             List.of("admin"),
             List.of("grpc"),
             List.of("metrics"));

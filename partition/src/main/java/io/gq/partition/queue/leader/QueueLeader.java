@@ -12,6 +12,7 @@ import io.gq.core.replication.ReplicatedGroup;
 import io.gq.partition.PartitionStateMachine;
 import io.gq.partition.append.PartitionAppender;
 import io.gq.partition.queue.Delivery;
+import io.gq.partition.queue.Lease;
 import io.gq.partition.queue.OffsetRange;
 import io.gq.partition.queue.QueueHead;
 import io.gq.partition.queue.QueueResult;
@@ -287,6 +288,22 @@ public final class QueueLeader {
                             age);
                 })
                 .orElse(new QueueDepth(partition, 0, 0, 0, 0, 0, 0, 0, 0, 0, Duration.ZERO));
+    }
+
+    /** Returns a worker's leases in offset order. */
+    public List<Lease> leasesOf(String worker) {
+        return machine.queues()
+                .read(
+                        id,
+                        queue -> queue.leases().stream()
+                                .filter(lease -> lease.worker().equals(worker))
+                                .toList())
+                .orElse(List.of());
+    }
+
+    /** Returns -1 if the queue is not open. May read the disk. */
+    public long firstUnsettled() {
+        return machine.queues().read(id, QueueView::firstUnsettled).orElse(-1L);
     }
 
     public Map<String, Long> leasedByWorker() {

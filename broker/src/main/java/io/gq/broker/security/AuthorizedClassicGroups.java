@@ -1,0 +1,42 @@
+package io.gq.broker.security;
+
+import io.gq.core.service.ClassicGroupService;
+import io.gq.core.service.Principal;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/** Checks that the caller may consume as a member of the group. */
+record AuthorizedClassicGroups(Permissions permissions, ClassicGroupService service) implements ClassicGroupService {
+
+    @Override
+    public String reserveMemberId(Principal principal, Join join) {
+        permissions.checkGroup(principal, Operation.FETCH, join.group());
+        return service.reserveMemberId(principal, join);
+    }
+
+    @Override
+    public CompletableFuture<Joined> join(Principal principal, Join join) {
+        permissions.checkGroup(principal, Operation.FETCH, join.group());
+        return service.join(principal, join);
+    }
+
+    @Override
+    public CompletableFuture<ByteBuffer> sync(
+            Principal principal, Membership member, Map<String, ByteBuffer> assignments) {
+        permissions.checkGroup(principal, Operation.FETCH, member.group());
+        return service.sync(principal, member, assignments);
+    }
+
+    @Override
+    public CompletableFuture<Void> heartbeat(Principal principal, Membership member) {
+        permissions.checkGroup(principal, Operation.FETCH, member.group());
+        return service.heartbeat(principal, member);
+    }
+
+    @Override
+    public CompletableFuture<Void> leave(Principal principal, String group, String member, String instance) {
+        permissions.checkGroup(principal, Operation.FETCH, group);
+        return service.leave(principal, group, member, instance);
+    }
+}
