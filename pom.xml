@@ -20,6 +20,7 @@
     <module>testing</module>
     <module>store</module>
     <module>partition</module>
+    <module>kafka</module>
     <module>controller</module>
     <module>coordinator</module>
     <module>raft</module>
@@ -97,6 +98,7 @@
       <dependency><groupId>io.gq</groupId><artifactId>gq-testing</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.gq</groupId><artifactId>gq-store</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.gq</groupId><artifactId>gq-partition</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.gq</groupId><artifactId>gq-kafka</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.gq</groupId><artifactId>gq-controller</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.gq</groupId><artifactId>gq-coordinator</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.gq</groupId><artifactId>gq-raft</artifactId><version>${project.version}</version></dependency>

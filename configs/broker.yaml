@@ -40,7 +40,9 @@ peer_identities: []
 
 # Five listeners always exist: grpc (clients and brokers), raft (partitions), raft_replicated (partitions of topics with
 # durability=replicated), controller (Raft for the cluster metadata) and http (metrics and health checks). A listener
-# with any other name also serves gRPC, and needs at least a bind address. All listeners have the same fields.
+# with any other name serves clients, and needs at least a bind address. It has the same fields, and also api, which is
+# grpc (the default) or kafka. For Kafka clients, add {name: kafka, api: kafka, bind: "127.0.0.1:19092"}, with the same
+# name on every broker.
 listeners:
   - name: grpc
     # Address to listen on, as HOST:PORT. Host names must not contain underscores. Write IPv6 addresses as [::1]:9092.
@@ -90,7 +92,8 @@ listeners:
     insecure: false
     tls: {cert_file: "", key_file: "", ca_file: "", client_auth: required}
 
-# Limits that apply to each gRPC listener.
+# Limits that apply to each gRPC listener. The connection limit and the idle and handshake timeouts also apply to each
+# Kafka listener.
 server:
   # Maximum number of open connections. Further connections are closed immediately.
   connections_max: 10000
@@ -298,6 +301,14 @@ groups:
   # Number of partitions of the internal topic that stores consumer groups. The leader of each coordinates the groups
   # stored in it. The value is fixed when the first group is created.
   shards: 16
+
+# Listeners whose api is kafka.
+kafka:
+  # Creates a topic with the default settings when a Kafka client requests one that does not exist, like Kafka's
+  # auto.create.topics.enable. It is on in gq dev and gq-junit.
+  auto_create_topics: false
+  # Maximum size of a request. A larger one closes its connection.
+  request_bytes_max: 32MB
 
 # --- Topics ---------------------------------------------------------------------------------------------------------------
 

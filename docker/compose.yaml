@@ -19,26 +19,30 @@ x-settings: &settings
   GQ_CONTROLLERS: 1@broker1:9092,2@broker2:9092,3@broker3:9092
   GQ_INSECURE: "true" # no TLS inside the Compose network
   GQ_LISTENERS_MACHINE_BIND: 0.0.0.0:19092 # for clients on the host; advertises the published port
+  GQ_LISTENERS_KAFKA_API: kafka # for Kafka clients in the Compose network: broker1:29092
+  GQ_LISTENERS_KAFKA_BIND: 0.0.0.0:29092
+  GQ_LISTENERS_KAFKA_MACHINE_API: kafka # for Kafka clients on the host: 127.0.0.1:19092
+  GQ_LISTENERS_KAFKA_MACHINE_BIND: 0.0.0.0:29093
 
 services:
   broker1:
     <<: *broker
     build: {context: .., dockerfile: docker/Dockerfile}
     hostname: broker1
-    environment: {<<: *settings, GQ_NODE_ID: 1, GQ_LISTENERS_MACHINE_ADVERTISED: "127.0.0.1:9092"}
-    ports: ["127.0.0.1:9092:19092", "127.0.0.1:8081:8081"]
+    environment: {<<: *settings, GQ_NODE_ID: 1, GQ_LISTENERS_MACHINE_ADVERTISED: "127.0.0.1:9092", GQ_LISTENERS_KAFKA_MACHINE_ADVERTISED: "127.0.0.1:19092"}
+    ports: ["127.0.0.1:9092:19092", "127.0.0.1:19092:29093", "127.0.0.1:8081:8081"]
     volumes: ["broker1:/var/lib/gq"]
   broker2:
     <<: *broker
     hostname: broker2
-    environment: {<<: *settings, GQ_NODE_ID: 2, GQ_LISTENERS_MACHINE_ADVERTISED: "127.0.0.1:9093"}
-    ports: ["127.0.0.1:9093:19092", "127.0.0.1:8082:8081"]
+    environment: {<<: *settings, GQ_NODE_ID: 2, GQ_LISTENERS_MACHINE_ADVERTISED: "127.0.0.1:9093", GQ_LISTENERS_KAFKA_MACHINE_ADVERTISED: "127.0.0.1:19093"}
+    ports: ["127.0.0.1:9093:19092", "127.0.0.1:19093:29093", "127.0.0.1:8082:8081"]
     volumes: ["broker2:/var/lib/gq"]
   broker3:
     <<: *broker
     hostname: broker3
-    environment: {<<: *settings, GQ_NODE_ID: 3, GQ_LISTENERS_MACHINE_ADVERTISED: "127.0.0.1:9094"}
-    ports: ["127.0.0.1:9094:19092", "127.0.0.1:8083:8081"]
+    environment: {<<: *settings, GQ_NODE_ID: 3, GQ_LISTENERS_MACHINE_ADVERTISED: "127.0.0.1:9094", GQ_LISTENERS_KAFKA_MACHINE_ADVERTISED: "127.0.0.1:19094"}
+    ports: ["127.0.0.1:9094:19092", "127.0.0.1:19094:29093", "127.0.0.1:8083:8081"]
     volumes: ["broker3:/var/lib/gq"]
 
   prometheus: # http://127.0.0.1:9090

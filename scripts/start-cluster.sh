@@ -12,7 +12,8 @@ Starts a cluster on this machine and waits until every broker is ready. Brokers 
   --nodes N         Number of brokers, 1 to 9 (default: 3).
   --dir DIR         Directory for data, logs and PID files (default: data/ next to bin/, or ~/.local/state/gq if that is read-only).
   --clean           Delete the data and logs of a previous cluster in DIR.
-  --port-offset P   Add P to every port. Broker n listens on 9091+n (gRPC), 8080+n (HTTP), and 8000+n, 8100+n and 8200+n (Raft).
+  --port-offset P   Add P to every port. Broker n listens on 9091+n (gRPC), 19091+n (Kafka), 8080+n (HTTP),
+                    and 8000+n, 8100+n and 8200+n (Raft).
   --timeout S       Seconds to wait for the brokers (default: 90).
 
 In a clone, gq is built if necessary. The first start after a build takes a few seconds longer to create a class archive.
@@ -87,6 +88,7 @@ start_node() {
       --set "topics.replicas=$voters"
     )
   fi
+  flags+=(--set listeners.kafka.api=kafka --set "listeners.kafka.bind=127.0.0.1:$(kafka_port "$node")")
   # its own session where that is possible: a Ctrl-C meant for this script does not reach the broker
   local detach=()
   if command -v setsid > /dev/null; then detach=(setsid); fi
@@ -99,7 +101,7 @@ start_node() {
 
 for node in $(seq 1 "$NODES"); do
   if pid_of "$node" > /dev/null; then continue; fi
-  for port in "$(grpc_port "$node")" "$(raft_port "$node")" "$(replicated_port "$node")" "$(controller_port "$node")" "$(http_port "$node")"; do
+  for port in "$(grpc_port "$node")" "$(kafka_port "$node")" "$(raft_port "$node")" "$(replicated_port "$node")" "$(controller_port "$node")" "$(http_port "$node")"; do
     port_free "$port" || fail "port $port of broker$node is in use by another process; choose other ports with --port-offset"
   done
 done
@@ -162,11 +164,15 @@ while :; do
   sleep 0.25
 done
 
+kafka_address() {
+  if [ "$(kafka_port "$1")" -eq 0 ]; then echo "(see the log)"; else echo "127.0.0.1:$(kafka_port "$1")"; fi
+}
+
 bootstrap=""
 for node in $(seq 1 "$NODES"); do
   bootstrap="$bootstrap${bootstrap:+,}127.0.0.1:$(grpc_port "$node")"
-  printf 'broker%s  gRPC 127.0.0.1:%s  HTTP http://127.0.0.1:%s/health/ready  log %s\n' \
-    "$node" "$(grpc_port "$node")" "$(http_port "$node")" "$DIR/logs/broker$node.log"
+  printf 'broker%s  gRPC 127.0.0.1:%s  Kafka %s  HTTP http://127.0.0.1:%s/health/ready  log %s\n' \
+    "$node" "$(grpc_port "$node")" "$(kafka_address "$node")" "$(http_port "$node")" "$DIR/logs/broker$node.log"
 done
 archive_classes "$bootstrap"
 printf 'ready after %s s; bootstrap %s\n' "$((SECONDS - begin))" "$bootstrap"

@@ -40,9 +40,9 @@ DIR="$WORK/cluster"
 free_offset() {
   local try node
   for try in $(seq 1 50); do
-    OFFSET=$((10000 + (RANDOM % 400) * 100))
+    OFFSET=$((10300 + (RANDOM % 300) * 10)) # keeps the Kafka ports below the ephemeral range
     for node in $(seq 1 "$NODES"); do
-      for port in "$(grpc_port "$node")" "$(raft_port "$node")" "$(replicated_port "$node")" "$(controller_port "$node")" "$(http_port "$node")"; do
+      for port in "$(grpc_port "$node")" "$(kafka_port "$node")" "$(raft_port "$node")" "$(replicated_port "$node")" "$(controller_port "$node")" "$(http_port "$node")"; do
         port_free "$port" || continue 3
       done
     done

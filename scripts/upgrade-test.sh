@@ -10,7 +10,7 @@ usage: upgrade-test.sh [--from REF] [--builds DIR] [--port-offset P] [--short] [
 
   --from REF        the released version: a commit, tag or branch; fetched from origin where the clone is shallow (default: the last release)
   --builds DIR      where released versions are built, a folder a commit; what is there is used (default ./target/released in the project)
-  --port-offset P   added to every port, as of start-cluster.sh (default 20000)
+  --port-offset P   added to every port, as of start-cluster.sh (default 12500)
   --short           go back with one broker only, half way
   --keep            leave the cluster's directory behind
 
@@ -18,7 +18,7 @@ Some minutes. On the way a broker of each version loses its disk and copies what
 U
 }
 
-FROM=$GQ_RELEASED BUILDS="$GQ_ROOT/target/released" OFFSET=20000 KEEP=false SHORT=false NODES=3
+FROM=$GQ_RELEASED BUILDS="$GQ_ROOT/target/released" OFFSET=12500 KEEP=false SHORT=false NODES=3
 while [ $# -gt 0 ]; do
   case $1 in
     --from | --builds | --port-offset) [ $# -ge 2 ] || usage_error "$1: no value" ;;

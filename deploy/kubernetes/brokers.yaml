@@ -34,8 +34,11 @@ spec:
               value: "1@gq-1.gq.$(NAMESPACE).svc.cluster.local:9092,2@gq-2.gq.$(NAMESPACE).svc.cluster.local:9092,3@gq-3.gq.$(NAMESPACE).svc.cluster.local:9092"
             # Anyone on the cluster network can read and write. See docs/tls.md to enable TLS.
             - {name: GQ_INSECURE, value: "true"}
+            - {name: GQ_LISTENERS_KAFKA_API, value: kafka}
+            - {name: GQ_LISTENERS_KAFKA_BIND, value: "0.0.0.0:19092"}
           ports:
             - {name: grpc, containerPort: 9092}
+            - {name: kafka, containerPort: 19092}
             - {name: http, containerPort: 8081}
           readinessProbe: {httpGet: {path: /health/ready, port: http}, periodSeconds: 5, timeoutSeconds: 5}
           # Allows five minutes for log recovery after a crash.

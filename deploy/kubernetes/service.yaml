@@ -11,6 +11,7 @@ spec:
   publishNotReadyAddresses: true
   ports:
     - {name: grpc, port: 9092}
+    - {name: kafka, port: 19092}
     - {name: raft, port: 8001}
     - {name: replicated, port: 8201}
     - {name: controller, port: 8101}

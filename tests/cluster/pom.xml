@@ -14,6 +14,7 @@
     <dependency><groupId>io.gq</groupId><artifactId>gq-client-unshaded</artifactId></dependency>
     <dependency><groupId>io.gq</groupId><artifactId>gq-cli</artifactId></dependency>
     <dependency><groupId>io.gq</groupId><artifactId>gq-testing</artifactId></dependency>
+    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>compile</scope></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>compile</scope></dependency>
   </dependencies>

@@ -113,6 +113,7 @@ public final class Broker implements AutoCloseable {
         NodeServices services =
                 new NodeServices(runtime, state, disk, load, cluster.clients(), proposals, authorizer, stopping::get);
 
+        NodeKafka.frontDoor(runtime, authorizer, services.services()).ifPresent(doors::open);
         doors.openGrpc(authorizer, services, cluster.endpoint());
         state.peers().learn(runtime.node(), listeners());
         cluster.join(host, services, load, proposals, stopping::get);
@@ -174,6 +175,12 @@ public final class Broker implements AutoCloseable {
     private Map<String, Endpoint> listeners() {
         NodeStorage disk = storage;
         return addresses.listeners(doors, disk == null ? null : disk.host());
+    }
+
+    /** Returns where clients reach an open listener, as {@code host:port}. */
+    String advertised(String listener) {
+        return Objects.requireNonNull(doors.advertised().get(listener), listener)
+                .toString();
     }
 
     /** Whether the node became ready within the time, as its health endpoint tells it. */

@@ -42,6 +42,8 @@ final class DevCommand implements Callable<Integer> {
 
     static final int GRPC_PORT = 9092;
 
+    private static final int KAFKA_PORT = 19092;
+    private static final int PORT_MAX = 65_535;
     private static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final int OK = 0;
     private static final int ERROR = 1;
@@ -58,7 +60,7 @@ final class DevCommand implements Callable<Integer> {
     @Option(
             names = "--port-offset",
             paramLabel = "N",
-            description = "Add N to every port, including 9092 (clients) and 8081 (HTTP).")
+            description = "Add N to every port, including 9092 (clients), 19092 (Kafka) and 8081 (HTTP).")
     private int portOffset;
 
     @Option(
@@ -104,7 +106,7 @@ final class DevCommand implements Callable<Integer> {
         while (!broker.awaitReady(PATIENCE)) {
             err.println("gq dev: not ready yet; see " + LoneBroker.log(home));
         }
-        greet(config, home);
+        greet(broker, config, home);
         broker.awaitEnd();
         return OK;
     }
@@ -115,6 +117,9 @@ final class DevCommand implements Callable<Integer> {
                 "listeners.raft_replicated.bind=127.0.0.1:" + port(8201),
                 "listeners.controller.bind=127.0.0.1:" + port(8101),
                 "listeners.http.bind=127.0.0.1:" + port(8081)));
+        if (port(KAFKA_PORT) <= PORT_MAX) { // otherwise any free port
+            settings.add("listeners.kafka.bind=127.0.0.1:" + port(KAFKA_PORT));
+        }
         settings.addAll(set);
         return settings;
     }
@@ -123,11 +128,12 @@ final class DevCommand implements Callable<Integer> {
         return usual + portOffset;
     }
 
-    private void greet(BrokerConfig config, Path home) {
+    private void greet(Broker broker, BrokerConfig config, Path home) {
         String bootstrap = config.listener(Listener.GRPC).advertised().toString();
         out.println("gq " + Version.NUMBER + " is ready; Ctrl-C stops it"
                 + (ephemeral ? " and deletes its data" : " and keeps its data in " + home));
         out.println("  clients  " + bootstrap);
+        out.println("  kafka    " + broker.advertised(Listener.KAFKA));
         if (config.http().enabled()) {
             out.println("  metrics  http://" + config.listener(Listener.HTTP).advertised()
                     + config.http().metricsPath());

@@ -97,6 +97,11 @@ public final class EmbeddedBroker implements AutoCloseable {
         return bootstrap;
     }
 
+    /** Where Kafka clients reach it: {@code host:port}. */
+    public String kafkaBootstrap() {
+        return broker.advertised(Listener.KAFKA);
+    }
+
     public Instant now() {
         return time.instant();
     }

@@ -33,6 +33,9 @@ final class LoneBroker {
                 "raft.election_timeout_max=150ms",
                 "raft.controller_election_timeout_min=100ms",
                 "raft.controller_election_timeout_max=150ms",
+                "listeners.kafka.api=kafka",
+                "listeners.kafka.bind=" + HOST + "0",
+                "kafka.auto_create_topics=true",
                 "topics.replicas=1"));
         settings.addAll(more);
         return ConfigLoader.load(

@@ -32,6 +32,7 @@ import io.gq.broker.service.MetadataChanges;
 import io.gq.broker.service.PartitionFetchService;
 import io.gq.broker.service.PartitionProduceService;
 import io.gq.broker.service.PartitionScheduleService;
+import io.gq.broker.service.PartitionStorageService;
 import io.gq.broker.service.ProducerIds;
 import io.gq.broker.service.Router;
 import io.gq.controller.ControllerProposals;
@@ -49,6 +50,7 @@ import io.gq.core.service.ProduceService;
 import io.gq.core.service.ProducerIdService;
 import io.gq.core.service.ScheduleService;
 import io.gq.core.service.Services;
+import io.gq.core.service.StorageService;
 import io.gq.core.service.TopicService;
 import java.time.Duration;
 import java.util.List;
@@ -128,6 +130,7 @@ final class NodeServices {
                 new Services(
                         produce(),
                         fetch(),
+                        storageService(),
                         topics,
                         cluster(),
                         producerIds(),
@@ -210,6 +213,16 @@ final class NodeServices {
                 state.catchUp(),
                 runtime.scheduler(),
                 runtime.threads().reads(),
+                config.cluster().requestTimeout());
+    }
+
+    private StorageService storageService() {
+        return new PartitionStorageService(
+                router,
+                state.hosted(),
+                state.images(),
+                config.dataDir(),
+                storage.guard()::freeBytes,
                 config.cluster().requestTimeout());
     }
 

@@ -22,6 +22,7 @@ import io.gq.core.QueueId;
 import io.gq.core.TopicId;
 import io.gq.core.TopicName;
 import io.gq.core.queue.QueuePolicy;
+import io.gq.core.service.TopicService;
 import io.gq.core.service.TopicSpec;
 import io.gq.proto.v1.AddPartitionsCommand;
 import io.gq.proto.v1.AllocateProducerIds;
@@ -125,7 +126,7 @@ public final class ControllerProposals {
         if (image.topic(topic.name()).isPresent()) {
             throw new BrokerException(ErrorCode.TOPIC_EXISTS, "topic '" + topic.name() + "' already exists");
         }
-        Map<String, String> settings = settings(topic.config());
+        Map<String, String> settings = settings(image, topic.config());
         int partitions = topic.partitions() == 0 ? config.partitionsDefault() : topic.partitions();
         if (partitions < 1 || partitions > config.partitionsPerTopicMax()) {
             throw new BrokerException(
@@ -239,7 +240,7 @@ public final class ControllerProposals {
     public Proposal alterTopic(ClusterImage image, TopicSpec topic, Map<String, String> set, List<String> unset) {
         TopicImage found = find(image, topic);
         for (String key : unset) {
-            if (!found.config().containsKey(key)) {
+            if (!found.config().containsKey(key) && !key.startsWith(TopicService.KAFKA_SETTING_PREFIX)) {
                 TopicSetting.named(key);
             }
         }
@@ -250,7 +251,7 @@ public final class ControllerProposals {
                         .setAlterTopic(AlterTopicCommand.newBuilder()
                                 .setName(found.name())
                                 .setTopicId(Wire.topicId(found.id()))
-                                .putAllSet(settings(set))
+                                .putAllSet(settings(image, set))
                                 .addAllUnset(unset)));
     }
 
@@ -324,8 +325,16 @@ public final class ControllerProposals {
     }
 
     /** The settings a topic is to have, in canonical form; none that the brokers would not keep. */
-    private Map<String, String> settings(Map<String, String> wanted) {
-        Map<String, String> settings = TopicConfig.canonical(wanted);
+    private Map<String, String> settings(ClusterImage image, Map<String, String> wanted) {
+        Map<String, String> own = new HashMap<>(wanted);
+        if (own.keySet().removeIf(name -> name.startsWith(TopicService.KAFKA_SETTING_PREFIX))
+                && image.featureLevel() < Feature.KAFKA_TOPIC_SETTINGS.level()) {
+            throw new BrokerException(
+                    ErrorCode.INVALID_CONFIG,
+                    "Settings that only Kafka has need feature level 3; run gq-admin finalize-upgrade once every broker is upgraded.");
+        }
+        Map<String, String> settings = TopicConfig.canonical(own);
+        wanted.forEach(settings::putIfAbsent);
         String key = TopicSetting.MAX_MESSAGE_SIZE.key();
         String size = settings.get(key);
         if (size != null && Integer.parseInt(size) > config.messageBytesMax()) {
@@ -404,7 +413,7 @@ public final class ControllerProposals {
         return ControllerCommand.newBuilder().setTimestampMs(Math.max(clock.millis(), image.lastTimestampMs()));
     }
 
-    private static Proposal propose(ClusterImage image, ControllerCommand.Builder builder) {
+    static Proposal propose(ClusterImage image, ControllerCommand.Builder builder) {
         ControllerCommand command = builder.build();
         Decision tried = CommandDecider.decide(image, command);
         if (tried.error() != null) {

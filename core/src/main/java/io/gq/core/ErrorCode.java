@@ -93,6 +93,11 @@ public enum ErrorCode {
 
     // 2120: broker settings.
     RESTART_REQUIRED(2120, Kind.FATAL, "change it in the configuration file and restart the broker"),
+    // 2000: deleting records.
+    RECORDS_IN_USE(
+            2000,
+            Kind.FATAL,
+            "acknowledge or purge the queued records and cancel the delayed ones, or delete fewer records"),
 
     // 1900: defects of ours.
     INTERNAL(1900, Kind.UNKNOWN_OUTCOME, "check the broker's log and report the error as a bug");

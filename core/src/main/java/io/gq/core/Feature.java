@@ -23,6 +23,10 @@ public enum Feature {
     GROUP_SUBSCRIPTIONS(3),
     /** Kafka's consumer protocol, share groups, group settings, and deleting offsets of a group that has members. */
     KAFKA_GROUPS(3),
+    /** The trim command that deletes records on request, unless a queue or a delayed delivery needs them. */
+    RECORD_DELETION(3),
+    /** Topic settings that are stored only to be reported to Kafka clients. */
+    KAFKA_TOPIC_SETTINGS(3),
     /** Queue, job and delay tables that are read from the state store, and the commands and queue operations that depend on them. */
     STORED_TABLES(3);
 

@@ -16,17 +16,20 @@ public final class TopicName {
      * @throws BrokerException with {@link ErrorCode#INVALID_TOPIC} where the name breaks the rule
      */
     public static String check(String name) {
-        if (name.isEmpty()
-                || name.length() > LENGTH_MAX
-                || name.equals(".")
-                || name.equals("..")
-                || !LEGAL.matcher(name).matches()) {
+        if (!isLegal(name)) {
             throw new BrokerException(
                     ErrorCode.INVALID_TOPIC,
                     "topic name: '" + abbreviate(name) + "' (expected: 1 to " + LENGTH_MAX
                             + " characters of [a-zA-Z0-9._-], not '.' or '..')");
         }
         return name;
+    }
+
+    public static boolean isLegal(String name) {
+        return name.length() <= LENGTH_MAX
+                && !name.equals(".")
+                && !name.equals("..")
+                && LEGAL.matcher(name).matches();
     }
 
     /** As {@link #check}, but the names of topics that brokers make for themselves pass as well. */

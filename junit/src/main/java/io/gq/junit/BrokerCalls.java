@@ -40,6 +40,10 @@ final class BrokerCalls {
         return (String) call("bootstrap");
     }
 
+    String kafkaBootstrap() {
+        return (String) call("kafkaBootstrap");
+    }
+
     Instant now() {
         return (Instant) call("now");
     }

@@ -45,6 +45,11 @@ public final class GqBroker implements AutoCloseable {
         return broker.bootstrap();
     }
 
+    /** Returns the value of {@code bootstrap.servers} for Kafka clients. Topics are created on first use. */
+    public String kafkaBootstrap() {
+        return broker.kafkaBootstrap();
+    }
+
     Path home() {
         return home;
     }

@@ -138,6 +138,11 @@ final class AppliedState {
     }
 
     private Outcome trim(PartitionCommand.Trim trim, SegmentedLog log) {
+        if (trim.guarded() && trim.startOffset() > holdOffset()) {
+            return Outcome.rejected(
+                    ErrorCode.RECORDS_IN_USE,
+                    "A queue or a delayed delivery still needs the record at offset " + holdOffset() + ".");
+        }
         log.trim(trim.startOffset());
         tables.producers().expire(trim.producersBeforeMs());
         tables.queues().trimmed(log.startOffset());
@@ -145,6 +150,13 @@ final class AppliedState {
         tables.level2Contents().trimmed(log.startOffset());
         tables.ids().trimmed(log.startOffset());
         return Outcome.done(ByteBuffer.allocate(Long.BYTES).putLong(0, log.startOffset()));
+    }
+
+    /** Returns the first offset that a queue has not settled or that stores a delayed record. */
+    private long holdOffset() {
+        return Math.min(
+                tables.queues().firstUnsettled().orElse(Long.MAX_VALUE),
+                tables.delays().firstOffset().orElse(Long.MAX_VALUE));
     }
 
     private Outcome changeDelays(DelayChanges changes, long logStart) {

@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  *   CANCEL (7): timestampMs i64, offset i64, {@link Delays}
  *   From feature level 3:
  *   APPEND_3 (8), APPEND_3_INLINE (9): as APPEND, then {@link Delays}, {@link IdChanges}, a list of {@link DelayChanges}, then the payload of the second
+ *   TRIM_GUARDED (13): as TRIM
  *   IDS   (10): timestampMs i64, {@link IdCommand}
  *   DELAY (12): timestampMs i64, {@link DelayChanges}
  *   QUEUE_3 (11): timestampMs i64, {@link QueueCommand}
@@ -62,7 +63,8 @@ public final class CommandCodec {
         APPEND_3_INLINE(9),
         IDS(10),
         QUEUE_3(11),
-        DELAY(12);
+        DELAY(12),
+        TRIM_GUARDED(13);
 
         private final byte code;
 
@@ -125,7 +127,8 @@ public final class CommandCodec {
     }
 
     private static ByteBuffer encode(PartitionCommand.Trim trim) {
-        ByteBuffer out = ByteBuffer.allocate(TRIM_BYTES).put(VERSION).put(Form.TRIM.code);
+        ByteBuffer out =
+                ByteBuffer.allocate(TRIM_BYTES).put(VERSION).put((trim.guarded() ? Form.TRIM_GUARDED : Form.TRIM).code);
         return out.putLong(trim.timestampMs())
                 .putLong(trim.startOffset())
                 .putLong(trim.producersBeforeMs())
@@ -217,7 +220,7 @@ public final class CommandCodec {
             PartitionCommand decoded = switch (form) {
                 case APPEND -> append(in);
                 case APPEND_INLINE -> inline(append(in), in);
-                case TRIM -> trim(in);
+                case TRIM, TRIM_GUARDED -> trim(in, form == Form.TRIM_GUARDED);
                 case QUEUE -> new PartitionCommand.Queue(in.getLong(), QueueCommands.decode(new Decoder(in)), false);
                 case QUEUE_3 -> new PartitionCommand.Queue(in.getLong(), QueueCommand.decode(new Decoder(in)), true);
                 case CANCEL -> new PartitionCommand.Cancel(in.getLong(), in.getLong(), Delays.decode(in));
@@ -241,8 +244,8 @@ public final class CommandCodec {
         }
     }
 
-    private static PartitionCommand.Trim trim(ByteBuffer in) {
-        PartitionCommand.Trim trim = new PartitionCommand.Trim(in.getLong(), in.getLong(), in.getLong());
+    private static PartitionCommand.Trim trim(ByteBuffer in, boolean guarded) {
+        PartitionCommand.Trim trim = new PartitionCommand.Trim(in.getLong(), in.getLong(), in.getLong(), guarded);
         while (in.hasRemaining() && in.get(in.position()) == 0) {
             in.get();
         }

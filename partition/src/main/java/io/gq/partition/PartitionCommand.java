@@ -182,8 +182,19 @@ public sealed interface PartitionCommand {
      *
      * @param startOffset the first offset that stays; beyond the high watermark it counts as the high watermark
      * @param producersBeforeMs producers whose last batch is older are forgotten
+     * @param guarded whether it is rejected if it would delete a record that a queue or a delayed delivery still needs
      */
-    record Trim(long timestampMs, long startOffset, long producersBeforeMs) implements PartitionCommand {
+    record Trim(long timestampMs, long startOffset, long producersBeforeMs, boolean guarded)
+            implements PartitionCommand {
+
+        public Trim(long timestampMs, long startOffset, long producersBeforeMs) {
+            this(timestampMs, startOffset, producersBeforeMs, false);
+        }
+
+        @Override
+        public boolean level3() {
+            return guarded;
+        }
 
         @Override
         public Kind kind() {

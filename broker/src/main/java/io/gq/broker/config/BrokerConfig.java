@@ -47,6 +47,7 @@ public record BrokerConfig(
         BalanceConfig balance,
         ProducersConfig producers,
         GroupsConfig groups,
+        KafkaSettings kafka,
         TopicDefaults topics,
         HttpConfig http,
         LoggingConfig logging,

@@ -114,6 +114,10 @@ public final class ConfigLoader {
         if (!problems.isEmpty()) {
             throw new InvalidConfigException(List.copyOf(new LinkedHashSet<>(problems)));
         }
+        if (given.containsKey("listeners.kafka.bind") && !given.containsKey("listeners.kafka.api")) {
+            warnings.add(
+                    "the listener named kafka serves gRPC; set listeners.kafka.api to kafka if it is meant for Kafka clients");
+        }
         return new Loaded(config, List.copyOf(settings.asked().values()), warnings);
     }
 

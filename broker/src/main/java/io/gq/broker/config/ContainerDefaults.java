@@ -19,25 +19,24 @@ final class ContainerDefaults {
         }
         given.putIfAbsent("data_dir", new RawValue("/var/lib/gq", ORIGIN));
         for (Listener listener : BrokerConfig.defaults().listeners()) {
-            String prefix = "listeners." + listener.name() + ".";
-            String bind =
-                    fill(given, prefix + "bind", "0.0.0.0:" + listener.bind().port());
-            if (wildcard(bind)) {
-                fill(
-                        given,
-                        prefix + "advertised",
-                        host + ":" + HostPort.parse(bind).port());
-            }
+            fill(
+                    given,
+                    new ListenerKey(listener.name(), "bind").key(),
+                    "0.0.0.0:" + listener.bind().port());
         }
+        Map.copyOf(given)
+                .forEach((key, value) -> ListenerKey.parse(key)
+                        .filter(bind -> bind.field().equals("bind") && wildcard(value.text()))
+                        .ifPresent(bind -> fill(
+                                given,
+                                new ListenerKey(bind.listener(), "advertised").key(),
+                                host + ":" + HostPort.parse(value.text()).port())));
     }
 
-    /** Returns the value in force. An empty value counts as unset. */
-    private static String fill(Map<String, RawValue> given, String key, String value) {
-        return given.merge(
-                        key,
-                        new RawValue(value, ORIGIN),
-                        (set, fallback) -> set.text().isEmpty() ? fallback : set)
-                .text();
+    /** An empty value counts as unset. */
+    private static void fill(Map<String, RawValue> given, String key, String value) {
+        given.merge(
+                key, new RawValue(value, ORIGIN), (set, fallback) -> set.text().isEmpty() ? fallback : set);
     }
 
     private static boolean wildcard(String address) {

@@ -5,7 +5,7 @@ import java.util.regex.Pattern;
 
 /**
  * A place where the node takes connections. {@code raft}, {@code raft_replicated}, {@code controller} and {@code http} serve what their
- * name says; every other name is a gRPC listener.
+ * name says; every other listener serves its {@code api}.
  *
  * @param bind where to listen
  * @param advertised what others are told to connect to; its port is the one bound where that was picked by the system
@@ -18,7 +18,8 @@ public record Listener(
         HostPort advertised,
         Protocol protocol,
         Optional<ListenerTls> tls,
-        boolean insecure) {
+        boolean insecure,
+        Api api) {
 
     public static final String RAFT = "raft";
     public static final String RAFT_REPLICATED = "raft_replicated";
@@ -26,7 +27,16 @@ public record Listener(
     public static final String HTTP = "http";
     public static final String GRPC = "grpc";
 
+    /** The conventional name of the Kafka listener. It has no meaning by itself: released settings may use it for gRPC. */
+    public static final String KAFKA = "kafka";
+
     private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9_]{0,31}");
+
+    /** The protocol that clients use. */
+    public enum Api {
+        GRPC,
+        KAFKA
+    }
 
     /** What is spoken below the application's own protocol. */
     public enum Protocol {
@@ -61,7 +71,11 @@ public record Listener(
     }
 
     public boolean grpc() {
-        return !raft() && !name.equals(HTTP);
+        return api == Api.GRPC && !raft() && !name.equals(HTTP);
+    }
+
+    public boolean kafka() {
+        return api == Api.KAFKA;
     }
 
     /** True where the members of Raft groups talk to each other, and nobody else to them. */

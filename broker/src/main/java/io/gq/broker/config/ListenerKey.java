@@ -10,6 +10,7 @@ import java.util.regex.Pattern;
 record ListenerKey(String listener, String field) {
 
     static final List<String> FIELDS = List.of(
+            "api",
             "bind",
             "advertised",
             "protocol",

@@ -113,6 +113,8 @@ final class Options {
                         s.duration("producers.expiry", "7d"),
                         s.integer("producers.id_block", 1000))),
                 s.section(() -> new GroupsConfig(s.integer("groups.shards", 16))),
+                s.section(() -> new KafkaSettings(
+                        s.flag("kafka.auto_create_topics", false), s.size("kafka.request_bytes_max", "32MB"))),
                 s.section(() -> new TopicDefaults(
                         s.integer("topics.partitions", 1),
                         s.integer("topics.replicas", 3),
@@ -172,7 +174,8 @@ final class Options {
         Optional<ListenerTls> tls = cert.isEmpty() || key.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new ListenerTls(cert.get(), key.get(), ca, clientAuth));
-        return new Listener(name, bind, advertised.orElse(bind), protocol, tls, insecure);
+        Listener.Api api = byDefault.isEmpty() ? s.choice(prefix + "api", Listener.Api.GRPC) : Listener.Api.GRPC;
+        return new Listener(name, bind, advertised.orElse(bind), protocol, tls, insecure, api);
     }
 
     private static Optional<Path> file(Settings s, String key) {

@@ -171,6 +171,11 @@ public final class HostedPartition implements ScrubTarget {
         return retention.trimTo(offset);
     }
 
+    /** Like {@link #trimTo}, but rejected if a queue or a delayed delivery needs one of the records. */
+    public CompletableFuture<Outcome> deleteRecords(long offset) {
+        return retention.deleteRecords(offset);
+    }
+
     /** The replica is closing: nothing more is appended, and long polls look once more. */
     void close() {
         appender.close();

@@ -1,5 +1,7 @@
 package io.gq.broker.security;
 
+import io.gq.core.NodeId;
+import io.gq.core.TopicId;
 import io.gq.core.service.Principal;
 import io.gq.core.service.TopicDescription;
 import io.gq.core.service.TopicService;
@@ -7,6 +9,7 @@ import io.gq.core.service.TopicSpec;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Topics, for callers who may do what they ask to the topic they name. */
@@ -26,9 +29,9 @@ record AuthorizedTopics(Permissions permissions, TopicService service) implement
 
     @Override
     public CompletableFuture<TopicDescription> addPartitions(
-            Principal principal, String topic, int partitions, Duration waitMax) {
+            Principal principal, String topic, int partitions, List<List<NodeId>> placement, Duration waitMax) {
         check(principal, Operation.ALTER_TOPIC, topic);
-        return service.addPartitions(principal, topic, partitions, waitMax);
+        return service.addPartitions(principal, topic, partitions, placement, waitMax);
     }
 
     @Override
@@ -42,6 +45,27 @@ record AuthorizedTopics(Permissions permissions, TopicService service) implement
     public CompletableFuture<Void> delete(Principal principal, String topic, Duration waitMax) {
         check(principal, Operation.DELETE_TOPIC, topic);
         return service.delete(principal, topic, waitMax);
+    }
+
+    @Override
+    public TopicDescription previewAddPartitions(
+            Principal principal, String topic, int partitions, List<List<NodeId>> placement) {
+        check(principal, Operation.ALTER_TOPIC, topic);
+        return service.previewAddPartitions(principal, topic, partitions, placement);
+    }
+
+    @Override
+    public TopicDescription previewAlter(
+            Principal principal, String topic, Map<String, String> set, List<String> unset) {
+        check(principal, Operation.ALTER_TOPIC, topic);
+        return service.previewAlter(principal, topic, set, unset);
+    }
+
+    @Override
+    public Optional<String> nameOf(Principal principal, TopicId id) {
+        Optional<String> name = service.nameOf(principal, id);
+        name.ifPresent(topic -> check(principal, Operation.DESCRIBE, topic));
+        return name;
     }
 
     @Override

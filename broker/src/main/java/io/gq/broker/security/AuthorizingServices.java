@@ -28,6 +28,7 @@ public final class AuthorizingServices {
         return new Services(
                 new AuthorizedProduce(permissions, services.produce()),
                 new AuthorizedFetch(permissions, services.fetch()),
+                new AuthorizedStorage(permissions, services.storage()),
                 new AuthorizedTopics(permissions, services.topics()),
                 new AuthorizedCluster(permissions, services.cluster()),
                 principal -> {

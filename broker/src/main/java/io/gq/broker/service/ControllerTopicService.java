@@ -3,6 +3,7 @@ package io.gq.broker.service;
 import io.gq.broker.metadata.ImageHolder;
 import io.gq.broker.metadata.LeaderTable;
 import io.gq.controller.ControllerProposals;
+import io.gq.controller.ManualPlacement;
 import io.gq.controller.Proposal;
 import io.gq.controller.image.BrokerImage;
 import io.gq.controller.image.ClusterImage;
@@ -23,6 +24,7 @@ import io.gq.core.service.TopicSpec;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -69,22 +71,38 @@ public final class ControllerTopicService implements TopicService {
 
     @Override
     public TopicDescription preview(Principal principal, NewTopic topic) {
-        return descriptions.topic(creation(topic).preview().topic(topic.name()).orElseThrow());
+        return previewOf(creation(topic), topic.name());
     }
 
     private Proposal creation(NewTopic topic) {
         TopicName.check(topic.name());
-        return proposals.createTopic(
-                images.ready(),
+        ClusterImage image = images.ready();
+        Proposal proposal = proposals.createTopic(
+                image,
                 loads.get(),
                 new io.gq.controller.NewTopic(topic.name(), topic.partitions(), topic.replicas(), topic.config()));
+        return ManualPlacement.apply(image, proposal, topic.placement());
+    }
+
+    private Proposal addition(String topic, int partitions, List<List<NodeId>> placement) {
+        TopicSpec spec = TopicSpec.named(TopicName.check(topic));
+        ClusterImage image = images.ready();
+        return ManualPlacement.apply(image, proposals.addPartitions(image, loads.get(), spec, partitions), placement);
+    }
+
+    private Proposal alteration(String topic, Map<String, String> set, List<String> unset) {
+        TopicSpec spec = TopicSpec.named(TopicName.check(topic));
+        return proposals.alterTopic(images.ready(), spec, set, unset);
+    }
+
+    private TopicDescription previewOf(Proposal proposal, String topic) {
+        return descriptions.topic(proposal.preview().topic(topic).orElseThrow());
     }
 
     @Override
     public CompletableFuture<TopicDescription> addPartitions(
-            Principal principal, String topic, int partitions, Duration waitMax) {
-        TopicName.check(topic);
-        Proposal proposal = proposals.addPartitions(images.ready(), loads.get(), TopicSpec.named(topic), partitions);
+            Principal principal, String topic, int partitions, List<List<NodeId>> placement, Duration waitMax) {
+        Proposal proposal = addition(topic, partitions, placement);
         TopicId id = Wire.topicId(proposal.command().getAddPartitions().getTopicId());
         return changes.propose(
                         proposal,
@@ -98,8 +116,7 @@ public final class ControllerTopicService implements TopicService {
     @Override
     public CompletableFuture<TopicDescription> alter(
             Principal principal, String topic, Map<String, String> set, List<String> unset) {
-        TopicName.check(topic);
-        Proposal proposal = proposals.alterTopic(images.ready(), TopicSpec.named(topic), set, unset);
+        Proposal proposal = alteration(topic, set, unset);
         TopicId id = Wire.topicId(proposal.command().getAlterTopic().getTopicId());
         return changes.propose(proposal).thenApply(image -> descriptions.topic(topic(image, id)));
     }
@@ -114,6 +131,23 @@ public final class ControllerTopicService implements TopicService {
                         ErrorCode.UNKNOWN_TOPIC,
                         image -> image.topic(id).isEmpty())
                 .thenCompose(image -> filesGone(id, waitMax));
+    }
+
+    @Override
+    public TopicDescription previewAddPartitions(
+            Principal principal, String topic, int partitions, List<List<NodeId>> placement) {
+        return previewOf(addition(topic, partitions, placement), topic);
+    }
+
+    @Override
+    public TopicDescription previewAlter(
+            Principal principal, String topic, Map<String, String> set, List<String> unset) {
+        return previewOf(alteration(topic, set, unset), topic);
+    }
+
+    @Override
+    public Optional<String> nameOf(Principal principal, TopicId id) {
+        return images.ready().topic(id).map(TopicImage::name);
     }
 
     @Override

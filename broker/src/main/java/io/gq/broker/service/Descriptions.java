@@ -56,6 +56,7 @@ public final class Descriptions {
                 topic.id(),
                 topic.name(),
                 configInForce.apply(topic).values(),
+                topic.config(),
                 topic.partitions().stream().map(p -> partition(topic.name(), p)).toList());
     }
 

@@ -11,9 +11,12 @@ import io.gq.core.service.Principal;
 import io.gq.core.service.ReadLevel;
 import io.gq.core.service.TopicSpec;
 import io.gq.core.time.Scheduler;
+import io.gq.partition.PartitionView;
+import io.gq.partition.log.TimestampOffset;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
@@ -134,6 +137,22 @@ public final class PartitionFetchService implements FetchService {
         }
     }
 
+    /** Bisects on the timestamp, because the log is indexed only for "the first record at or after a time". */
+    private static Optional<TimestampOffset> maxTimestamp(PartitionView log) {
+        Optional<TimestampOffset> best = log.offsetForTimestamp(0);
+        long boundMs = Long.MAX_VALUE;
+        while (best.isPresent() && best.get().timestampMs() < boundMs) {
+            long probeMs = boundMs - (boundMs - best.get().timestampMs()) / 2;
+            Optional<TimestampOffset> later = log.offsetForTimestamp(probeMs);
+            if (later.isPresent()) {
+                best = later;
+            } else {
+                boundMs = probeMs - 1;
+            }
+        }
+        return best;
+    }
+
     private static Listed listed(HostedPartition replica, At at) {
         Leadership leadership = replica.group().leadership();
         if (at instanceof At.Earliest) {
@@ -142,10 +161,10 @@ public final class PartitionFetchService implements FetchService {
         if (at instanceof At.Latest) {
             return new Listed(replica.view().highWatermark(), -1, leadership.term(), null);
         }
-        long timestampMs = ((At.Timestamp) at).timestampMs();
-        return replica.view()
-                .offsetForTimestamp(timestampMs)
-                .map(found -> new Listed(found.offset(), found.timestampMs(), leadership.term(), null))
+        Optional<TimestampOffset> match = at instanceof At.Timestamp time
+                ? replica.view().offsetForTimestamp(time.timestampMs())
+                : maxTimestamp(replica.view());
+        return match.map(found -> new Listed(found.offset(), found.timestampMs(), leadership.term(), null))
                 .orElseGet(() -> new Listed(replica.view().highWatermark(), -1, leadership.term(), null));
     }
 }

@@ -58,6 +58,7 @@ final class FrontDoorFixture implements AutoCloseable {
                         new Services(
                                 services,
                                 services,
+                                null, // gRPC has no storage calls
                                 new FakeTopics(),
                                 services,
                                 services,

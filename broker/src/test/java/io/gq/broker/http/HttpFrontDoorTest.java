@@ -125,6 +125,13 @@ class HttpFrontDoorTest {
 
     private static Listener listener(int port) {
         HostPort address = new HostPort("127.0.0.1", port);
-        return new Listener(Listener.HTTP, address, address, Listener.Protocol.PLAINTEXT, Optional.empty(), false);
+        return new Listener(
+                Listener.HTTP,
+                address,
+                address,
+                Listener.Protocol.PLAINTEXT,
+                Optional.empty(),
+                false,
+                Listener.Api.GRPC);
     }
 }

@@ -2,6 +2,7 @@ package io.gq.broker.security;
 
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.NodeId;
 import io.gq.core.TopicId;
 import io.gq.core.service.Principal;
 import io.gq.core.service.TopicDescription;
@@ -11,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -27,7 +29,7 @@ public final class FakeTopics implements TopicService {
     /** A topic without partitions; its id follows from its name. */
     public static TopicDescription topic(String name) {
         TopicId id = new TopicId(UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)));
-        return new TopicDescription(id, name, Map.of(), List.of());
+        return new TopicDescription(id, name, Map.of(), Map.of(), List.of());
     }
 
     @Override
@@ -43,7 +45,7 @@ public final class FakeTopics implements TopicService {
 
     @Override
     public CompletableFuture<TopicDescription> addPartitions(
-            Principal principal, String topic, int partitions, Duration waitMax) {
+            Principal principal, String topic, int partitions, List<List<NodeId>> placement, Duration waitMax) {
         return CompletableFuture.completedFuture(existing(topic));
     }
 
@@ -57,6 +59,23 @@ public final class FakeTopics implements TopicService {
     public CompletableFuture<Void> delete(Principal principal, String topic, Duration waitMax) {
         names.remove(existing(topic).name());
         return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public TopicDescription previewAddPartitions(
+            Principal principal, String topic, int partitions, List<List<NodeId>> placement) {
+        return existing(topic);
+    }
+
+    @Override
+    public TopicDescription previewAlter(
+            Principal principal, String topic, Map<String, String> set, List<String> unset) {
+        return existing(topic);
+    }
+
+    @Override
+    public Optional<String> nameOf(Principal principal, TopicId id) {
+        return names.stream().filter(name -> topic(name).id().equals(id)).findFirst();
     }
 
     @Override

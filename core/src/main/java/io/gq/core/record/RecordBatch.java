@@ -142,6 +142,11 @@ public final class RecordBatch {
         return Compression.of(attributes());
     }
 
+    /** Unlike {@link #compression}, this does not throw for an unknown codec. */
+    public boolean compressed() {
+        return (attributes() & Compression.ATTRIBUTE_MASK) != 0;
+    }
+
     public boolean hasProducerId() {
         return producerId() > NO_PRODUCER_ID;
     }
@@ -252,6 +257,20 @@ public final class RecordBatch {
         buffer.putLong(start + MAX_TIMESTAMP_AT, timestampMs);
         writeCrc();
         return this;
+    }
+
+    /**
+     * Sets the header fields that summarize the records, in place, and updates the CRC if they changed.
+     *
+     * @param brokerHeaders whether any record has {@link BrokerHeaders}
+     */
+    public void summarize(long maxTimestampMs, boolean brokerHeaders) {
+        if (maxTimestampMs != maxTimestamp() || brokerHeaders != asks()) {
+            buffer.putShort(start + ATTRIBUTES_AT, (short)
+                    (brokerHeaders ? attributes() | ASKS_BIT : attributes() & ~ASKS_BIT));
+            buffer.putLong(start + MAX_TIMESTAMP_AT, maxTimestampMs);
+            writeCrc();
+        }
     }
 
     void writeCrc() {

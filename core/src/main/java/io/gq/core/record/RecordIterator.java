@@ -16,6 +16,9 @@ final class RecordIterator implements Iterator<Record> {
 
     private static final int HEADER_BYTES_MIN = 2;
 
+    /** More than fit into an uncompressed batch. A few compressed kilobytes could otherwise decode to gigabytes of header objects. */
+    private static final int HEADERS_MAX = 1 << 20;
+
     private final RecordBatch batch;
     private final ByteBuffer in;
     private final int count;
@@ -85,8 +88,9 @@ final class RecordIterator implements Iterator<Record> {
         if (headers == 0) {
             return List.of();
         }
-        if (headers < 0 || headers * HEADER_BYTES_MIN > in.remaining()) {
-            throw corrupt("header count: " + headers + " (expected: 0 to " + in.remaining() / HEADER_BYTES_MIN + ")");
+        int headersMax = Math.min(HEADERS_MAX, in.remaining() / HEADER_BYTES_MIN);
+        if (headers < 0 || headers > headersMax) {
+            throw corrupt("header count: " + headers + " (expected: 0 to " + headersMax + ")");
         }
         List<RecordHeader> list = new ArrayList<>((int) headers);
         for (int i = 0; i < headers; i++) {

@@ -47,6 +47,9 @@ public interface FetchService {
         record Latest() implements At {}
 
         record Timestamp(long timestampMs) implements At {}
+
+        /** The first record with the largest timestamp. */
+        record MaxTimestamp() implements At {}
     }
 
     record OffsetQuery(TopicSpec topic, int partition, At at) {}

@@ -4,6 +4,7 @@ package io.gq.core.service;
 public record Services(
         ProduceService produce,
         FetchService fetch,
+        StorageService storage,
         TopicService topics,
         ClusterService cluster,
         ProducerIdService producerIds,

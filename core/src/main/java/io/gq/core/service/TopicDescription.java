@@ -14,12 +14,19 @@ import org.jspecify.annotations.Nullable;
  * A topic and where its partitions are, as the node that answers knows it.
  *
  * @param config every setting in force, in documented order
+ * @param overrides the settings that were set on this topic
  * @param partitions numbered from 0 without gaps
  */
-public record TopicDescription(TopicId id, String name, Map<String, String> config, List<Partition> partitions) {
+public record TopicDescription(
+        TopicId id,
+        String name,
+        Map<String, String> config,
+        Map<String, String> overrides,
+        List<Partition> partitions) {
 
     public TopicDescription {
         config = Collections.unmodifiableMap(new LinkedHashMap<>(config));
+        overrides = Map.copyOf(overrides);
         partitions = List.copyOf(partitions);
     }
 

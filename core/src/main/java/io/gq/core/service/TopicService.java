@@ -1,9 +1,12 @@
 package io.gq.core.service;
 
 import io.gq.core.BrokerException;
+import io.gq.core.NodeId;
+import io.gq.core.TopicId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -14,6 +17,9 @@ import java.util.concurrent.CompletableFuture;
  * change: if the first one had worked, it is then refused with the error each method names, and nothing happens twice.
  */
 public interface TopicService {
+
+    /** Settings with this prefix have no effect. They are stored unchecked and appear only in {@link TopicDescription#overrides}. */
+    String KAFKA_SETTING_PREFIX = "kafka.";
 
     /**
      * Completes when the topic is recorded and, if {@code waitMax} is not zero, every partition takes writes.
@@ -31,8 +37,18 @@ public interface TopicService {
      * @param partitions the new total, above the present one
      * @return exceptionally UNKNOWN_TOPIC, or INVALID_PARTITIONS if the topic has as many already
      */
+    default CompletableFuture<TopicDescription> addPartitions(
+            Principal principal, String topic, int partitions, Duration waitMax) {
+        return addPartitions(principal, topic, partitions, List.of(), waitMax);
+    }
+
+    /** @param placement the replicas of each new partition, the preferred leader first; empty to let the cluster choose */
     CompletableFuture<TopicDescription> addPartitions(
-            Principal principal, String topic, int partitions, Duration waitMax);
+            Principal principal, String topic, int partitions, List<List<NodeId>> placement, Duration waitMax);
+
+    /** Returns the topic as {@link #addPartitions} would leave it. Changes nothing. */
+    TopicDescription previewAddPartitions(
+            Principal principal, String topic, int partitions, List<List<NodeId>> placement);
 
     /**
      * Changes settings. May be repeated without harm.
@@ -42,6 +58,9 @@ public interface TopicService {
      */
     CompletableFuture<TopicDescription> alter(
             Principal principal, String topic, Map<String, String> set, List<String> unset);
+
+    /** Returns the topic as {@link #alter} would leave it. Changes nothing. */
+    TopicDescription previewAlter(Principal principal, String topic, Map<String, String> set, List<String> unset);
 
     /**
      * Completes when the topic is gone and, if {@code waitMax} is not zero, its files are gone from all live nodes or the time has passed.
@@ -56,16 +75,26 @@ public interface TopicService {
     /** @throws BrokerException UNKNOWN_TOPIC, UNKNOWN_TOPIC_ID */
     TopicDescription describe(Principal principal, TopicSpec topic);
 
+    /** Returns the name of the topic with this id, in constant time. */
+    Optional<String> nameOf(Principal principal, TopicId id);
+
     /**
      * A topic somebody asks for.
      *
      * @param partitions 0: the cluster's default
      * @param replicas 0: the cluster's default
      * @param config settings that differ from the defaults
+     * @param placement the replicas of each partition, the preferred leader first; empty to let the cluster choose
      */
-    record NewTopic(String name, int partitions, int replicas, Map<String, String> config) {
+    record NewTopic(
+            String name, int partitions, int replicas, Map<String, String> config, List<List<NodeId>> placement) {
         public NewTopic {
             config = Map.copyOf(config);
+            placement = List.copyOf(placement);
+        }
+
+        public NewTopic(String name, int partitions, int replicas, Map<String, String> config) {
+            this(name, partitions, replicas, config, List.of());
         }
     }
 }

@@ -75,7 +75,7 @@ public final class RetentionProposer {
         if (!inFlight.compareAndSet(false, true)) {
             return Optional.empty();
         }
-        return Optional.of(trim(start.orElse(machine.logStartOffset()), producersBeforeMs)
+        return Optional.of(trim(start.orElse(machine.logStartOffset()), producersBeforeMs, false)
                 .whenComplete((outcome, failure) -> inFlight.set(false)));
     }
 
@@ -117,15 +117,20 @@ public final class RetentionProposer {
 
     /** Proposes that records below the offset go, whatever their age. */
     public CompletableFuture<Outcome> trimTo(long startOffset) {
-        return trim(startOffset, Long.MIN_VALUE);
+        return trim(startOffset, Long.MIN_VALUE, false);
     }
 
-    private CompletableFuture<Outcome> trim(long startOffset, long producersBeforeMs) {
+    /** Like {@link #trimTo}, but rejected if a queue or a delayed delivery needs one of the records. Needs feature level 3. */
+    public CompletableFuture<Outcome> deleteRecords(long startOffset) {
+        return trim(startOffset, Long.MIN_VALUE, true);
+    }
+
+    private CompletableFuture<Outcome> trim(long startOffset, long producersBeforeMs, boolean guarded) {
         long timestampMs = Math.max(machine.lastTimestampMs(), clock.millis());
         boolean segmentsGo = machine.segments().stream().anyMatch(s -> s.endOffset() <= startOffset);
         return group.propose(
                 CommandCodec.encodePadded(
-                        new PartitionCommand.Trim(timestampMs, startOffset, producersBeforeMs),
+                        new PartitionCommand.Trim(timestampMs, startOffset, producersBeforeMs, guarded),
                         segmentsGo ? commandBytes : 0),
                 null);
     }

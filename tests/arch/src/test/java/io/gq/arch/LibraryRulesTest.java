@@ -26,17 +26,21 @@ class LibraryRulesTest {
     }
 
     @Test
+    void shouldUseKafkaOnlyInItsListenerAndTheComparison() {
+        onlyIn("org.apache.kafka..", "io.gq.kafka..", "io.gq.bench.compare..");
+    }
+
+    @Test
     void shouldKnowOtherBrokersOnlyInTheComparisonWithThem() {
-        onlyIn("org.apache.kafka..", "io.gq.bench.compare..");
         onlyIn("io.nats..", "io.gq.bench.compare..");
         onlyIn("com.rabbitmq..", "io.gq.bench.compare..");
     }
 
     @Test
-    void shouldKnowNettyOnlyBetweenRaftServers() {
+    void shouldKnowNettyOnlyInNetworkModules() {
         noClasses()
                 .that()
-                .resideOutsideOfPackage("io.gq.raft..")
+                .resideOutsideOfPackages("io.gq.raft..", "io.gq.kafka..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.netty..")

@@ -22,10 +22,13 @@ class ModuleArrowsTest {
             Map.entry("core", List.of()),
             Map.entry("store", List.of("core")),
             Map.entry("partition", List.of("core")),
+            Map.entry("kafka", List.of("core")),
             Map.entry("raft", List.of("core")),
             Map.entry("controller", List.of("core", "proto")),
             Map.entry("coordinator", List.of("core", "proto")),
-            Map.entry("broker", List.of("core", "proto", "store", "partition", "raft", "controller", "coordinator")),
+            Map.entry(
+                    "broker",
+                    List.of("core", "proto", "store", "partition", "raft", "controller", "coordinator", "kafka")),
             Map.entry("client", List.of("core", "proto")),
             Map.entry("cli", List.of("core", "client")),
             Map.entry("bench", List.of("core", "client", "cli")));

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -68,6 +69,16 @@ public final class BrokerProcess implements AutoCloseable {
 
     public String address() {
         return host + ":" + ports.grpc();
+    }
+
+    /** Adds a Kafka listener, from the next start on. */
+    public void listenForKafka(int port) {
+        set("listeners.kafka.api", "kafka");
+        set("listeners.kafka.bind", host + ":" + port);
+    }
+
+    public String kafkaAddress() {
+        return Objects.requireNonNull(settings.get("listeners.kafka.bind"), "the broker has no Kafka listener");
     }
 
     public Path dataDir() {

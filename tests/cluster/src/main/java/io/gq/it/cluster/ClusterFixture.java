@@ -2,6 +2,7 @@ package io.gq.it.cluster;
 
 import static org.awaitility.Awaitility.await;
 
+import io.gq.testing.Ports;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -54,6 +55,7 @@ public final class ClusterFixture implements AutoCloseable {
         private IntFunction<String> host = node -> "127.0.0.1";
         private IntFunction<BrokerPorts> ports = node -> BrokerPorts.free();
         private @Nullable Path dir;
+        private boolean kafka;
 
         private Builder(String name) {
             this.name = name;
@@ -96,6 +98,12 @@ public final class ClusterFixture implements AutoCloseable {
             return this;
         }
 
+        /** Gives each broker a Kafka listener on a free port. */
+        public Builder kafka() {
+            kafka = true;
+            return this;
+        }
+
         public Builder set(String key, String value) {
             settings.put(key, value);
             return this;
@@ -122,6 +130,9 @@ public final class ClusterFixture implements AutoCloseable {
             for (int node = 1; node <= nodes; node++) {
                 brokers.add(new BrokerProcess(
                         node, host.apply(node), dir.resolve("node-" + node), ports.get(node - 1), settings));
+            }
+            if (kafka) {
+                brokers.forEach(broker -> broker.listenForKafka(Ports.free()));
             }
             return new ClusterFixture(name, dir, brokers);
         }
@@ -160,6 +171,11 @@ public final class ClusterFixture implements AutoCloseable {
     /** Addresses of all brokers, as {@code host:port,host:port}. */
     public String bootstrap() {
         return brokers.stream().map(BrokerProcess::address).collect(Collectors.joining(","));
+    }
+
+    /** The value of {@code bootstrap.servers} for a cluster with Kafka listeners. */
+    public String kafkaBootstrap() {
+        return brokers.stream().map(BrokerProcess::kafkaAddress).collect(Collectors.joining(","));
     }
 
     /** Starts what does not run and waits until all are ready. */

@@ -20,7 +20,7 @@ public @interface SharedCluster {
     /** Its name: {@link #CALM} or {@link #FAULTY}. */
     String value();
 
-    /** Nobody hurts it. */
+    /** No test injects faults into it. Its brokers have Kafka listeners. */
     String CALM = "calm";
 
     /** Its brokers are killed, wiped and damaged. */

@@ -56,7 +56,8 @@ final class SharedClusterExtension implements BeforeEachCallback, ParameterResol
             ClusterFixture present = cluster;
             if (present == null || !present.name().equals(name)) {
                 close();
-                present = ClusterFixture.named(name).start();
+                ClusterFixture.Builder builder = ClusterFixture.named(name);
+                present = (name.equals(SharedCluster.CALM) ? builder.kafka() : builder).start();
                 cluster = present;
             }
             return present;

@@ -1,0 +1,93 @@
+package io.gq.broker;
+
+import io.gq.broker.config.BrokerConfig;
+import io.gq.broker.config.Listener;
+import io.gq.broker.config.ListenerTls;
+import io.gq.broker.config.ServerConfig;
+import io.gq.broker.metrics.KafkaMeters;
+import io.gq.broker.security.Authenticator;
+import io.gq.broker.security.Authorizer;
+import io.gq.broker.security.Operation;
+import io.gq.broker.security.Resource;
+import io.gq.core.service.Address;
+import io.gq.core.service.FetchService;
+import io.gq.core.service.FrontDoor;
+import io.gq.core.service.Principal;
+import io.gq.core.service.Services;
+import io.gq.kafka.KafkaFrontDoor;
+import io.gq.kafka.api.KafkaConfig;
+import io.gq.kafka.api.KafkaEnvironment;
+import io.gq.kafka.net.ConnectionLimits;
+import io.gq.kafka.net.KafkaListener;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Builds the Kafka front door from a broker's settings. */
+final class NodeKafka {
+    private static final int IO_THREADS_MAX = 8;
+
+    private NodeKafka() {}
+
+    /** Returns empty if no listener serves Kafka clients. */
+    static Optional<FrontDoor> frontDoor(BrokerRuntime runtime, Authorizer authorizer, Services services) {
+        List<KafkaListener> listeners = runtime.config().listeners().stream()
+                .filter(Listener::kafka)
+                .map(listener -> listener(runtime.config(), authorizer, listener))
+                .toList();
+        if (listeners.isEmpty()) {
+            return Optional.empty();
+        }
+        KafkaEnvironment env = new KafkaEnvironment(
+                runtime.nanoClock(),
+                runtime.random(),
+                runtime.scheduler(),
+                runtime.threads().serving(),
+                services,
+                () -> handlerConfig(runtime.config()),
+                new KafkaMeters(runtime.metrics()));
+        int threads = Math.max(1, Math.min(IO_THREADS_MAX, Runtime.getRuntime().availableProcessors() / 2));
+        return Optional.of(new KafkaFrontDoor(env, RuntimeThreads.named("gq-kafka"), threads, listeners));
+    }
+
+    private static KafkaConfig handlerConfig(BrokerConfig config) {
+        return new KafkaConfig(
+                config.kafka().autoCreateTopics(),
+                config.produce().timeoutMax(),
+                config.produce().connectionBytesMax().bytes(),
+                config.fetch().waitMax(),
+                Math.min(config.fetch().responseBytesMax().toIntExact(), FetchService.ANSWER_BYTES_MAX),
+                config.fetch().partitionBytesMax().toIntExact(),
+                config.topics().partitions(),
+                config.topics().replicas(),
+                config.topics().retention());
+    }
+
+    private static KafkaListener listener(BrokerConfig config, Authorizer authorizer, Listener listener) {
+        Authenticator authenticator = new Authenticator(Set.copyOf(config.peerIdentities()));
+        ServerConfig server = config.server();
+        return new KafkaListener(
+                listener.name(),
+                new Address(listener.bind().host(), listener.bind().port()),
+                new Address(listener.advertised().host(), listener.advertised().port()),
+                listener.tls().map(NodeKafka::tls),
+                new ConnectionLimits(
+                        server.connectionsMax(),
+                        config.kafka().requestBytesMax().toIntExact(),
+                        server.connectionIdleTimeout(),
+                        server.handshakeTimeout()),
+                certificate -> {
+                    Principal principal = authenticator.principal(certificate);
+                    authorizer.check(principal, Operation.CONNECT, Resource.CLUSTER);
+                    return principal;
+                });
+    }
+
+    private static KafkaListener.Tls tls(ListenerTls tls) {
+        return new KafkaListener.Tls(
+                tls.certFile(),
+                tls.keyFile(),
+                tls.caFile(),
+                KafkaListener.ClientAuth.valueOf(tls.clientAuth().name()));
+    }
+}

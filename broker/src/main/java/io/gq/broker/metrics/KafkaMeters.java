@@ -1,0 +1,87 @@
+package io.gq.broker.metrics;
+
+import io.gq.broker.grpc.FrontDoorMetrics;
+import io.gq.core.ErrorCode;
+import io.gq.kafka.api.KafkaMetrics;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongConsumer;
+
+/** The Kafka listener's meters. Produced and fetched bytes, latencies and rejections are added to those of gRPC. */
+public final class KafkaMeters implements KafkaMetrics {
+    private final BrokerMetrics metrics;
+    private final FrontDoorMetrics shared;
+    private final AtomicInteger connections = new AtomicInteger();
+    private final LongConsumer invalidRequests;
+    private final Map<String, LongConsumer> requests = new ConcurrentHashMap<>();
+
+    public KafkaMeters(BrokerMetrics metrics) {
+        this.metrics = metrics;
+        shared = metrics.frontDoor();
+        metrics.gauge("gq_kafka_connections", "Open connections of Kafka clients", Map.of(), connections::get);
+        invalidRequests = metrics.counter(
+                "gq_kafka_invalid_requests",
+                "Kafka connections closed because of a malformed, oversized or unsupported request",
+                Map.of());
+        List.of("Produce", "Fetch").forEach(api -> requests.put(api, requestTimer(api)));
+    }
+
+    private LongConsumer requestTimer(String api) {
+        return metrics.timer(
+                "gq_kafka_request",
+                "Latency of Kafka requests by API, including long polls and rebalances",
+                Map.of("api", api));
+    }
+
+    @Override
+    public void connectionOpened() {
+        connections.incrementAndGet();
+    }
+
+    @Override
+    public void connectionClosed() {
+        connections.decrementAndGet();
+    }
+
+    @Override
+    public void connectionRefused() {
+        shared.connectionRefused();
+    }
+
+    @Override
+    public void invalidRequest() {
+        invalidRequests.accept(1);
+    }
+
+    @Override
+    public void requestDone(String api, long nanos) {
+        requests.computeIfAbsent(api, this::requestTimer).accept(nanos);
+    }
+
+    @Override
+    public void produceReceived(int bytes) {
+        shared.produceReceived(bytes);
+    }
+
+    @Override
+    public void produceDone(long nanos) {
+        shared.produceDone(nanos);
+    }
+
+    @Override
+    public void producePaused() {
+        shared.producePaused();
+    }
+
+    @Override
+    public void fetchDone(long bytes, long nanos) {
+        shared.fetchDone(bytes, nanos);
+    }
+
+    @Override
+    public void refused(ErrorCode code) {
+        shared.refused(code);
+    }
+}

@@ -1,0 +1,23 @@
+package io.gq.broker.security;
+
+import io.gq.core.service.Principal;
+import io.gq.core.service.StorageService;
+import io.gq.core.service.TopicSpec;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+
+/** Deleting a topic's records needs the permission to delete the topic. */
+record AuthorizedStorage(Permissions permissions, StorageService service) implements StorageService {
+    @Override
+    public CompletableFuture<Long> deleteRecords(
+            Principal principal, TopicSpec topic, int partition, OptionalLong beforeOffset) {
+        permissions.check(principal, Operation.DELETE_TOPIC, topic);
+        return service.deleteRecords(principal, topic, partition, beforeOffset);
+    }
+
+    @Override
+    public Usage usage(Principal principal) {
+        permissions.authorizer().check(principal, Operation.DESCRIBE, Resource.CLUSTER);
+        return service.usage(principal);
+    }
+}

@@ -1,0 +1,94 @@
+package io.gq.broker.service;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.gq.broker.host.HostedPartition;
+import io.gq.broker.host.HostedPartitions;
+import io.gq.controller.image.QueueImage;
+import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
+import io.gq.core.Feature;
+import io.gq.core.Features;
+import io.gq.core.TopicName;
+import io.gq.core.TopicPartition;
+import io.gq.core.service.Principal;
+import io.gq.core.service.StorageService;
+import io.gq.core.service.TopicSpec;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+
+/** The storage of the replicas hosted here. */
+public final class PartitionStorageService implements StorageService {
+    private final Router router;
+    private final HostedPartitions hosted;
+    private final Features features;
+    private final Path directory;
+    private final LongSupplier freeBytes;
+    private final Duration barrierTimeout;
+
+    public PartitionStorageService(
+            Router router,
+            HostedPartitions hosted,
+            Features features,
+            Path directory,
+            LongSupplier freeBytes,
+            Duration barrierTimeout) {
+        this.router = router;
+        this.hosted = hosted;
+        this.features = features;
+        this.directory = directory.toAbsolutePath();
+        this.freeBytes = freeBytes;
+        this.barrierTimeout = barrierTimeout;
+    }
+
+    @Override
+    public CompletableFuture<Long> deleteRecords(
+            Principal principal, TopicSpec topic, int partition, OptionalLong beforeOffset) {
+        HostedPartition replica = router.leader(topic, partition);
+        TopicName.check(replica.name().topic());
+        if (!features.has(Feature.RECORD_DELETION)) {
+            throw new BrokerException(
+                    ErrorCode.UNSUPPORTED_VERSION,
+                    "Deleting records needs feature level 3; run gq-admin finalize-upgrade once every broker is upgraded.");
+        }
+        for (QueueImage queue : router.topic(topic).queues()) {
+            // The partition can protect a queue's records only once its own log has the queue.
+            if (!replica.queues().contains(queue.id())) {
+                throw new BrokerException(
+                        ErrorCode.NOT_READY, "Queue '" + queue.name() + "' is still being created; try again.");
+            }
+        }
+        return replica.group().readBarrier(barrierTimeout).thenCompose(done -> delete(replica, beforeOffset));
+    }
+
+    private static CompletableFuture<Long> delete(HostedPartition replica, OptionalLong beforeOffset) {
+        long highWatermark = replica.view().highWatermark();
+        long offset = beforeOffset.orElse(highWatermark);
+        if (offset < 0 || offset > highWatermark) {
+            throw new BrokerException(
+                    ErrorCode.OFFSET_OUT_OF_RANGE,
+                    "offset: " + offset + " of " + replica.name() + " (expected: 0 to " + highWatermark + ")");
+        }
+        if (offset <= replica.view().logStartOffset()) {
+            return completedFuture(replica.view().logStartOffset());
+        }
+        return replica.deleteRecords(offset).thenApply(outcome -> {
+            if (outcome.error() != null) {
+                throw new BrokerException(outcome.error(), outcome.message());
+            }
+            return replica.view().logStartOffset();
+        });
+    }
+
+    @Override
+    public Usage usage(Principal principal) {
+        Map<TopicPartition, Long> replicas = hosted.all().stream()
+                .collect(Collectors.toUnmodifiableMap(HostedPartition::name, HostedPartition::bytes, Long::sum));
+        return new Usage(directory.toString(), directory.toFile().getTotalSpace(), freeBytes.getAsLong(), replicas);
+    }
+}

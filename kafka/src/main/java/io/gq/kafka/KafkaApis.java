@@ -1,0 +1,30 @@
+package io.gq.kafka;
+
+import io.gq.kafka.admin.ConfigApis;
+import io.gq.kafka.admin.StorageApis;
+import io.gq.kafka.admin.TopicApis;
+import io.gq.kafka.api.ApiRegistry;
+import io.gq.kafka.api.KafkaEnvironment;
+import io.gq.kafka.fetch.FetchApi;
+import io.gq.kafka.fetch.OffsetLookupApis;
+import io.gq.kafka.metadata.ClusterApis;
+import io.gq.kafka.metadata.MetadataApis;
+import io.gq.kafka.produce.ProduceApis;
+
+/** Lists every API that the listener serves. */
+final class KafkaApis {
+    private KafkaApis() {}
+
+    static ApiRegistry create(KafkaEnvironment env) {
+        ApiRegistry apis = new ApiRegistry();
+        ClusterApis.register(apis, env);
+        MetadataApis.register(apis, env);
+        ProduceApis.register(apis, env);
+        FetchApi.register(apis, env);
+        OffsetLookupApis.register(apis, env);
+        TopicApis.register(apis, env);
+        ConfigApis.register(apis, env);
+        StorageApis.register(apis, env);
+        return apis;
+    }
+}

@@ -1,0 +1,187 @@
+package io.gq.kafka;
+
+import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
+import io.gq.core.service.Address;
+import io.gq.core.service.ByteBudget;
+import io.gq.core.service.FrontDoor;
+import io.gq.kafka.api.ApiRegistry;
+import io.gq.kafka.api.KafkaEnvironment;
+import io.gq.kafka.net.ConnectionEnvironment;
+import io.gq.kafka.net.ConnectionLimits;
+import io.gq.kafka.net.KafkaConnection;
+import io.gq.kafka.net.KafkaListener;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.timeout.IdleStateHandler;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The Kafka listeners of a broker, which share their threads and handlers. */
+@SuppressWarnings("FutureReturnValueIgnored") // stop waits for the channels and event loops as a whole
+public final class KafkaFrontDoor implements FrontDoor {
+    private static final Logger log = LoggerFactory.getLogger(KafkaFrontDoor.class);
+
+    /** Separate from the produce budget, so that clients that stall in mid-request cannot block small requests or other listeners. */
+    private static final long LARGE_FRAME_BYTES_MAX = 64 << 20;
+
+    private static final int READ_BYTES_MIN = 512;
+    private static final int READ_BYTES_MAX = 256 << 10;
+
+    private final KafkaEnvironment env;
+    private final List<KafkaListener> listeners;
+    private final EventLoopGroup loops;
+    private final ChannelGroup servers;
+    private final ChannelGroup connections;
+    private final ConnectionEnvironment shared;
+    private final Map<String, Address> advertised = new ConcurrentHashMap<>();
+
+    public KafkaFrontDoor(KafkaEnvironment env, ThreadFactory threads, int threadCount, List<KafkaListener> listeners) {
+        this.env = env;
+        this.listeners = List.copyOf(listeners);
+        shared = new ConnectionEnvironment(
+                env.nanoTime(),
+                env.workers(),
+                env.services().budgets(),
+                new ByteBudget(LARGE_FRAME_BYTES_MAX),
+                () -> env.config().produceConnectionBytesMax(),
+                env.metrics());
+        loops = new MultiThreadIoEventLoopGroup(
+                threadCount, threads, Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+        servers = new DefaultChannelGroup(loops.next());
+        connections = new DefaultChannelGroup(loops.next());
+    }
+
+    @Override
+    public void start() {
+        // Loading Kafka's several hundred message classes would otherwise delay the broker's start.
+        CompletableFuture<ApiRegistry> apis = CompletableFuture.supplyAsync(() -> KafkaApis.create(env), env.workers());
+        try {
+            listeners.forEach(listener -> bind(listener, apis));
+        } catch (BrokerException e) {
+            loops.shutdownGracefully(0, 0, TimeUnit.SECONDS).awaitUninterruptibly();
+            throw e;
+        }
+    }
+
+    private void bind(KafkaListener listener, CompletableFuture<ApiRegistry> apis) {
+        ChannelFuture bound = new ServerBootstrap()
+                .group(loops)
+                .channel(Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class)
+                .option(ChannelOption.SO_REUSEADDR, true)
+                .childOption(ChannelOption.TCP_NODELAY, true)
+                .childOption(ChannelOption.SO_KEEPALIVE, true)
+                .childOption(
+                        ChannelOption.RECVBUF_ALLOCATOR,
+                        new AdaptiveRecvByteBufAllocator(READ_BYTES_MIN, READ_BYTES_MIN, READ_BYTES_MAX))
+                .childHandler(new Acceptor(listener, apis))
+                .bind(listener.bind().host(), listener.bind().port())
+                .awaitUninterruptibly();
+        if (!bound.isSuccess()) {
+            throw new BrokerException(
+                    bound.cause().toString().contains("in use") ? ErrorCode.ADDRESS_IN_USE : ErrorCode.INVALID_CONFIG,
+                    "cannot listen on " + listener.bind() + " (listeners." + listener.name() + ".bind): "
+                            + bound.cause(),
+                    bound.cause());
+        }
+        servers.add(bound.channel());
+        int port = ((InetSocketAddress) bound.channel().localAddress()).getPort();
+        Address address = listener.advertised();
+        advertised.put(listener.name(), address.port() == 0 ? new Address(address.host(), port) : address);
+        log.info(
+                "listening listener={} address={} protocol={} api=kafka",
+                listener.name(),
+                new Address(listener.bind().host(), port),
+                listener.tls().isPresent() ? "TLS" : "PLAINTEXT");
+    }
+
+    /** Kafka's protocol has no health check; a broker that is not ready responds with retriable errors. */
+    @Override
+    public void serving(boolean serving) {}
+
+    @Override
+    public void drain() {
+        servers.close().awaitUninterruptibly();
+        connections.forEach(connection -> connection.pipeline().fireUserEventTriggered(KafkaConnection.DRAIN));
+    }
+
+    @Override
+    public void stop(Duration timeout) throws InterruptedException {
+        drain();
+        connections.newCloseFuture().await(Math.max(0, timeout.toMillis()));
+        int cutOff = connections.size();
+        loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).await();
+        log.info("stopped listening listeners={} connectionsCutOff={}", advertised.keySet(), cutOff);
+    }
+
+    @Override
+    public Map<String, Address> advertised() {
+        return Map.copyOf(advertised);
+    }
+
+    /** Sets up the connections of one listener, up to its limit. */
+    private final class Acceptor extends ChannelInitializer<Channel> {
+        private final KafkaListener listener;
+        private final CompletableFuture<ApiRegistry> apis;
+        private final Optional<SslContext> tls;
+        private final AtomicInteger open = new AtomicInteger();
+
+        Acceptor(KafkaListener listener, CompletableFuture<ApiRegistry> apis) {
+            this.listener = listener;
+            this.apis = apis;
+            this.tls = listener.loadTls();
+        }
+
+        @Override
+        protected void initChannel(Channel channel) {
+            ConnectionLimits limits = listener.limits();
+            if (open.incrementAndGet() > limits.connectionsMax()) {
+                open.decrementAndGet();
+                env.metrics().connectionRefused();
+                channel.close();
+                return;
+            }
+            connections.add(channel);
+            env.metrics().connectionOpened();
+            channel.closeFuture().addListener(closed -> {
+                open.decrementAndGet();
+                env.metrics().connectionClosed();
+            });
+            KafkaConnection connection = new KafkaConnection(shared, apis.join(), listener, channel);
+            tls.ifPresent(context -> {
+                SslHandler handler = context.newHandler(channel.alloc());
+                handler.setHandshakeTimeoutMillis(limits.handshakeTimeout().toMillis());
+                channel.pipeline().addLast(handler);
+            });
+            channel.pipeline()
+                    .addLast(
+                            new IdleStateHandler(0, 0, limits.idleTimeout().toMillis(), TimeUnit.MILLISECONDS),
+                            connection);
+        }
+    }
+}

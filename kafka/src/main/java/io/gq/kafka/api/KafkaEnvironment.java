@@ -1,0 +1,34 @@
+package io.gq.kafka.api;
+
+import io.gq.core.service.Services;
+import io.gq.core.time.Scheduler;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+
+/**
+ * What the broker provides to the handlers.
+ *
+ * @param nanoTime monotonic, in nanoseconds
+ * @param random thread-safe
+ * @param workers runs handlers; tasks may read from disk but must not wait for each other
+ */
+public record KafkaEnvironment(
+        LongSupplier nanoTime,
+        RandomGenerator random,
+        Scheduler scheduler,
+        Executor workers,
+        Services services,
+        Supplier<KafkaConfig> settings,
+        KafkaMetrics metrics) {
+
+    /** Returns the settings in force, which may change while the broker runs. */
+    public KafkaConfig config() {
+        return settings.get();
+    }
+
+    public TopicLookup topics() {
+        return new TopicLookup(services.topics());
+    }
+}

@@ -1,0 +1,42 @@
+package io.gq.kafka.api;
+
+import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
+
+/** What the Kafka listener counts: per connection, request or batch, never per record. */
+public interface KafkaMetrics {
+    KafkaMetrics NONE = new KafkaMetrics() {};
+
+    default void connectionOpened() {}
+
+    default void connectionClosed() {}
+
+    /** A connection above the limit was closed. */
+    default void connectionRefused() {}
+
+    /** A connection was closed because of a malformed, oversized or unsupported request. */
+    default void invalidRequest() {}
+
+    /** @param api Kafka's name for it, such as {@code Produce} */
+    default void requestDone(String api, long nanos) {}
+
+    default void produceReceived(int bytes) {}
+
+    /** A batch was committed. */
+    default void produceDone(long nanos) {}
+
+    /** Reading from a connection paused because a byte budget is exhausted. */
+    default void producePaused() {}
+
+    default void fetchDone(long bytes, long nanos) {}
+
+    /** A request, or one partition of it, was rejected by a service. */
+    default void refused(ErrorCode code) {}
+
+    /** Counts the failure as {@link #refused} if a service caused it. */
+    default void failed(Throwable failure) {
+        if (KafkaErrors.cause(failure) instanceof BrokerException e) {
+            refused(e.code());
+        }
+    }
+}

@@ -1,0 +1,21 @@
+package io.gq.kafka.net;
+
+import io.gq.core.service.ByteBudget;
+import io.gq.core.service.ProcessBudgets;
+import io.gq.kafka.api.KafkaMetrics;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+
+/**
+ * What all connections of a broker share.
+ *
+ * @param largeFrames for large requests, until they are charged to the produce budget or have their response
+ * @param produceBytesMax of one connection's unacknowledged Produce requests
+ */
+public record ConnectionEnvironment(
+        LongSupplier nanoTime,
+        Executor workers,
+        ProcessBudgets budgets,
+        ByteBudget largeFrames,
+        LongSupplier produceBytesMax,
+        KafkaMetrics metrics) {}

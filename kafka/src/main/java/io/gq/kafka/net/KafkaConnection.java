@@ -1,0 +1,405 @@
+package io.gq.kafka.net;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.gq.core.BrokerException;
+import io.gq.core.service.ByteBudget;
+import io.gq.core.service.Principal;
+import io.gq.core.service.ProcessBudgets;
+import io.gq.kafka.api.ApiRegistry;
+import io.gq.kafka.api.CloseConnectionException;
+import io.gq.kafka.api.ConnectionState;
+import io.gq.kafka.api.KafkaErrors;
+import io.gq.kafka.api.RequestContext;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.DecoderException;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.timeout.IdleStateEvent;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the requests of one connection and responds in request order. Consecutive Produce requests overlap, so that they share Raft
+ * entries; every other request runs alone. All state belongs to the channel's event loop.
+ *
+ * <pre>
+ *   OPEN --invalid request, drain--> CLOSING (input is discarded) --last response--> closed
+ *   OPEN --client disconnects--> DISCONNECTED (received Produce requests still run, for acks=0) --> CLOSING
+ * </pre>
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // a failed write or close ends in channelInactive
+public final class KafkaConnection extends ChannelInboundHandlerAdapter {
+    /** The user event that closes a connection after its Produce requests in flight. */
+    public static final Object DRAIN = new Object();
+
+    /** A client holds budget while it sends a request or receives a response, so each has a time limit. */
+    static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(60);
+
+    /** What a Produce request in flight costs beside its frame. */
+    private static final int REQUEST_OVERHEAD_BYTES = 2048;
+
+    private static final Logger log = LoggerFactory.getLogger(KafkaConnection.class);
+
+    private enum State {
+        OPEN,
+        DISCONNECTED,
+        CLOSING
+    }
+
+    private final ConnectionEnvironment env;
+    private final ApiRegistry apis;
+    private final KafkaListener listener;
+    private final Channel channel;
+    private final String clientHost;
+    private final ProcessBudgets budgets;
+    private final FrameReader frames;
+    private final ConnectionState handlerState = new ConnectionState();
+    private final Deque<Exchange> inFlight = new ArrayDeque<>();
+
+    private State state = State.OPEN;
+    private @Nullable Principal principal;
+    private @Nullable Future<?> receiveTimeout;
+    private long produceBytes;
+
+    /** Set while a budget has no room, or a worker has yet to append the previous Produce request. */
+    private boolean suspended;
+
+    /** A request in flight. */
+    private record Exchange(
+            Request request,
+            ByteBuffer frame,
+            long startNanos,
+            CompletableFuture<ApiMessage> response,
+            CompletableFuture<Void> abandoned) {}
+
+    public KafkaConnection(ConnectionEnvironment env, ApiRegistry apis, KafkaListener listener, Channel channel) {
+        this.env = env;
+        this.apis = apis;
+        this.listener = listener;
+        this.channel = channel;
+        this.clientHost = channel.remoteAddress() instanceof InetSocketAddress remote
+                ? remote.getAddress().getHostAddress()
+                : "";
+        this.budgets = env.budgets();
+        this.frames = new FrameReader(listener.limits().requestBytesMax(), env.largeFrames());
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) {
+        frames.add(ctx.alloc(), (ByteBuf) message);
+        if (principal == null) {
+            principal = listener.authenticator().apply(clientCertificate());
+        }
+        advance();
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext ctx) {
+        if (channel.isWritable()) {
+            onEventLoop(this::advance);
+        }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) {
+        if (state == State.OPEN) {
+            state = State.DISCONNECTED;
+        }
+        inFlight.forEach(exchange -> exchange.abandoned().complete(null));
+        onEventLoop(this::advance);
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+        if (DRAIN.equals(event)) {
+            state = State.CLOSING;
+            if (inFlight.isEmpty() || !inFlight.element().request().isProduce()) {
+                channel.close();
+            }
+        } else if (event instanceof IdleStateEvent && inFlight.isEmpty() && frames.isEmpty()) {
+            channel.close();
+        }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        if (cause instanceof IOException) {
+            channel.close();
+        } else if (cause instanceof DecoderException || cause instanceof BrokerException) {
+            abort(String.valueOf(cause.getMessage()));
+        } else {
+            log.error("Kafka connection failed client={}", clientHost, cause);
+            abort("internal error");
+        }
+    }
+
+    private Optional<X509Certificate> clientCertificate() {
+        SslHandler tls = channel.pipeline().get(SslHandler.class);
+        try {
+            return tls == null
+                    ? Optional.empty()
+                    : Optional.of((X509Certificate) tls.engine().getSession().getPeerCertificates()[0]);
+        } catch (SSLPeerUnverifiedException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Sends the responses that are due, and starts the requests that may run. */
+    private void advance() {
+        sendResponses();
+        try {
+            startRequests();
+        } catch (MalformedRequestException e) {
+            env.metrics().invalidRequest();
+            stopReading(String.valueOf(e.getMessage()));
+        }
+        if (state == State.CLOSING) {
+            frames.clear();
+            cancelReceiveTimeout();
+            if (inFlight.isEmpty()) {
+                channel.close();
+            }
+        }
+        if (channel.isActive()) {
+            channel.config().setAutoRead(frames.wantsBytes());
+        }
+    }
+
+    private void startRequests() {
+        while (state != State.CLOSING && !suspended) {
+            if (!frames.isInFrame()) {
+                OptionalInt key = frames.nextApiKey();
+                if (key.isEmpty()) {
+                    awaitBytes();
+                    return;
+                }
+                cancelReceiveTimeout();
+                if (!admit(key.getAsInt() == ApiKeys.PRODUCE.id)) {
+                    return;
+                }
+            }
+            ByteBuffer frame = frames.read();
+            if (frame == null) {
+                awaitBytes();
+                return;
+            }
+            cancelReceiveTimeout();
+            start(frame);
+        }
+    }
+
+    /** Returns whether the next request may start. If not, {@link #advance} runs again when that may have changed. */
+    private boolean admit(boolean produce) {
+        boolean itsTurn =
+                inFlight.isEmpty() || (produce && inFlight.element().request().isProduce());
+        if (!itsTurn || (state == State.OPEN && !channel.isWritable())) {
+            return false;
+        }
+        Optional<ByteBudget> exhausted = frames.exhaustedBudget();
+        if (produce) {
+            if (produceBytes >= env.produceBytesMax().getAsLong()) {
+                env.metrics().producePaused();
+                return false;
+            }
+            exhausted = budgets.produce().hasRoom()
+                    ? exhausted.or(handlerState::pausedFor)
+                    : Optional.of(budgets.produce());
+        }
+        exhausted.ifPresent(budget -> {
+            env.metrics().producePaused();
+            suspended = true;
+            budget.whenRoom(this::resume);
+        });
+        return exhausted.isEmpty();
+    }
+
+    private void resume() {
+        onEventLoop(() -> {
+            suspended = false;
+            advance();
+        });
+    }
+
+    private void awaitBytes() {
+        if (state == State.DISCONNECTED) {
+            state = State.CLOSING;
+        } else if (receiveTimeout == null && !frames.isEmpty()) {
+            receiveTimeout = abortLater("the client did not finish sending a request");
+        }
+    }
+
+    private void cancelReceiveTimeout() {
+        if (receiveTimeout != null) {
+            receiveTimeout.cancel(false);
+            receiveTimeout = null;
+        }
+    }
+
+    private void start(ByteBuffer frame) {
+        Request request;
+        try {
+            request = Request.decode(apis, frame);
+        } catch (MalformedRequestException e) {
+            frames.release(frame);
+            throw e;
+        }
+        Exchange exchange = new Exchange(
+                request, frame, env.nanoTime().getAsLong(), new CompletableFuture<>(), new CompletableFuture<>());
+        if (state == State.DISCONNECTED) {
+            exchange.abandoned().complete(null);
+        }
+        if (request.isProduce()) {
+            produceBytes += cost(frame);
+            budgets.produce().charge(cost(frame));
+            frames.release(frame);
+        }
+        inFlight.add(exchange);
+        exchange.response().whenComplete((response, failure) -> onEventLoop(this::advance));
+        RequestContext context = new RequestContext(
+                Objects.requireNonNull(principal),
+                listener.name(),
+                request.version(),
+                request.clientId(),
+                clientHost,
+                exchange.abandoned(),
+                handlerState);
+        if (request.runsOnEventLoop()) {
+            handle(context, exchange);
+            return;
+        }
+        suspended = request.isProduce();
+        env.workers().execute(() -> {
+            handle(context, exchange);
+            if (request.isProduce()) {
+                resume();
+            }
+        });
+    }
+
+    private static void handle(RequestContext context, Exchange exchange) {
+        completedFuture(exchange.request())
+                .thenCompose(request -> request.api().handler().handle(context, request.body()))
+                .whenComplete((response, failure) -> {
+                    if (failure == null) {
+                        exchange.response().complete(response);
+                    } else {
+                        exchange.response().completeExceptionally(failure);
+                    }
+                });
+    }
+
+    private static long cost(ByteBuffer frame) {
+        return (long) frame.capacity() + REQUEST_OVERHEAD_BYTES;
+    }
+
+    private void sendResponses() {
+        ChannelFuture lastWrite = null;
+        while (!inFlight.isEmpty() && inFlight.element().response().isDone()) {
+            Exchange exchange = inFlight.remove();
+            Request request = exchange.request();
+            if (request.isProduce()) {
+                produceBytes -= cost(exchange.frame());
+                budgets.produce().release(cost(exchange.frame()));
+            } else {
+                frames.release(exchange.frame());
+            }
+            env.metrics().requestDone(request.api().key().name, env.nanoTime().getAsLong() - exchange.startNanos());
+            try {
+                ApiMessage response = responseOf(exchange);
+                if (request.expectsResponse() && channel.isActive()) {
+                    lastWrite = write(ResponseFrame.encode(request, response));
+                }
+            } catch (CloseConnectionException e) {
+                abort(String.valueOf(e.getMessage()));
+            } catch (RuntimeException e) {
+                log.error(
+                        "cannot encode a Kafka response api={} version={}",
+                        request.api().key().name,
+                        request.version(),
+                        e);
+                abort("internal error");
+            }
+        }
+        if (lastWrite != null) {
+            channel.flush();
+            if (!lastWrite.isDone()) {
+                Future<?> timeout = abortLater("the client did not finish reading a response");
+                lastWrite.addListener(done -> timeout.cancel(false));
+            }
+        }
+    }
+
+    private ApiMessage responseOf(Exchange exchange) {
+        try {
+            return exchange.response().join();
+        } catch (CompletionException | CancellationException e) {
+            if (KafkaErrors.cause(e) instanceof CloseConnectionException close) {
+                throw close;
+            }
+            env.metrics().failed(e);
+            return exchange.request().errorResponse(e);
+        }
+    }
+
+    private ChannelFuture write(ResponseFrame frame) {
+        int bytes = frame.bytes();
+        ChannelFuture written = frame.writeTo(channel);
+        budgets.fetch().charge(bytes);
+        return written.addListener(done -> budgets.fetch().release(bytes));
+    }
+
+    private Future<?> abortLater(String reason) {
+        long seconds = TRANSFER_TIMEOUT.toSeconds();
+        return channel.eventLoop()
+                .schedule(() -> abort(reason + " within " + seconds + " s"), seconds, TimeUnit.SECONDS);
+    }
+
+    private void abort(String reason) {
+        stopReading(reason);
+        frames.clear();
+        channel.flush().close();
+    }
+
+    private void stopReading(String reason) {
+        if (state != State.CLOSING) {
+            log.info(
+                    "closing Kafka connection listener={} client={} reason=\"{}\"",
+                    listener.name(),
+                    clientHost,
+                    reason);
+            state = State.CLOSING;
+        }
+    }
+
+    private void onEventLoop(Runnable task) {
+        try {
+            channel.eventLoop().execute(task);
+        } catch (RejectedExecutionException e) {
+            log.debug("the Kafka listener stopped before a request completed client={}", clientHost);
+        }
+    }
+}

@@ -1,0 +1,77 @@
+package io.gq.kafka.net;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.message.ResponseHeaderData;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.protocol.MessageSizeAccumulator;
+import org.apache.kafka.common.protocol.ObjectSerializationCache;
+
+/** An encoded response with its size prefix. Record batches are copied only once, into the socket's buffers. */
+final class ResponseFrame extends ByteBufferAccessor {
+    /** Small enough for Netty to pool. */
+    private static final int CHUNK_BYTES = 128 << 10;
+
+    private final List<ByteBuffer> parts = new ArrayList<>();
+    private final int bytes;
+    private int partStart;
+
+    private ResponseFrame(MessageSizeAccumulator size) {
+        super(ByteBuffer.allocate(Integer.BYTES + size.sizeExcludingZeroCopy()));
+        bytes = Integer.BYTES + size.totalSize();
+    }
+
+    static ResponseFrame encode(Request request, ApiMessage response) {
+        ResponseHeaderData header = new ResponseHeaderData().setCorrelationId(request.correlationId());
+        short headerVersion = request.api().key().responseHeaderVersion(request.version());
+        ObjectSerializationCache cache = new ObjectSerializationCache();
+        MessageSizeAccumulator size = new MessageSizeAccumulator();
+        header.addSize(size, cache, headerVersion);
+        response.addSize(size, cache, request.version());
+        ResponseFrame frame = new ResponseFrame(size);
+        frame.writeInt(size.totalSize());
+        header.write(frame, cache, headerVersion);
+        response.write(frame, cache, request.version());
+        frame.endPart();
+        return frame;
+    }
+
+    @Override
+    public void writeByteBuffer(ByteBuffer records) {
+        endPart();
+        parts.add(records.duplicate());
+    }
+
+    private void endPart() {
+        parts.add(buffer().slice(partStart, buffer().position() - partStart));
+        partStart = buffer().position();
+    }
+
+    int bytes() {
+        return bytes;
+    }
+
+    /** Writes the frame, once and without flushing, and returns the future of its last bytes. */
+    ChannelFuture writeTo(Channel channel) {
+        int left = bytes;
+        ByteBuf chunk = channel.alloc().ioBuffer(Math.min(left, CHUNK_BYTES));
+        for (ByteBuffer part : parts) {
+            while (part.hasRemaining()) {
+                if (!chunk.isWritable()) {
+                    var unused = channel.write(chunk);
+                    chunk = channel.alloc().ioBuffer(Math.min(left, CHUNK_BYTES));
+                }
+                int length = Math.min(part.remaining(), chunk.writableBytes());
+                chunk.writeBytes(part.slice(part.position(), length));
+                part.position(part.position() + length);
+                left -= length;
+            }
+        }
+        return channel.write(chunk);
+    }
+}

@@ -1,0 +1,81 @@
+package io.gq.it.kafka;
+
+import io.gq.broker.EmbeddedBroker;
+import io.gq.it.cluster.DataFiles;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.Uuid;
+
+/** The embedded broker that the Kafka tests share. It starts on first use and runs until the JVM exits. */
+final class KafkaTestBroker {
+    private static final AtomicInteger NAMES = new AtomicInteger();
+    private static final EmbeddedBroker BROKER = start();
+    private static final Admin ADMIN = Admin.create(Map.of("bootstrap.servers", address()));
+
+    private KafkaTestBroker() {}
+
+    private static EmbeddedBroker start() {
+        Path home = Path.of("target", "clusters", "kafka-embedded").toAbsolutePath();
+        DataFiles.deleteTree(home);
+        try {
+            return EmbeddedBroker.start(
+                    home,
+                    List.of("storage.preallocate_bytes=256KB", "storage.disk_reserve_bytes=16MB", "groups.shards=2"));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException(e);
+        }
+    }
+
+    static String address() {
+        return BROKER.kafkaBootstrap();
+    }
+
+    static String grpcAddress() {
+        return BROKER.bootstrap();
+    }
+
+    static Admin admin() {
+        return ADMIN;
+    }
+
+    static String unusedName() {
+        return "name-" + NAMES.incrementAndGet();
+    }
+
+    /** Creates a topic and returns its name. */
+    static String topic(int partitions) {
+        return topic(partitions, Map.of());
+    }
+
+    static String topic(int partitions, Map<String, String> settings) {
+        String name = unusedName();
+        get(ADMIN.createTopics(List.of(new NewTopic(name, partitions, (short) 1).configs(settings)))
+                .all());
+        return name;
+    }
+
+    static Uuid topicId(String name) {
+        return get(ADMIN.describeTopics(List.of(name)).allTopicNames())
+                .get(name)
+                .topicId();
+    }
+
+    /** Waits for a Kafka client's result, and throws its failure unwrapped. */
+    static <T> T get(Future<T> result) {
+        try {
+            return result.get();
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException(e);
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** Kafka clients against real brokers. */
+@NullMarked
+package io.gq.it.kafka;
+
+import org.jspecify.annotations.NullMarked;
