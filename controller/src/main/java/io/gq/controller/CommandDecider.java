@@ -5,6 +5,7 @@ import io.gq.controller.image.Decision;
 import io.gq.controller.image.Wire;
 import io.gq.controller.membership.BrokerRegistry;
 import io.gq.controller.membership.FeatureLevels;
+import io.gq.controller.move.MoveControl;
 import io.gq.controller.producer.ProducerIdBlocks;
 import io.gq.controller.topic.QueueControl;
 import io.gq.controller.topic.TopicControl;
@@ -41,6 +42,11 @@ final class CommandDecider {
             case PUT_QUEUE -> QueueControl.put(image, command.getPutQueue(), timestampMs);
             case ALTER_QUEUE -> QueueControl.alter(image, command.getAlterQueue(), timestampMs);
             case DELETE_QUEUE -> QueueControl.delete(image, command.getDeleteQueue(), timestampMs);
+            case SET_REPLICA_TARGETS -> MoveControl.setTargets(image, command.getSetReplicaTargets(), timestampMs);
+            case BEGIN_MOVE_STEPS -> MoveControl.begin(image, command.getBeginMoveSteps(), timestampMs);
+            case FINISH_MOVE_STEP -> MoveControl.finish(image, command.getFinishMoveStep(), timestampMs);
+            case CONFIRM_REPLICA_DELETION ->
+                MoveControl.confirmDeletion(image, command.getConfirmReplicaDeletion(), timestampMs);
             case COMMAND_NOT_SET ->
                 Decision.refused(image, ErrorCode.INVALID_REQUEST, "the controller command is empty");
         };

@@ -309,6 +309,11 @@ public final class ControllerProposals {
                                 .setTopicId(Wire.topicId(topic))));
     }
 
+    /** @param move built by {@link io.gq.controller.move.MoveCommands} */
+    public Proposal move(ClusterImage image, ControllerCommand move) {
+        return propose(image, command(image).mergeFrom(move));
+    }
+
     /** @param count how many ids the node wants; the reply holds the first of them */
     public Proposal allocateProducerIds(ClusterImage image, NodeId node, int count) {
         return propose(

@@ -7,7 +7,7 @@ import io.gq.core.NodeId;
 import java.util.HashMap;
 import java.util.Map;
 
-/** How many replicas and preferred leaders each broker has by the assignment. Counted anew from an image; O(partitions). */
+/** How many replicas and preferred leaders each broker has once all moves have finished. Counted anew from an image; O(partitions). */
 public final class PlacementCounts {
 
     private final Map<NodeId, Integer> replicas = new HashMap<>();
@@ -19,8 +19,8 @@ public final class PlacementCounts {
         PlacementCounts counts = new PlacementCounts();
         for (TopicImage topic : image.topics()) {
             for (PartitionImage partition : topic.partitions()) {
-                partition.replicas().forEach(node -> counts.replicas.merge(node, 1, Integer::sum));
-                counts.preferredLeaders.merge(partition.preferredLeader(), 1, Integer::sum);
+                partition.target().forEach(node -> counts.replicas.merge(node, 1, Integer::sum));
+                counts.preferredLeaders.merge(partition.target().get(0), 1, Integer::sum);
             }
         }
         return counts;

@@ -4,6 +4,12 @@ import io.gq.core.GroupSettings;
 import io.gq.core.Invariant;
 import io.gq.core.NodeId;
 import io.gq.core.TopicId;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -65,13 +71,41 @@ public final class ClusterImageDelta {
         return this;
     }
 
+    /** Replaces partitions of existing topics, which are identified by their groups. */
+    public ClusterImageDelta partitions(Collection<PartitionImage> changed) {
+        Map<TopicId, List<PartitionImage>> byTopic = new LinkedHashMap<>();
+        for (PartitionImage partition : changed) {
+            TopicId topic = Objects.requireNonNull(parts.groups.get(partition.group())).topic();
+            byTopic.computeIfAbsent(topic, id -> new ArrayList<>(existing(id).partitions()))
+                    .set(partition.partition(), partition);
+        }
+        byTopic.forEach((id, all) -> topic(existing(id).withPartitions(all)));
+        return this;
+    }
+
+    /** Stops waiting for a broker to delete its former replicas. Safe only if its node id is never used again. */
+    public ClusterImageDelta forgetRetiredReplicas(NodeId node) {
+        return partitions(parts.topics.values().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .filter(partition -> partition.assignment().retired().containsKey(node))
+                .map(partition -> partition.withAssignment(partition.assignment().withoutRetired(node)))
+                .toList());
+    }
+
+    private TopicImage existing(TopicId id) {
+        return Objects.requireNonNull(parts.topic(id));
+    }
+
     /** Turns the topic into a tombstone that waits for every node with a replica. */
     public ClusterImageDelta deleteTopic(TopicId id) {
         TopicImage topic = parts.topic(id);
         Invariant.check(topic != null, "topic %s not there", id);
         if (topic != null) {
             SortedSet<NodeId> pending = new TreeSet<>();
-            topic.partitions().forEach(partition -> pending.addAll(partition.replicas()));
+            for (PartitionImage partition : topic.partitions()) {
+                pending.addAll(partition.assignment().hosts());
+                pending.addAll(partition.assignment().retired().keySet());
+            }
             parts.topics = parts.topics.without(topic.name());
             parts.names = parts.names.without(id);
             parts.deleted =

@@ -60,8 +60,8 @@ public record TopicImage(
                 : Optional.of(partitions.get(partition));
     }
 
-    /** The number of replicas of each partition, as the topic was made. */
+    /** The number of replicas that added partitions get: that of partition 0 once its move, if any, has finished. */
     public int replicationFactor() {
-        return partitions.get(0).founders().size();
+        return partitions.get(0).target().size();
     }
 }

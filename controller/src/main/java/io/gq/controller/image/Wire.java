@@ -68,6 +68,13 @@ public final class Wire {
         for (PeerId founder : partition.founders()) {
             builder.addReplicas(founder.node().value()).addIncarnations(founder.incarnation());
         }
+        Assignment assignment = partition.assignment();
+        boolean unchanged = assignment.epoch() == 0
+                && !partition.isMoving()
+                && AssignmentCodec.ids(assignment.replicas()).equals(builder.getReplicasList());
+        if (!unchanged) {
+            builder.setCurrent(AssignmentCodec.toRecord(assignment));
+        }
         return builder.build();
     }
 
@@ -81,7 +88,9 @@ public final class Wire {
             founders.add(new PeerId(new NodeId(assignment.getReplicas(i)), assignment.getIncarnations(i)));
         }
         GroupId group = new GroupId(uuid("group id", assignment.getGroupId()));
-        return new PartitionImage(assignment.getPartition(), group, founders);
+        return assignment.hasCurrent()
+                ? new PartitionImage(assignment.getPartition(), group, founders, AssignmentCodec.fromRecord(assignment.getCurrent()))
+                : new PartitionImage(assignment.getPartition(), group, founders);
     }
 
     public static List<PartitionImage> partitions(List<PartitionAssignment> assignments) {
