@@ -211,6 +211,14 @@ scrub:
   # Time between the starts of two passes. If a pass takes longer, the next one starts immediately.
   interval: 7d
 
+# Replica moves, whether started by an operator, a drain or a rebalance. See docs/moves.md.
+moves:
+  # Rate at which this broker sends existing data to new replicas, across all partitions. 0 removes the limit. Records
+  # produced during a move, and repairs of corrupt replicas, are not throttled.
+  bytes_per_second: 16MB
+  # Maximum number of copies that a broker sends or receives at a time. The controller leader's value applies.
+  concurrent_max: 4
+
 # --- Raft and the cluster -------------------------------------------------------------------------------------------------
 
 # Raft timeouts and log sizes. The liveness mesh usually triggers an election long before an election timeout does. The

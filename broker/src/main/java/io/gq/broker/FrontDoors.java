@@ -6,6 +6,7 @@ import io.gq.broker.grpc.AdminEndpoint;
 import io.gq.broker.grpc.BrokerEndpoint;
 import io.gq.broker.grpc.GroupsEndpoint;
 import io.gq.broker.grpc.GrpcFrontDoor;
+import io.gq.broker.grpc.MovesEndpoint;
 import io.gq.broker.grpc.QueuesEndpoint;
 import io.gq.broker.grpc.SchedulesEndpoint;
 import io.gq.broker.http.HealthView;
@@ -76,6 +77,9 @@ final class FrontDoors {
                 clients,
                 List.of(
                         new AdminEndpoint(node.services(), node.operators(), threads.calls()),
+                        new MovesEndpoint(
+                                node.services().moves(),
+                                runtime.config().cluster().requestTimeout()),
                         new GroupsEndpoint(node.services().groups()),
                         node.maintenance().configEndpoint(),
                         node.maintenance().diagnosticsEndpoint(),
@@ -83,6 +87,8 @@ final class FrontDoors {
                         new SchedulesEndpoint(node.services().schedules()),
                         peers),
                 Map.of(
+                        PeerEndpoint.COPY_SNAPSHOT,
+                        threads.calls(),
                         PeerEndpoint.MESH,
                         threads.mesh(),
                         // adds to the log and returns, so a hand-off to another thread would be most of its cost

@@ -100,7 +100,7 @@ final class Joining {
     }
 
     PeerSnapshots snapshots() {
-        return new PeerSnapshots(storage::clusterId, clients, SNAPSHOT_TIMEOUT);
+        return new PeerSnapshots(runtime.node(), storage::clusterId, clients, SNAPSHOT_TIMEOUT);
     }
 
     /** Whether the data directory is an older copy, as far as is known. */

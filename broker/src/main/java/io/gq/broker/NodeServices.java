@@ -12,7 +12,9 @@ import io.gq.broker.groups.ShardedGroupService;
 import io.gq.broker.host.ControllerHost;
 import io.gq.broker.letters.ClusterLetterTopic;
 import io.gq.broker.metadata.BrokerVersions;
+import io.gq.broker.metadata.LeaderTable;
 import io.gq.broker.metrics.GroupMeters;
+import io.gq.broker.metrics.MoveMeters;
 import io.gq.broker.metrics.PartitionMeters;
 import io.gq.broker.peer.ControllerClient;
 import io.gq.broker.peer.Mesh;
@@ -23,6 +25,7 @@ import io.gq.broker.peer.ReplicaClient;
 import io.gq.broker.queues.LeaderQueueService;
 import io.gq.broker.security.Authorizer;
 import io.gq.broker.security.AuthorizingServices;
+import io.gq.broker.service.ControllerMoveService;
 import io.gq.broker.service.ControllerTopicService;
 import io.gq.broker.service.CronCalendar;
 import io.gq.broker.service.Descriptions;
@@ -37,6 +40,7 @@ import io.gq.broker.service.ProducerIds;
 import io.gq.broker.service.Router;
 import io.gq.controller.ControllerProposals;
 import io.gq.controller.image.TopicImage;
+import io.gq.controller.move.MoveScheduler;
 import io.gq.core.Feature;
 import io.gq.core.NodeId;
 import io.gq.core.TopicId;
@@ -44,6 +48,7 @@ import io.gq.core.service.ByteBudget;
 import io.gq.core.service.ClusterService;
 import io.gq.core.service.ConfigService;
 import io.gq.core.service.FetchService;
+import io.gq.core.service.MoveService;
 import io.gq.core.service.PartitionBudgets;
 import io.gq.core.service.ProcessBudgets;
 import io.gq.core.service.ProduceService;
@@ -138,6 +143,7 @@ final class NodeServices {
                         queues.groupProtocols(groups, queueService),
                         queueService,
                         schedules(),
+                        moves(),
                         budgets()));
     }
 
@@ -299,6 +305,22 @@ final class NodeServices {
                 state.hosted(),
                 new DiskRoom(runtime.node(), storage.guard()::refusal, state.peers()),
                 runtime.threads().reads());
+    }
+
+    private MoveService moves() {
+        MoveScheduler order = new MoveScheduler(
+                state::heardLately,
+                load::diskFull,
+                group -> state.leaders().leaderOf(group).map(LeaderTable.Leader::node));
+        MoveMeters.register(runtime.metrics(), state.images(), order, state.member());
+        return new ControllerMoveService(
+                proposals,
+                controller,
+                state.images(),
+                state.member()::controllerReplica,
+                order,
+                replicas,
+                runtime.threads().calls());
     }
 
     private ProducerIdService producerIds() {

@@ -14,6 +14,10 @@ import io.gq.cli.group.DeleteGroupCommand;
 import io.gq.cli.group.DescribeGroupCommand;
 import io.gq.cli.group.ListGroupsCommand;
 import io.gq.cli.group.ResetOffsetsCommand;
+import io.gq.cli.move.CancelMovesCommand;
+import io.gq.cli.move.ListMovesCommand;
+import io.gq.cli.move.MoveReplicaCommand;
+import io.gq.cli.move.SetReplicasCommand;
 import io.gq.cli.queue.AlterQueueCommand;
 import io.gq.cli.queue.CreateQueueCommand;
 import io.gq.cli.queue.DeleteQueueCommand;
@@ -75,6 +79,10 @@ public final class GqAdmin {
                 .addSubcommand(new TransferLeaderCommand(terminal))
                 .addSubcommand(new BalanceLeadersCommand(terminal))
                 .addSubcommand(new DoctorCommand(terminal))
+                .addSubcommand(new MoveReplicaCommand(terminal))
+                .addSubcommand(new SetReplicasCommand(terminal))
+                .addSubcommand(new ListMovesCommand(terminal))
+                .addSubcommand(new CancelMovesCommand(terminal))
                 .addSubcommand(new WhyNoLeaderCommand(terminal))
                 .addSubcommand(new RecoverPartitionsCommand(terminal))
                 .addSubcommand(new VerifyCommand(terminal))

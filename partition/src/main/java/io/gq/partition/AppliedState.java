@@ -81,6 +81,10 @@ final class AppliedState {
             case TRIM -> trim((PartitionCommand.Trim) command, log);
             case QUEUE -> queue((PartitionCommand.Queue) command, index, log);
             case CANCEL -> cancel((PartitionCommand.Cancel) command);
+            case ASSIGN -> {
+                tables.assign(((PartitionCommand.Assign) command).assignment());
+                yield Outcome.DONE;
+            }
             case DELAY -> changeDelays(((PartitionCommand.Delay) command).changes(), log.startOffset());
             case IDS -> {
                 tables.ids().apply(((PartitionCommand.Ids) command).command(), lastTimestampMs, log.startOffset());

@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  *   IDS   (10): timestampMs i64, {@link IdCommand}
  *   DELAY (12): timestampMs i64, {@link DelayChanges}
  *   QUEUE_3 (11): timestampMs i64, {@link QueueCommand}
+ *   ASSIGN (14): timestampMs i64, epoch i64, a list of node ids
  * </pre>
  */
 public final class CommandCodec {
@@ -64,7 +65,8 @@ public final class CommandCodec {
         IDS(10),
         QUEUE_3(11),
         DELAY(12),
-        TRIM_GUARDED(13);
+        TRIM_GUARDED(13),
+        ASSIGN(14);
 
         private final byte code;
 
@@ -115,6 +117,7 @@ public final class CommandCodec {
             case TRIM -> encode((PartitionCommand.Trim) command);
             case QUEUE -> encode((PartitionCommand.Queue) command);
             case CANCEL -> encode((PartitionCommand.Cancel) command);
+            case ASSIGN -> encode(Form.ASSIGN, command, ((PartitionCommand.Assign) command).assignment()::encode);
             case DELAY -> encode(Form.DELAY, command, ((PartitionCommand.Delay) command).changes()::encode);
             case IDS -> encode(Form.IDS, command, ((PartitionCommand.Ids) command).command()::encode);
         };
@@ -228,6 +231,7 @@ public final class CommandCodec {
                 case APPEND_MORE_INLINE -> inline(more(append(in), in), in);
                 case APPEND_3 -> level3(append(in), in);
                 case APPEND_3_INLINE -> inline(level3(append(in), in), in);
+                case ASSIGN -> new PartitionCommand.Assign(in.getLong(), LoggedAssignment.decode(new Decoder(in)));
                 case DELAY -> new PartitionCommand.Delay(in.getLong(), DelayChanges.decode(new Decoder(in)));
                 case IDS -> new PartitionCommand.Ids(in.getLong(), IdCommand.decode(new Decoder(in)));
             };

@@ -23,6 +23,7 @@ public sealed interface PartitionCommand {
         TRIM,
         QUEUE,
         CANCEL,
+        ASSIGN,
         DELAY,
         IDS
     }
@@ -222,6 +223,19 @@ public sealed interface PartitionCommand {
         @Override
         public Kind kind() {
             return Kind.QUEUE;
+        }
+    }
+
+    /** Records the partition's assignment. Ignored unless its epoch is higher than the recorded one. */
+    record Assign(long timestampMs, LoggedAssignment assignment) implements PartitionCommand {
+        @Override
+        public Kind kind() {
+            return Kind.ASSIGN;
+        }
+
+        @Override
+        public boolean level3() {
+            return true;
         }
     }
 

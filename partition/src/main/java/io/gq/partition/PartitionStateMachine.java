@@ -263,6 +263,11 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
         return tables.producers();
     }
 
+    /** The assignment as of the applied state. Takes no lock. */
+    public LoggedAssignment assignment() {
+        return tables.assignment();
+    }
+
     /** Queues as of the applied state. */
     public QueueTable queues() {
         return tables.queues();

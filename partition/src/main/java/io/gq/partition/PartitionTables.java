@@ -14,6 +14,8 @@ import io.gq.partition.level2.QueueCheckpoints;
 import io.gq.partition.producer.ProducerStateTable;
 import io.gq.partition.producer.StoredProducers;
 import io.gq.partition.queue.QueueTable;
+import io.gq.partition.table.Decoder;
+import io.gq.partition.table.Encoder;
 import io.gq.partition.table.Frames;
 import io.gq.partition.table.PartitionTable;
 import io.gq.partition.table.RowTable;
@@ -36,6 +38,8 @@ final class PartitionTables {
     /** The row that marks a partition as upgraded; its value is the feature level of the rows. */
     private static final byte[] LEVEL = {'L'};
 
+    private static final byte[] ASSIGNMENT = {'A'};
+
     private final ProducerStateTable producers = new ProducerStateTable();
     private final CheckpointScheduler scheduler;
     private final RowTable rows;
@@ -48,6 +52,7 @@ final class PartitionTables {
     private final IdTable ids;
     private final List<PartitionTable> all = new ArrayList<>();
     private volatile boolean upgraded;
+    private volatile LoggedAssignment assignment = LoggedAssignment.NONE;
 
     /** @param more tables beside those that every partition has */
     PartitionTables(GroupId group, StateStore store, PartitionTable... more) {
@@ -126,6 +131,19 @@ final class PartitionTables {
         return jobs;
     }
 
+    LoggedAssignment assignment() {
+        return assignment;
+    }
+
+    void assign(LoggedAssignment next) {
+        if (next.epoch() > assignment.epoch()) {
+            Encoder row = new Encoder();
+            next.encode(row);
+            rows.put(ASSIGNMENT, row.toArray());
+            assignment = next;
+        }
+    }
+
     boolean upgraded() {
         return upgraded;
     }
@@ -148,6 +166,10 @@ final class PartitionTables {
                     "tables of feature level " + level[0] + " (expected: <= " + Feature.LEVEL_KNOWN + ")");
         }
         upgraded = level != null;
+        byte[] assigned = rows.get(ASSIGNMENT);
+        assignment = assigned == null
+                ? LoggedAssignment.NONE
+                : LoggedAssignment.decode(new Decoder(ByteBuffer.wrap(assigned)));
         delays.reload();
         ids.reload();
         if (upgraded) {

@@ -3,6 +3,7 @@ package io.gq.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gq.core.NodeId;
 import io.gq.core.QueueId;
 import io.gq.partition.CommandCodec.MalformedCommandException;
 import io.gq.partition.content.Content;
@@ -90,6 +91,7 @@ class CommandCodecTest {
             case QUEUE -> QUEUE;
             case CANCEL -> CANCEL;
             case DELAY -> new PartitionCommand.Delay(1, DelayChanges.BARRIER);
+            case ASSIGN -> new PartitionCommand.Assign(1, new LoggedAssignment(2, List.of(new NodeId(3))));
             case IDS -> new PartitionCommand.Ids(1, new IdCommand.Sweep(2, 3));
         };
         assertThat(command.kind()).isEqualTo(kind);

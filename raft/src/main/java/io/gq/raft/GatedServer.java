@@ -25,6 +25,7 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.Candidacy;
 import org.apache.ratis.server.impl.PooledDivision;
+import org.apache.ratis.server.impl.VotingRights;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -126,6 +127,7 @@ final class GatedServer implements InvocationHandler {
         Optional<HostedGroup> group = find(request.getServerRequest());
         if (group.isPresent()) {
             group.get().gate().checkOpen();
+            VotingRights.beforeVote(group.get().division());
         }
         if (group.isPresent() && request.getPreVote()) {
             return Candidacy.timeoutKeptBy(group.get().division(), () -> server.requestVote(request));

@@ -5,6 +5,7 @@ import io.gq.core.ErrorCode;
 import io.gq.core.GroupId;
 import io.gq.core.PeerId;
 import io.gq.core.replication.DamagedReplicaException;
+import io.gq.core.replication.LogPosition;
 import io.gq.raft.disk.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -73,7 +74,7 @@ final class GroupFiles {
      * @param dismissed the group goes on without what a distrusted replica holds here. Else it is refused, and its files stay
      */
     List<PeerId> prepare(
-            GroupId group, List<PeerId> founders, StateMachineFactory factory, boolean dismissed, long term)
+            GroupId group, List<PeerId> founders, StateMachineFactory factory, boolean dismissed, LogPosition dismissal)
             throws IOException, DamagedReplicaException {
         Optional<GroupRegistry.Entry> known = registry.find(group);
         boolean present = Files.exists(directory(group));
@@ -110,8 +111,9 @@ final class GroupFiles {
             throw new DamagedReplicaException(missing);
         }
         registry.put(group, new GroupRegistry.Entry(GroupRegistry.State.CREATING, founders));
-        format(group, term);
-        registry.put(group, new GroupRegistry.Entry(GroupRegistry.State.CREATED, founders));
+        format(group, dismissal.term());
+        registry.put(
+                group, new GroupRegistry.Entry(GroupRegistry.State.CREATED, founders, Distrust.UNSYNCED, dismissal));
         return founders;
     }
 

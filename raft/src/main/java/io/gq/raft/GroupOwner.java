@@ -1,6 +1,7 @@
 package io.gq.raft;
 
 import io.gq.core.replication.DamagedReplicaException;
+import io.gq.core.replication.LogPosition;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
@@ -43,6 +44,11 @@ final class GroupOwner implements MachineOwner {
 
     private HostedGroup hosted() {
         return Objects.requireNonNull(owned);
+    }
+
+    @Override
+    public LogPosition dismissal() {
+        return groups.dismissal(hosted().id());
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.gq.raft;
 
 import io.gq.core.GroupId;
 import io.gq.core.PeerId;
+import io.gq.core.replication.LogPosition;
 import io.gq.raft.disk.Directories;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -41,10 +42,15 @@ final class GroupRegistry {
     /**
      * @param founders the voters at the first creation; empty for a replica that joins a group that exists
      * @param distrust of meaning only where the state is DISTRUSTED
+     * @param dismissal the configuration entry after which this replica was opened empty; its index is negative if there is none
      */
-    record Entry(State state, List<PeerId> founders, Distrust distrust) {
+    record Entry(State state, List<PeerId> founders, Distrust distrust, LogPosition dismissal) {
         Entry {
             founders = List.copyOf(founders);
+        }
+
+        Entry(State state, List<PeerId> founders, Distrust distrust) {
+            this(state, founders, distrust, LogPosition.NONE);
         }
 
         Entry(State state, List<PeerId> founders) {
@@ -57,6 +63,7 @@ final class GroupRegistry {
     private static final String DAMAGED = "damaged ";
 
     private static final String REASON = "reason ";
+    private static final String DISMISSAL = "dismissal ";
 
     private final Path directory;
 
@@ -132,6 +139,10 @@ final class GroupRegistry {
                 .append(entry.state().name().toLowerCase(Locale.ROOT))
                 .append('\n');
         entry.founders().forEach(peer -> body.append("founder ").append(peer).append('\n'));
+        if (entry.dismissal().index() >= 0) {
+            body.append(DISMISSAL + entry.dismissal().term() + " "
+                    + entry.dismissal().index() + "\n");
+        }
         if (entry.state() == State.DISTRUSTED) {
             body.append(entry.distrust().damaged() ? DAMAGED : REASON)
                     .append(entry.distrust().reason())
@@ -156,10 +167,22 @@ final class GroupRegistry {
                             .findFirst()
                             .orElseThrow(),
                     values(body, "founder ").map(PeerId::parse).toList(),
-                    distrust(body));
+                    distrust(body),
+                    values(body, DISMISSAL)
+                            .map(GroupRegistry::position)
+                            .findFirst()
+                            .orElse(LogPosition.NONE));
         } catch (IllegalArgumentException | NoSuchElementException e) {
             throw new IOException("group registry " + file + " has no valid state and founders: " + e, e);
         }
+    }
+
+    private static LogPosition position(String text) {
+        String[] parts = text.split(" ", -1);
+        if (parts.length != 2) {
+            throw new IllegalArgumentException("dismissal: '" + text + "' (expected: a term and an index)");
+        }
+        return new LogPosition(Long.parseLong(parts[0]), Long.parseLong(parts[1]));
     }
 
     private static Distrust distrust(String body) {

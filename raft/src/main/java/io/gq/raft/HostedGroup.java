@@ -5,6 +5,7 @@ import io.gq.core.ErrorCode;
 import io.gq.core.GroupId;
 import io.gq.core.replication.StateMachine;
 import io.gq.core.time.Scheduler;
+import io.gq.raft.leader.Admission;
 import io.gq.raft.leader.ReadRounds;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -34,6 +35,7 @@ final class HostedGroup implements AppendGate.Log {
     private final ReadRounds readRounds = new ReadRounds();
     private final ReentrantLock notices = new ReentrantLock();
     private volatile AppendGate gate;
+    private volatile @Nullable Admission admission;
     private volatile RatisStateMachine machine;
 
     HostedGroup(
@@ -67,6 +69,15 @@ final class HostedGroup implements AppendGate.Log {
 
     ReadRounds readRounds() {
         return readRounds;
+    }
+
+    /** The admission that this replica is running as the leader. */
+    Optional<Admission> admission() {
+        return Optional.ofNullable(admission).filter(last -> !last.result().isDone());
+    }
+
+    void admitting(Admission started) {
+        admission = started;
     }
 
     void failReadRounds() {

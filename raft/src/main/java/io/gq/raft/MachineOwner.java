@@ -1,9 +1,13 @@
 package io.gq.raft;
 
+import io.gq.core.replication.LogPosition;
 import java.util.function.BooleanSupplier;
 
 /** To whom {@link RatisStateMachine} tells what happens to its group. All calls return at once. */
 interface MachineOwner {
+
+    /** The dismissal after which the replica was opened empty; {@link LogPosition#NONE} if none is recorded. */
+    LogPosition dismissal();
 
     void leadershipChanged();
 

@@ -4,6 +4,9 @@ import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.NodeId;
 import io.gq.core.PeerId;
+import io.gq.core.replication.LogPosition;
+import io.gq.raft.leader.Admission;
+import io.gq.raft.leader.CopyThrottle;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,18 +15,23 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.protocol.exceptions.NotLeaderException;
 import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.PooledDivision;
 import org.apache.ratis.server.leader.LogAppender;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,37 +63,110 @@ final class MembershipChanges {
         this.callIds = callIds;
     }
 
-    /** @return the term in which this leader was confirmed after a configuration without the node was committed */
-    CompletableFuture<Long> dismiss(NodeId node) throws IOException {
+    /** @return the position of a committed configuration without the node, in a term in which this leader was then confirmed */
+    CompletableFuture<LogPosition> dismiss(NodeId node, Runnable check) throws IOException {
+        return remove(node, division -> {
+            check.run();
+            Collection<RaftPeer> present = division.getRaftConf().getCurrentPeers();
+            long others = present.stream().filter(peer -> !is(peer, node)).count();
+            if (others < present.size() && 2 * others <= present.size()) {
+                // one of them would be left to decide alone; a second damaged replica waits until the first is back
+                throw new BrokerException(
+                        ErrorCode.NOT_READY,
+                        "cannot remove " + node + " from group " + hosted.id() + ": the rest of its " + present.size()
+                                + " voters would not form a majority");
+            }
+        });
+    }
+
+    CompletableFuture<LogPosition> retire(NodeId node, Collection<NodeId> remaining, Runnable check)
+            throws IOException {
+        return remove(node, division -> {
+            check.run();
+            boolean votes = division.getRaftConf().getCurrentPeers().stream().anyMatch(peer -> is(peer, node));
+            long healthy = remaining.stream()
+                    .filter(other -> isHealthyVoter(division, other))
+                    .count();
+            if (votes && 2 * healthy <= remaining.size()) {
+                throw new BrokerException(
+                        ErrorCode.NO_QUORUM,
+                        "Cannot remove node " + node + " from group " + hosted.id() + ": only " + healthy
+                                + " of the remaining replicas " + remaining + " are responsive voters.");
+            }
+        });
+    }
+
+    private boolean isHealthyVoter(RaftServer.Division division, NodeId node) {
+        RaftConfiguration configuration = division.getRaftConf();
+        return node(server.getId().toString()).equals(node)
+                || hosted.readRounds().appenders().stream()
+                        .filter(LogAppender::isRunning)
+                        .map(LogAppender::getFollower)
+                        .anyMatch(follower -> node(follower.getId().toString()).equals(node)
+                                && configuration.getPeer(follower.getId()) != null
+                                && follower.getMatchIndex() >= configuration.getLogEntryIndex()
+                                && follower.getLastRpcResponseTime().elapsedTimeMs()
+                                        <= division.properties().maxRpcTimeoutMs());
+    }
+
+    private CompletableFuture<LogPosition> remove(NodeId node, Consumer<RaftServer.Division> check) throws IOException {
         if (node(server.getId().toString()).equals(node)) {
             throw new BrokerException(
                     ErrorCode.INVALID_REQUEST,
                     "node " + node + " is the leader; transfer leadership before removing it");
         }
-        Collection<RaftPeer> present = hosted.division().getRaftConf().getCurrentPeers();
-        long others = present.stream().filter(peer -> !is(peer, node)).count();
-        if (others < present.size() && 2 * others <= present.size()) {
-            // one of them would be left to decide alone; a second damaged replica waits until the first is back
-            throw new BrokerException(
-                    ErrorCode.NOT_READY,
-                    "cannot remove " + node + " from group " + hosted.id() + ": the rest of its " + present.size()
-                            + " voters would not form a majority");
+        RaftServer.Division division = hosted.division();
+        CompletableFuture<RaftClientReply> removed;
+        synchronized (division) {
+            checkLeads(division);
+            check.accept(division);
+            abortAdmission(running -> running.isMove() || running.peer().node().equals(node));
+            removed = change((voters, learners) -> {
+                voters.removeIf(peer -> is(peer, node));
+                learners.removeIf(peer -> is(peer, node));
+            });
         }
-        return change((voters, learners) -> {
-                    voters.removeIf(peer -> is(peer, node));
-                    learners.removeIf(peer -> is(peer, node));
-                })
-                .thenCompose(reply -> {
-                    Replies.check(reply, null);
-                    return confirmedWithout(node);
-                });
+        return removed.thenCompose(reply -> {
+            Replies.check(reply, null);
+            return confirmedWithout(node);
+        });
+    }
+
+    /** A caller's check reads the state machine, which is current only on a leader that is ready. */
+    private static void checkLeads(RaftServer.Division division) throws IOException {
+        if (!division.getInfo().isLeaderReady()) {
+            RaftPeerId leader =
+                    division.getInfo().isLeader() ? null : division.getInfo().getLeaderId();
+            throw new NotLeaderException(
+                    division.getMemberId(), division.getRaftConf().getPeer(leader), null);
+        }
+    }
+
+    void abortAdmission(Predicate<Admission> which) throws IOException {
+        RaftServer.Division division = hosted.division();
+        synchronized (division) {
+            if (hosted.admission().filter(which).isPresent()) {
+                PooledDivision.abortStaging(division);
+            }
+        }
+    }
+
+    boolean isCommittedVoter(PeerId peer) throws IOException {
+        RaftServer.Division division = hosted.division();
+        synchronized (division) {
+            RaftConfiguration configuration = division.getRaftConf();
+            return division.getInfo().isLeaderReady()
+                    && stable(configuration)
+                    && configuration.getLogEntryIndex() <= division.getRaftLog().getLastCommittedIndex()
+                    && configuration.getCurrentPeers().stream().anyMatch(voter -> is(voter, peer));
+        }
     }
 
     /**
      * A leader that was deposed without knowing it may remember a configuration that is no longer in force, and find that there is
      * nothing to change.
      */
-    private CompletableFuture<Long> confirmedWithout(NodeId node) {
+    private CompletableFuture<LogPosition> confirmedWithout(NodeId node) {
         try {
             RaftServer.Division division = hosted.division();
             long term = division.getInfo().getCurrentTerm();
@@ -100,14 +181,45 @@ final class MembershipChanges {
                         || configuration.getAllPeers().stream().anyMatch(peer -> is(peer, node))) {
                     throw Replies.exception(new ReconfigurationInProgressException("configuration: " + configuration));
                 }
-                return term;
+                return new LogPosition(term, configuration.getLogEntryIndex());
             });
         } catch (IOException e) {
             return CompletableFuture.failedFuture(e);
         }
     }
 
-    CompletableFuture<RaftClientReply> admit(PeerId peer) throws IOException {
+    CompletableFuture<RaftClientReply> admit(PeerId peer, @Nullable CopyThrottle throttle, Runnable check)
+            throws IOException {
+        RaftServer.Division division = hosted.division();
+        synchronized (division) {
+            checkLeads(division);
+            check.run();
+            // Ratis runs one change at a time, and a repair is more urgent than a move.
+            abortAdmission(running -> running.isMove() && !running.peer().equals(peer));
+            Admission running = hosted.admission().orElse(null);
+            if (running != null && !running.peer().equals(peer)) {
+                throw new ReconfigurationInProgressException("peer " + running.peer() + " is being added");
+            }
+            return running != null
+                    ? running.result()
+                    : start(new Admission(peer, throttle, division.getRaftLog().getNextIndex()));
+        }
+    }
+
+    private CompletableFuture<RaftClientReply> start(Admission admission) {
+        CompletableFuture<RaftClientReply> result = admission.result();
+        hosted.admitting(admission);
+        try {
+            var unused = addVoter(admission.peer())
+                    .handle((reply, failure) ->
+                            failure == null ? result.complete(reply) : result.completeExceptionally(failure));
+        } catch (IOException | RuntimeException e) {
+            result.completeExceptionally(e);
+        }
+        return result;
+    }
+
+    private CompletableFuture<RaftClientReply> addVoter(PeerId peer) throws IOException {
         Optional<RaftPeer> present = hosted.division().getRaftConf().getCurrentPeers().stream()
                 .filter(voter -> is(voter, peer.node()))
                 .findFirst();
@@ -153,7 +265,7 @@ final class MembershipChanges {
                         .setServersInNewConf(voters)
                         .setListenersInNewConf(learners)
                         .build());
-        return server.setConfigurationAsync(request).whenComplete((reply, failure) -> {
+        return PooledDivision.setConfiguration(division, request).whenComplete((reply, failure) -> {
             if (failure != null && Replies.unwrap(failure) instanceof IllegalStateException inTheMiddle) {
                 stepDown(inTheMiddle);
             }

@@ -4,6 +4,7 @@ import io.gq.core.BrokerException;
 import io.gq.core.GroupId;
 import io.gq.core.PeerId;
 import io.gq.core.replication.DamagedReplicaException;
+import io.gq.core.replication.LogPosition;
 import io.gq.core.replication.LogTail;
 import io.gq.core.replication.StateMachine;
 import io.gq.raft.disk.ConfigurationFile;
@@ -97,6 +98,10 @@ final class OpenGroups {
 
     Optional<HostedGroup> find(GroupId group) {
         return get(group).map(RatisGroup::hosted);
+    }
+
+    LogPosition dismissal(GroupId group) {
+        return files.registry().find(group).map(GroupRegistry.Entry::dismissal).orElse(LogPosition.NONE);
     }
 
     Set<GroupId> ids() {

@@ -2,8 +2,8 @@ package io.gq.raft;
 
 import io.gq.core.GroupId;
 import io.gq.raft.disk.Directories;
+import io.gq.raft.leader.Admission;
 import io.gq.raft.leader.GroupAppender;
-import io.gq.raft.leader.ReadRounds;
 import io.gq.raft.transport.IoThreads;
 import io.gq.raft.transport.PeerTransport;
 import java.io.IOException;
@@ -53,13 +53,17 @@ public final class PeerRpcType implements RpcType {
         @Override
         public LogAppender newLogAppender(RaftServer.Division division, LeaderState state, FollowerInfo follower) {
             GroupId group = new GroupId(division.getMemberId().getGroupId().getUuid());
-            ReadRounds rounds = wiring.groups()
+            HostedGroup hosted = wiring.groups()
                     .find(group)
-                    .orElseThrow(() -> new IllegalStateException("group " + group + " is not hosted"))
-                    .readRounds();
+                    .orElseThrow(() -> new IllegalStateException("group " + group + " is not hosted"));
+            Admission admission = hosted.admission()
+                    .filter(running ->
+                            running.peer().toString().equals(follower.getId().toString()))
+                    .orElse(null);
             PeerTransport transport = (PeerTransport) division.getRaftServer().getServerRpc();
             IoThreads threads = wiring.setup().threads();
-            return new GroupAppender(division, state, follower, rounds, transport, threads.catchUp());
+            return new GroupAppender(
+                    division, state, follower, hosted.readRounds(), admission, transport, threads.catchUp());
         }
 
         @Override

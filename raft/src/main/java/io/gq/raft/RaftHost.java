@@ -173,7 +173,7 @@ public final class RaftHost implements AutoCloseable {
      *     while it is still closing
      */
     public RatisGroup open(GroupId group, Collection<PeerId> founders, StateMachineFactory factory) {
-        return open(group, List.copyOf(founders), factory, false, 0);
+        return open(group, List.copyOf(founders), factory, false, LogPosition.NONE);
     }
 
     /**
@@ -181,15 +181,20 @@ public final class RaftHost implements AutoCloseable {
      * nothing from a leader of before the dismissal, who might count it as the member it was. What a distrusted replica holds here goes;
      * else it is of no effect where the group's files are here.
      *
-     * @param dismissalTerm what the dismissal was answered with; 0 where that is not known
+     * @param dismissal the result of {@link RatisGroup#dismiss}. The replica takes no part in elections until its log reaches it, unless
+     *     the index is negative
      * @throws BrokerException as {@link #open}
      */
-    public RatisGroup openEmpty(GroupId group, long dismissalTerm, StateMachineFactory factory) {
-        return open(group, List.of(), factory, true, dismissalTerm);
+    public RatisGroup openEmpty(GroupId group, LogPosition dismissal, StateMachineFactory factory) {
+        return open(group, List.of(), factory, true, dismissal);
     }
 
     private RatisGroup open(
-            GroupId group, List<PeerId> founders, StateMachineFactory factory, boolean dismissed, long term) {
+            GroupId group,
+            List<PeerId> founders,
+            StateMachineFactory factory,
+            boolean dismissed,
+            LogPosition dismissal) {
         Optional<RatisGroup> open = groups.get(group);
         if (open.isPresent()) {
             if (open.get().hosted().ended()) {
@@ -202,7 +207,7 @@ public final class RaftHost implements AutoCloseable {
                     ErrorCode.INVALID_REQUEST, "founders: " + founders + " (expected: " + node.self() + " among them)");
         }
         try {
-            List<PeerId> firstVoters = files.prepare(group, founders, factory, dismissed, term);
+            List<PeerId> firstVoters = files.prepare(group, founders, factory, dismissed, dismissal);
             HostedGroup hosted = recover(group, factory);
             RatisGroup opened = new RatisGroup(hosted, server(), node.kind(), environment.scheduler());
             groups.put(opened);
@@ -280,13 +285,16 @@ public final class RaftHost implements AutoCloseable {
     }
 
     /**
-     * Deletes a group and all its files; group ids are never used again. After a crash in the middle it is to be called again. Nothing
+     * Deletes a group and all its files. After a crash in the middle it is to be called again. Nothing
      * happens where the group is not known.
      */
     public void delete(GroupId group, StateMachineFactory factory) {
         try {
             files.beginDelete(group);
             close(group);
+            if (groups.get(group).isPresent()) { // it failed, and another thread may still be writing its state
+                throw new BrokerException(ErrorCode.NOT_READY, "group " + group + " is still closing");
+            }
             files.delete(group, factory);
             LOG.info("group deleted group={}", group);
         } catch (IOException e) {

@@ -14,9 +14,12 @@ import io.gq.core.replication.StateMachine;
 import io.gq.core.time.Scheduler;
 import io.gq.raft.disk.ConfigurationFile;
 import io.gq.raft.disk.SnapshotConfiguration;
+import io.gq.raft.leader.Admission;
+import io.gq.raft.leader.CopyThrottle;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -35,6 +38,7 @@ import org.apache.ratis.protocol.SnapshotManagementRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.Candidacy;
+import org.apache.ratis.server.impl.VotingRights;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
 
@@ -46,8 +50,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RatisGroup implements ReplicatedGroup {
 
-    private interface Call {
-        CompletableFuture<RaftClientReply> send() throws IOException;
+    private interface Call<T> {
+        CompletableFuture<T> send() throws IOException;
     }
 
     private final HostedGroup hosted;
@@ -98,6 +102,15 @@ public final class RatisGroup implements ReplicatedGroup {
             snapshot.close();
             throw e;
         }
+    }
+
+    /** Like {@link #snapshot(ByteBuffer)}. If the receiver's admission is throttled, reading blocks to keep the rate. */
+    public SnapshotReader snapshot(ByteBuffer held, NodeId receiver) throws IOException {
+        SnapshotReader snapshot = snapshot(held);
+        return hosted.admission()
+                .filter(running -> running.isMove() && running.peer().node().equals(receiver))
+                .map(running -> running.throttled(snapshot, scheduler))
+                .orElse(snapshot);
     }
 
     @Override
@@ -284,18 +297,60 @@ public final class RatisGroup implements ReplicatedGroup {
      * Commits a configuration without any incarnation of the node; leader only, and not the leader's own node. Nothing is changed where
      * there is none, but others are asked whether this leader still leads. Harmless when repeated.
      *
-     * @return completes when that is committed, with a term: leaders of earlier terms may still count the node's old member, so it is to
-     *     come back by {@link RaftHost#openEmpty} with this term; exceptionally with NOT_READY while another change is under way
+     * @return completes when that is committed, with its position: leaders of earlier terms may still count the node's old member, so it is to
+     *     come back by {@link RaftHost#openEmpty} with this position; exceptionally with NOT_READY while another change is under way
      */
-    public CompletableFuture<Long> dismiss(NodeId node, Duration timeout) {
-        CompletableFuture<Long> dismissed;
+    public CompletableFuture<LogPosition> dismiss(NodeId node, Duration timeout) {
+        return dismiss(node, () -> {}, timeout);
+    }
+
+    /**
+     * @param check throws to reject the change. It runs on a ready leader, atomically with the start of the change, and must not block
+     */
+    public CompletableFuture<LogPosition> dismiss(NodeId node, Runnable check, Duration timeout) {
+        return within("dismiss", ErrorCode.NO_QUORUM, timeout, call(() -> membership.dismiss(node, check)));
+    }
+
+    /**
+     * Like {@link #dismiss(NodeId, Runnable, Duration)}, for a planned removal, which may also go from two voters to one.
+     *
+     * @param remaining the intended voters; the call fails with NO_QUORUM unless a majority of them are responsive voters
+     */
+    public CompletableFuture<LogPosition> retire(
+            NodeId node, Collection<NodeId> remaining, Runnable check, Duration timeout) {
+        return within("retire", ErrorCode.NO_QUORUM, timeout, call(() -> membership.retire(node, remaining, check)));
+    }
+
+    /** Whether this replica leads, and the peer votes in a configuration that is committed and not joint. */
+    public boolean isCommittedVoter(PeerId peer) {
         try {
-            hosted.checkStands();
-            dismissed = membership.dismiss(node);
-        } catch (IOException | RuntimeException e) {
-            dismissed = CompletableFuture.failedFuture(e);
+            return membership.isCommittedVoter(peer);
+        } catch (IOException e) {
+            throw Replies.exception(e);
         }
-        return within("dismiss", ErrorCode.NO_QUORUM, timeout, dismissed);
+    }
+
+    /** Whether this replica was opened empty and is still so far behind that its {@link #members} are obsolete. */
+    public boolean isBehindDismissal() {
+        try {
+            return VotingRights.isSuspended(hosted.division());
+        } catch (IOException e) {
+            throw Replies.exception(e);
+        }
+    }
+
+    /** Fails a throttled admission, which would block a leadership transfer. The new member keeps what it has copied. */
+    public void interruptMove() {
+        try {
+            membership.abortAdmission(Admission::isMove);
+        } catch (IOException e) {
+            // closed, so the admission has failed already
+        }
+    }
+
+    /** The bytes sent for the throttled admission that is in progress; 0 if there is none. */
+    public long moveSentBytes() {
+        return hosted.admission().map(Admission::sentBytes).orElse(0L);
     }
 
     /**
@@ -305,7 +360,18 @@ public final class RatisGroup implements ReplicatedGroup {
      * @return completes when it is a voter; exceptionally with NOT_READY while another change is under way, then try again
      */
     public CompletableFuture<Void> admit(PeerId peer, Duration timeout) {
-        return bounded("admit", ErrorCode.TIMEOUT, timeout, () -> membership.admit(peer));
+        return admit(peer, null, () -> {}, timeout);
+    }
+
+    /**
+     * The admission continues after the timeout for as long as the member responds; calling again waits for it.
+     *
+     * @param throttle set for a move, which any other membership change interrupts
+     * @param check as for {@link #dismiss(NodeId, Runnable, Duration)}
+     */
+    public CompletableFuture<Void> admit(
+            PeerId peer, @Nullable CopyThrottle throttle, Runnable check, Duration timeout) {
+        return bounded("admit", ErrorCode.TIMEOUT, timeout, () -> membership.admit(peer, throttle, check));
     }
 
     /**
@@ -337,7 +403,7 @@ public final class RatisGroup implements ReplicatedGroup {
         return view.status();
     }
 
-    private CompletableFuture<Void> bounded(String name, ErrorCode late, Duration timeout, Call call) {
+    private CompletableFuture<Void> bounded(String name, ErrorCode late, Duration timeout, Call<RaftClientReply> call) {
         CompletableFuture<Void> result = call(call).handle((reply, failure) -> {
             Replies.check(reply, failure);
             return null;
@@ -363,7 +429,7 @@ public final class RatisGroup implements ReplicatedGroup {
         return bounded;
     }
 
-    private CompletableFuture<RaftClientReply> call(Call call) {
+    private <T> CompletableFuture<T> call(Call<T> call) {
         try {
             hosted.checkStands();
             return call.send();

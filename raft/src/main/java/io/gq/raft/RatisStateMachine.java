@@ -142,6 +142,7 @@ final class RatisStateMachine extends BaseStateMachine {
                 initialized,
                 members::isKept,
                 this::adoptCheckpoint,
+                owner.dismissal(),
                 environment.io().groups(),
                 environment.scheduler());
         division = initialized;

@@ -69,8 +69,8 @@ final class DamagedReplicaTest {
 
             TestCluster.Host rebuilt = torn.get(1);
             RatisGroup leading = cluster.awaitLeader(group).group(group);
-            long term = cluster.get(leading.dismiss(rebuilt.self.node(), TestCluster.LONG));
-            rebuilt.raft.openEmpty(group, term, rebuilt);
+            LogPosition dismissal = cluster.get(leading.dismiss(rebuilt.self.node(), TestCluster.LONG));
+            rebuilt.raft.openEmpty(group, dismissal, rebuilt);
             cluster.get(leading.admit(rebuilt.self, TestCluster.LONG));
             cluster.awaitWords(group, List.of("+w0", "+w1", "+w2", "+w3", "+w4", "after"));
             assertThat(Directories.list(rebuilt.home.resolve("raft/damaged"))).hasSize(1);
@@ -91,7 +91,7 @@ final class DamagedReplicaTest {
             assertThat(host.groupDirectory(group)).exists();
             assertThat(host.machineDirectory(group)).isNotEmptyDirectory();
 
-            host.raft.openEmpty(group, 9, host);
+            host.raft.openEmpty(group, new LogPosition(9, -1), host);
             assertThat(host.machine(group).words()).isEmpty();
             assertThat(host.raft.presence(group)).isEqualTo(Presence.PRESENT);
             assertThat(Directories.list(host.home.resolve("raft/damaged")))
@@ -114,8 +114,8 @@ final class DamagedReplicaTest {
             TestCluster.Host third = cluster.host(3);
             third.raft.damaged(group, "its disk was lost");
             await().until(() -> third.failures.containsKey(group));
-            long term = cluster.get(leader.group(group).dismiss(third.self.node(), TestCluster.LONG));
-            third.raft.openEmpty(group, term, third);
+            LogPosition dismissal = cluster.get(leader.group(group).dismiss(third.self.node(), TestCluster.LONG));
+            third.raft.openEmpty(group, dismissal, third);
 
             leader.machine(group).readFails = true;
             CompletableFuture<Void> admission = leader.group(group).admit(third.self, TestCluster.LONG);
@@ -175,8 +175,8 @@ final class DamagedReplicaTest {
             assertThat(dismissed.raft.presence(group))
                     .as("not to be opened as what it was")
                     .isEqualTo(Presence.DISTRUSTED);
-            long term = cluster.get(leading.dismiss(dismissed.self.node(), TestCluster.LONG));
-            dismissed.raft.openEmpty(group, term, dismissed);
+            LogPosition dismissal = cluster.get(leading.dismiss(dismissed.self.node(), TestCluster.LONG));
+            dismissed.raft.openEmpty(group, dismissal, dismissed);
             cluster.get(leading.admit(dismissed.self, TestCluster.LONG));
             cluster.write(group, "b");
             cluster.awaitWords(group, List.of("a", "b"));

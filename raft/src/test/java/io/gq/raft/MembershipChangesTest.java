@@ -9,6 +9,7 @@ import io.gq.core.ErrorCode;
 import io.gq.core.GroupId;
 import io.gq.core.PeerId;
 import io.gq.core.replication.Leadership;
+import io.gq.core.replication.LogPosition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -39,12 +40,12 @@ final class MembershipChangesTest {
             GroupId group = leaderChangesDuringDismissal(cluster);
             TestCluster.Host lost = cluster.host(2);
 
-            long term =
+            LogPosition dismissal =
                     cluster.get(cluster.awaitLeader(group).group(group).dismiss(lost.self.node(), TestCluster.LONG));
-            lost.raft.openEmpty(group, term, lost);
+            lost.raft.openEmpty(group, dismissal, lost);
             cluster.get(cluster.awaitLeader(group).group(group).admit(lost.self, TestCluster.LONG));
 
-            assertThat(term)
+            assertThat(dismissal.term())
                     .as("nobody had to step down")
                     .isEqualTo(
                             cluster.awaitLeader(group).group(group).leadership().term());
@@ -71,8 +72,8 @@ final class MembershipChangesTest {
                     .hasMessage(null);
             long before = leader.group(group).leadership().term();
 
-            long dismissed = cluster.get(leader.group(group).dismiss(lost.self.node(), TestCluster.LONG));
-            lost.raft.openEmpty(group, dismissed, lost);
+            LogPosition dismissal = cluster.get(leader.group(group).dismiss(lost.self.node(), TestCluster.LONG));
+            lost.raft.openEmpty(group, dismissal, lost);
             assertThatThrownBy(() -> cluster.get(leader.group(group).admit(lost.self, TestCluster.LONG)))
                     .isInstanceOf(BrokerException.class)
                     .extracting(e -> ((BrokerException) e).code())
@@ -119,7 +120,7 @@ final class MembershipChangesTest {
             cluster.write(group, "a");
             cluster.awaitWords(group, List.of("a"));
 
-            long term = cluster.get(leading.dismiss(first.self.node(), TestCluster.LONG));
+            LogPosition dismissal = cluster.get(leading.dismiss(first.self.node(), TestCluster.LONG));
             first.raft.damaged(group, "rotten"); // of no effect where the news of the dismissal was faster
             await().atMost(TestCluster.LONG).until(() -> first.failures.containsKey(group));
             assertThat(first.failures.get(group).kind()).isEqualTo(GroupFailure.Kind.DAMAGED);
@@ -131,7 +132,7 @@ final class MembershipChangesTest {
                     .isEqualTo(ErrorCode.NOT_READY);
             cluster.get(leading.propose(ToyMachine.bytes("b"), ByteBuffer.allocate(0)));
 
-            first.raft.openEmpty(group, term, first);
+            first.raft.openEmpty(group, dismissal, first);
             cluster.get(leading.admit(first.self, TestCluster.LONG));
             cluster.get(leading.dismiss(second.self.node(), TestCluster.LONG));
             second.raft.damaged(group, "rotten as well");
@@ -150,9 +151,9 @@ final class MembershipChangesTest {
             TestCluster.Host whole = cluster.host(3);
             cluster.write(group, "+a");
             cluster.awaitWords(group, List.of("+a"));
-            long term = cluster.get(rotten.group(group).dismiss(lost.self.node(), TestCluster.LONG));
+            LogPosition dismissal = cluster.get(rotten.group(group).dismiss(lost.self.node(), TestCluster.LONG));
             lose(lost, group, List.of());
-            lost.raft.openEmpty(group, term, lost);
+            lost.raft.openEmpty(group, dismissal, lost);
             rotten.machine(group).readDamaged = true;
 
             CompletableFuture<Void> admission = rotten.group(group).admit(lost.self, TestCluster.LONG);
@@ -181,7 +182,7 @@ final class MembershipChangesTest {
             replica.append(replica.leader(LoneReplica.SECOND, 3).append(null, 0, "a"));
             lose(replica.host, replica.group, replica.founders());
 
-            raft.openEmpty(replica.group, 5, replica.host);
+            raft.openEmpty(replica.group, new LogPosition(5, -1), replica.host);
 
             FakeLeader old = replica.leader(LoneReplica.SECOND, 4);
             assertThat(replica.append(old.append(null, 0, "a", "b")).getResult())
@@ -219,7 +220,7 @@ final class MembershipChangesTest {
         lose(cluster.host(2), group, cluster.peers());
         // At once: a server takes longer to stop than its leader waits for it.
         cluster.host(3).raft.hosted(group).orElseThrow().gate().close("cut off");
-        CompletableFuture<Long> unanswered =
+        CompletableFuture<?> unanswered =
                 one.group(group).dismiss(cluster.host(2).self.node(), TestCluster.LONG);
         await().atMost(TestCluster.LONG)
                 .until(() -> one.group(group).leadership().role() != Leadership.Role.LEADER);

@@ -91,9 +91,9 @@ final class ReplicaReturnTest {
             assertThatThrownBy(() -> host.open(group, List.of()))
                     .as("nobody has dismissed it")
                     .isInstanceOf(BrokerException.class);
-            long term =
+            LogPosition dismissal =
                     cluster.get(cluster.awaitLeader(group).group(group).dismiss(host.self.node(), TestCluster.LONG));
-            host.raft.openEmpty(group, term, host);
+            host.raft.openEmpty(group, dismissal, host);
             assertThat(host.machine(group).words()).as("opened empty").isEmpty();
             cluster.get(cluster.awaitLeader(group).group(group).admit(host.self, TestCluster.LONG));
             cluster.write(group, "c");
@@ -222,9 +222,9 @@ final class ReplicaReturnTest {
             assertThatThrownBy(() -> damaged.open(group, cluster.peers())).isInstanceOf(BrokerException.class);
 
             RatisGroup leading = cluster.awaitLeader(group).group(group);
-            long term = cluster.get(leading.dismiss(damaged.self.node(), TestCluster.LONG));
+            LogPosition dismissal = cluster.get(leading.dismiss(damaged.self.node(), TestCluster.LONG));
             cluster.write(group, "b");
-            damaged.raft.openEmpty(group, term, damaged);
+            damaged.raft.openEmpty(group, dismissal, damaged);
             cluster.get(leading.admit(damaged.self, TestCluster.LONG));
 
             cluster.write(group, "c");

@@ -318,7 +318,7 @@ public final class TestCluster implements AutoCloseable {
 
         private SnapshotReader fetchFromPeer(GroupId group, PeerId leader, ByteBuffer held) throws IOException {
             fetches.add(leader);
-            return host(leader.node().value()).group(group).snapshot(held);
+            return host(leader.node().value()).group(group).snapshot(held, self.node());
         }
 
         @Override

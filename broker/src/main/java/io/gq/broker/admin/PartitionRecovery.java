@@ -100,7 +100,8 @@ public final class PartitionRecovery {
         }
         PartitionImage partition =
                 Router.partition(router.topic(TopicSpec.named(request.getTopic())), request.getPartition());
-        return new Replicated(partition.group(), partition.partition(), partition.replicas());
+        return new Replicated(
+                partition.group(), partition.partition(), partition.assignment().hosts());
     }
 
     /** A node that does not answer is not waited for as long as one that reads what it holds. */

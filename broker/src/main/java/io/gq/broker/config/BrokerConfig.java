@@ -41,6 +41,7 @@ public record BrokerConfig(
         AppendConfig append,
         StorageConfig storage,
         ScrubConfig scrub,
+        MovesConfig moves,
         RaftSettings raft,
         ClusterConfig cluster,
         MeshConfig mesh,

@@ -37,6 +37,8 @@ public final class LiveConfig {
             "fetch.response_bytes_max",
             "logging.level",
             "logging.loggers",
+            "moves.bytes_per_second",
+            "moves.concurrent_max",
             "produce.connection_bytes_max",
             "produce.partition_bytes_max",
             "produce.process_bytes_max",

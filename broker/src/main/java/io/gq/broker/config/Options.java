@@ -79,6 +79,8 @@ final class Options {
                         s.duration("storage.disk_check_interval", "1s"))),
                 s.section(() ->
                         new ScrubConfig(s.size("scrub.bytes_per_second", "2MB"), s.duration("scrub.interval", "7d"))),
+                s.section(() -> new MovesConfig(
+                        s.size("moves.bytes_per_second", "16MB"), s.integer("moves.concurrent_max", 4))),
                 s.section(() -> new RaftSettings(
                         s.duration("raft.election_timeout_min", "2s"),
                         s.duration("raft.election_timeout_max", "4s"),

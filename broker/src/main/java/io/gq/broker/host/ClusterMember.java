@@ -34,6 +34,7 @@ import io.gq.proto.v1.HeartbeatRequest;
 import io.gq.raft.GroupFailure;
 import io.gq.raft.RaftHost;
 import io.gq.raft.RatisGroup;
+import io.gq.raft.leader.CopyThrottle;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -116,6 +117,8 @@ public final class ClusterMember {
     private final PreferredLeaderMover preferredLeaders;
     private final FullDiskHandover fullDisk;
     private final ReplicaRepair repair;
+    private final CopyThrottle moveThrottle;
+    private final MoveDuty moves;
     private final Scrubber scrubber;
 
     public ClusterMember(Environment env, Founding.Membership membership) {
@@ -142,11 +145,28 @@ public final class ClusterMember {
                 firstElections,
                 this::beatSoon,
                 this::damaged);
+        moveThrottle =
+                new CopyThrottle(() -> env.live().current().moves().bytesPerSecond().bytes(), env.nanoClock());
+        PartitionMembership partitionMembers = new PartitionMembership(
+                env.self().node(),
+                env.images(),
+                moveThrottle,
+                (node, group) -> env.replicas().describe(node, group, false),
+                this::isRunning,
+                env.background());
+        moves = new MoveDuty(
+                env,
+                partitionMembers,
+                this::isRunning,
+                () -> controllerReplica()
+                        .filter(group -> group.leadership().ready())
+                        .isPresent());
         reconciler = new PartitionReconciler(
                 env.self(),
                 env.images(),
                 partitions,
                 this::confirmDeletion,
+                moves::propose,
                 env.hosting(),
                 env.deleting(),
                 env.scheduler());
@@ -262,7 +282,7 @@ public final class ClusterMember {
                 env.hosted(),
                 env.catchUp(),
                 Set.copyOf(controllers),
-                this::assigned,
+                partitionMembers,
                 new DistrustedReplicas(env.self(), distrustedLanes()),
                 new ReplicaVerifier(env.self().node(), repair::damaged, env.scheduler(), env.scrubbing()),
                 env.load());
@@ -313,6 +333,7 @@ public final class ClusterMember {
         duties.start();
         retention.start();
         delivery.start();
+        moves.start();
         preferredLeaders.start();
         fullDisk.start();
         scrubber.start();
@@ -325,6 +346,7 @@ public final class ClusterMember {
         scrubber.stop();
         retention.stop();
         delivery.stop();
+        moves.stop();
         preferredLeaders.stop();
         fullDisk.stop();
         duties.stop();
@@ -365,6 +387,11 @@ public final class ClusterMember {
                 .replica()
                 .flatMap(g -> g.leadership().leader())
                 .or(() -> env.leaders().leaderOf(controllerHost.group()).map(LeaderTable.Leader::node));
+    }
+
+    /** The bytes that this broker has sent to replicas that moves were adding. */
+    public long moveSentBytes() {
+        return moveThrottle.sentBytes();
     }
 
     public boolean registered() {
@@ -426,6 +453,7 @@ public final class ClusterMember {
     }
 
     private void handOver(List<RatisGroup> led, Predicate<NodeId> takesOver, Duration timeout) {
+        led.forEach(RatisGroup::interruptMove);
         new LeaderHandover(env.self().node(), takesOver, env.scheduler(), env.nanoClock()).run(led, timeout);
     }
 
@@ -455,6 +483,7 @@ public final class ClusterMember {
         for (HostedPartition partition : env.hosted().all()) {
             if (partition.leadsReady()) {
                 image.group(partition.id())
+                        .filter(found -> found.partition().assignment().step().isEmpty())
                         .map(found -> found.partition().preferredLeader())
                         .filter(preferred -> !preferred.equals(env.self().node()))
                         .ifPresent(preferred ->
@@ -477,12 +506,8 @@ public final class ClusterMember {
         reconciler.onImage(image, registration.registered());
     }
 
-    private boolean assigned(GroupId group, NodeId node) {
-        return env.images()
-                .image()
-                .group(group)
-                .map(g -> g.partition().hasReplicaOn(node))
-                .orElse(false);
+    private boolean isRunning(NodeId node) {
+        return node.equals(env.self().node()) || takesOver(node);
     }
 
     private void confirmDeletion(TopicId topic) {

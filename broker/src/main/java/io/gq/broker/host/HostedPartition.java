@@ -4,6 +4,7 @@ import io.gq.broker.scrub.ScrubTarget;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.GroupId;
+import io.gq.core.NotLeaderException;
 import io.gq.core.QueueId;
 import io.gq.core.TopicPartition;
 import io.gq.core.queue.QueuePolicy;
@@ -22,6 +23,7 @@ import io.gq.partition.log.LogScrub;
 import io.gq.partition.queue.leader.QueueLeader;
 import io.gq.raft.RatisGroup;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -41,6 +43,7 @@ public final class HostedPartition implements ScrubTarget {
     private final CommitWaiters waiters;
     private final ReplicaTraffic traffic = new ReplicaTraffic();
     private volatile boolean serving;
+    private volatile boolean closed;
 
     HostedPartition(
             GroupId id,
@@ -120,6 +123,15 @@ public final class HostedPartition implements ScrubTarget {
         }
     }
 
+    /** The error to report for a failed read. A replica that was closed meanwhile, as after a move, sends the client elsewhere. */
+    public RuntimeException readFailure(RuntimeException cause) {
+        return closed ? gone() : cause;
+    }
+
+    private NotLeaderException gone() {
+        return new NotLeaderException("This broker no longer serves " + name + ".", Optional.empty(), 0);
+    }
+
     IdMaintenance ids() {
         return ids;
     }
@@ -178,6 +190,7 @@ public final class HostedPartition implements ScrubTarget {
 
     /** The replica is closing: nothing more is appended, and long polls look once more. */
     void close() {
+        closed = true;
         appender.close();
         waiters.wake();
     }
@@ -202,8 +215,11 @@ public final class HostedPartition implements ScrubTarget {
         return leadership.role() == Leadership.Role.LEADER && leadership.ready();
     }
 
-    /** @throws BrokerException REPLICA_DAMAGED while the replica is being rebuilt */
+    /** @throws BrokerException REPLICA_DAMAGED while the replica is being rebuilt, NOT_LEADER once it is closed */
     public void checkServing() {
+        if (closed) {
+            throw gone();
+        }
         if (!serving) {
             throw new BrokerException(
                     ErrorCode.REPLICA_DAMAGED, "this replica of " + name + " is being rebuilt from its peers");

@@ -28,8 +28,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiPredicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** What other brokers ask of the replicas here: the controller's and the partitions'. */
 public final class NodeReplicas implements Replicas {
@@ -42,7 +42,7 @@ public final class NodeReplicas implements Replicas {
     private final HostedPartitions hosted;
     private final CatchUp catchUp;
     private final Set<NodeId> controllerVoters;
-    private final BiPredicate<GroupId, NodeId> assigned;
+    private final PartitionMembership partitions;
     private final DistrustedReplicas distrusted;
     private final ReplicaVerifier verifier;
     private final Supplier<BrokerLoad> load;
@@ -50,16 +50,15 @@ public final class NodeReplicas implements Replicas {
     /**
      * @param rafts all Raft servers of the node
      * @param controllerVoters nodes that vote in the controller group; the others listen
-     * @param assigned whether the image gives the node a replica of the group
      */
-    public NodeReplicas(
+    NodeReplicas(
             PeerId self,
             ControllerHost controller,
             List<RaftHost> rafts,
             HostedPartitions hosted,
             CatchUp catchUp,
             Set<NodeId> controllerVoters,
-            BiPredicate<GroupId, NodeId> assigned,
+            PartitionMembership partitions,
             DistrustedReplicas distrusted,
             ReplicaVerifier verifier,
             Supplier<BrokerLoad> load) {
@@ -69,32 +68,40 @@ public final class NodeReplicas implements Replicas {
         this.hosted = hosted;
         this.catchUp = catchUp;
         this.controllerVoters = Set.copyOf(controllerVoters);
-        this.assigned = assigned;
+        this.partitions = partitions;
         this.distrusted = distrusted;
         this.verifier = verifier;
         this.load = load;
     }
 
     @Override
-    public CompletableFuture<Long> dismiss(GroupId group, NodeId node) {
-        return leading(group, node).dismiss(node, CONFIGURATION_TIMEOUT);
+    public CompletableFuture<LogPosition> dismiss(GroupId group, NodeId node) {
+        RatisGroup replica = leading(group);
+        return group.equals(controller.group())
+                ? replica.dismiss(node, CONFIGURATION_TIMEOUT)
+                : partitions.dismiss(replica, node);
     }
 
     @Override
     public CompletableFuture<Void> admit(GroupId group, PeerId member, Duration timeout) {
-        RatisGroup replica = leading(group, member.node());
-        boolean votes = !group.equals(controller.group()) || controllerVoters.contains(member.node());
+        RatisGroup replica = leading(group);
+        if (!group.equals(controller.group())) {
+            return partitions.admit(replica, member, timeout);
+        }
+        boolean votes = controllerVoters.contains(member.node());
         return votes ? replica.admit(member, timeout) : replica.admitLearner(member, timeout);
     }
 
     @Override
     public CompletableFuture<Void> handOver(GroupId group, NodeId to, Duration timeout) {
-        return leading(group, to).transferLeadership(to, timeout);
+        RatisGroup replica = leading(group);
+        replica.interruptMove();
+        return replica.transferLeadership(to, timeout);
     }
 
     @Override
-    public SnapshotReader snapshot(GroupId group, ByteBuffer held) throws IOException {
-        return replica(group).snapshot(held);
+    public SnapshotReader snapshot(GroupId group, ByteBuffer held, @Nullable NodeId receiver) throws IOException {
+        return receiver == null ? replica(group).snapshot(held) : replica(group).snapshot(held, receiver);
     }
 
     @Override
@@ -143,6 +150,8 @@ public final class NodeReplicas implements Replicas {
             answer.setLogStartOffset(view.logStartOffset())
                     .setHighWatermark(view.highWatermark())
                     .setLogEndOffset(view.logEndOffset())
+                    .setServing(partition.get().serving())
+                    .setMoveSentBytes(replica.moveSentBytes())
                     .setBytes(view.bytes());
             if (withDigest) {
                 PartitionDigest digest = view.digest();
@@ -170,7 +179,7 @@ public final class NodeReplicas implements Replicas {
         return partition;
     }
 
-    private RatisGroup leading(GroupId group, NodeId about) {
+    private RatisGroup leading(GroupId group) {
         RatisGroup replica = replica(group);
         Leadership leadership = replica.leadership();
         if (leadership.role() != Leadership.Role.LEADER || !leadership.ready()) {
@@ -178,10 +187,6 @@ public final class NodeReplicas implements Replicas {
                     "node " + self.node() + " is not the leader of group " + group,
                     leadership.leader().filter(l -> !l.equals(self.node())),
                     leadership.term());
-        }
-        if (!group.equals(controller.group()) && !assigned.test(group, about)) {
-            throw new BrokerException(
-                    ErrorCode.INVALID_REQUEST, "node: " + about + " (expected: a node the group is assigned to)");
         }
         return replica;
     }

@@ -6,11 +6,14 @@ import io.gq.controller.image.PartitionImage;
 import io.gq.controller.image.TopicImage;
 import io.gq.controller.topic.TopicConfig.Durability;
 import io.gq.core.GroupId;
+import io.gq.core.NodeId;
 import io.gq.partition.PartitionStateMachine;
 import io.gq.raft.Presence;
 import io.gq.raft.RaftHost;
 import io.gq.raft.RatisGroup;
+import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -20,6 +23,8 @@ import java.util.function.Function;
 
 /** Opens, rebuilds, closes and deletes the replicas of this node. One thread at a time for each group. */
 public final class PartitionHost {
+
+    private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(30);
 
     /** What the groups of one durability class are hosted by. */
     record Lane(RaftHost raft, PartitionMachines machines, ReplicaOpening opening) {}
@@ -65,16 +70,27 @@ public final class PartitionHost {
     }
 
     /** Brings the replica up. The result completes when it is whole. */
-    CompletableFuture<Void> open(GroupImage assigned) {
+    CompletableFuture<Void> open(GroupImage assigned, NodeId self) {
         PartitionImage partition = assigned.partition();
         Lane lane = lane(assigned);
         return lane.opening()
                 .open(
                         partition.group(),
-                        partition.founders(),
+                        partition.assignment().isRemoving(self) ? List.of() : partition.founders(),
                         () -> leaders.leaderOf(partition.group()).map(LeaderTable.Leader::node),
                         joining -> hosted.add(lane.machines().host(assigned, joining)))
+                .thenCompose(opened -> partition.assignment().isAdding(self)
+                        ? synced(opened)
+                        : CompletableFuture.completedFuture(opened))
                 .thenAccept(opened -> opened(assigned, opened));
+    }
+
+    /** The old replica may be deleted as soon as the new one serves, so the copy must be on disk in either durability mode. */
+    private static CompletableFuture<ReplicaOpening.Opened> synced(ReplicaOpening.Opened opened) {
+        RatisGroup group = opened.group();
+        return group.readBarrier(SYNC_TIMEOUT)
+                .thenCompose(caughtUp -> group.checkpoint(SYNC_TIMEOUT))
+                .thenApply(index -> opened);
     }
 
     private void opened(GroupImage assigned, ReplicaOpening.Opened opened) {

@@ -5,16 +5,22 @@ import io.gq.controller.image.ClusterImage;
 import io.gq.controller.image.DeletedTopicImage;
 import io.gq.controller.image.PartitionImage;
 import io.gq.controller.image.TopicImage;
+import io.gq.controller.move.MoveCommands;
 import io.gq.core.GroupId;
 import io.gq.core.PeerId;
 import io.gq.core.TopicId;
 import io.gq.core.time.Scheduler;
+import io.gq.proto.v1.ControllerCommand;
+import java.util.Comparator;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,16 +38,19 @@ public final class PartitionReconciler {
     private final ImageHolder images;
     private final PartitionHost host;
     private final Consumer<TopicId> confirmDeletion;
+    private final Function<ControllerCommand, CompletableFuture<?>> controller;
     private final Executor opening;
     private final Executor deleting;
     private final Scheduler scheduler;
     private final ConcurrentHashMap<GroupId, RetryingTask> tasks = new ConcurrentHashMap<>();
     private final Set<GroupId> strangers = ConcurrentHashMap.newKeySet();
+    private final AtomicReference<ClusterImage> newest = new AtomicReference<>(ClusterImage.EMPTY);
     private volatile boolean caughtUp;
     private volatile boolean stopped;
 
     /**
      * @param confirmDeletion tells the controller that this node holds nothing of a deleted topic any more
+     * @param controller proposes a command of a move
      * @param opening runs attempts, which may wait on disks
      * @param deleting runs those that delete a partition
      */
@@ -50,6 +59,7 @@ public final class PartitionReconciler {
             ImageHolder images,
             PartitionHost host,
             Consumer<TopicId> confirmDeletion,
+            Function<ControllerCommand, CompletableFuture<?>> controller,
             Executor opening,
             Executor deleting,
             Scheduler scheduler) {
@@ -57,6 +67,7 @@ public final class PartitionReconciler {
         this.images = images;
         this.host = host;
         this.confirmDeletion = confirmDeletion;
+        this.controller = controller;
         this.opening = opening;
         this.deleting = deleting;
         this.scheduler = scheduler;
@@ -71,10 +82,14 @@ public final class PartitionReconciler {
         if (stopped || image.clusterId().isEmpty()) {
             return;
         }
-        caughtUp |= current;
+        observe(images.image());
+        if (current) {
+            caughtUp = true;
+        }
         for (TopicImage topic : image.topics()) {
             for (PartitionImage partition : topic.partitions()) {
-                if (partition.hasReplicaOn(self.node())) {
+                if (partition.hasReplicaOn(self.node())
+                        || partition.assignment().retired().containsKey(self.node())) {
                     ask(partition.group());
                 }
             }
@@ -105,7 +120,9 @@ public final class PartitionReconciler {
     }
 
     private void run(GroupId group, Runnable attempt) {
-        boolean deleted = images.image().deletedTopicOf(group).isPresent();
+        ClusterImage image = images.image();
+        boolean deleted = image.deletedTopicOf(group).isPresent()
+                || retiredEpoch(image, group).isPresent();
         (deleted ? deleting : opening).execute(attempt);
     }
 
@@ -121,11 +138,20 @@ public final class PartitionReconciler {
     }
 
     private CompletableFuture<?> reconcile(GroupId group) {
+        boolean current = caughtUp; // before the image, which is then at least that recent
         ClusterImage image = images.image();
         Optional<DeletedTopicImage> deleted = image.deletedTopicOf(group);
         if (deleted.isPresent()) {
             delete(group, deleted.get());
             return DONE;
+        }
+        if (epoch(image, group) < epoch(observe(image), group)) {
+            return DONE; // the controller's replica is being rebuilt, and replays assignments that have been superseded
+        }
+        Optional<Long> retired = retiredEpoch(image, group);
+        if (retired.isPresent()) {
+            // A tombstone replayed after a restart may be followed by a move back to this broker.
+            return current ? deleteRetired(group, retired.get()) : DONE;
         }
         Optional<ClusterImage.GroupImage> assigned =
                 image.group(group).filter(g -> g.partition().hasReplicaOn(self.node()));
@@ -136,15 +162,36 @@ public final class PartitionReconciler {
             host.reconfigure(assigned.get());
             return DONE;
         }
-        if (!caughtUp && !host.holds(group)) {
+        if (!current && !host.holds(group)) {
             return DONE; // an old image may still name a topic that was deleted since, here too: not to be made again
         }
-        return host.open(assigned.get())
+        return host.open(assigned.get(), self.node())
                 .thenRun(() -> LOG.info(
                         "replica open partition={}-{} group={}",
                         assigned.get().topic().name(),
                         assigned.get().partition().partition(),
                         group));
+    }
+
+    /** Returns the newest image seen so far. */
+    private ClusterImage observe(ClusterImage image) {
+        return newest.accumulateAndGet(image, BinaryOperator.maxBy(Comparator.comparingLong(ClusterImage::version)));
+    }
+
+    private Optional<Long> retiredEpoch(ClusterImage image, GroupId group) {
+        return image.group(group).map(g -> g.partition().assignment().retired().get(self.node()));
+    }
+
+    private static long epoch(ClusterImage image, GroupId group) {
+        return image.group(group).map(g -> g.partition().assignment().epoch()).orElse(0L);
+    }
+
+    private CompletableFuture<?> deleteRetired(GroupId group, long epoch) {
+        if (host.holds(group)) {
+            host.delete(group);
+            LOG.info("deleted moved replica group={} epoch={}", group, epoch);
+        }
+        return controller.apply(MoveCommands.confirmDeletion(group, self.node(), epoch));
     }
 
     private void delete(GroupId group, DeletedTopicImage deleted) {

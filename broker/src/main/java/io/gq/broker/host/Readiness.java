@@ -90,7 +90,9 @@ public final class Readiness {
         List<Replica> assigned = new ArrayList<>();
         for (TopicImage topic : images.image().topics()) {
             for (PartitionImage partition : topic.partitions()) {
-                if (partition.hasReplicaOn(node)) {
+                // A replica that is being added or removed must not take the broker out of service.
+                if (partition.replicas().contains(node)
+                        && !partition.assignment().isRemoving(node)) {
                     assigned.add(new Replica(
                             new TopicPartition(topic.name(), partition.partition()),
                             state(member, partition.group()),

@@ -6,6 +6,7 @@ import io.gq.core.GroupId;
 import io.gq.core.NodeId;
 import io.gq.core.PeerId;
 import io.gq.core.io.UnreadableFileException;
+import io.gq.core.replication.LogPosition;
 import io.gq.raft.Distrust;
 import io.gq.raft.Presence;
 import io.gq.raft.RaftHost;
@@ -78,7 +79,9 @@ final class ReplicaOpening {
         }
         if (presence == Presence.PRESENT) {
             Optional<RatisGroup> open = openFiles(group, leader);
-            if (open.isPresent() && open.get().members().contains(self.node())) {
+            if (open.isPresent()
+                    && !open.get().isBehindDismissal()
+                    && open.get().members().contains(self.node())) {
                 return CompletableFuture.completedFuture(new Opened(open.get(), false));
             }
         }
@@ -86,7 +89,7 @@ final class ReplicaOpening {
         if (distrust.isPresent() && other(leader).isEmpty()) {
             throw distrusted(group, distrust.get());
         }
-        return rejoin.run(group, leader, term -> joining.accept(reopen(group, term)))
+        return rejoin.run(group, leader, dismissal -> joining.accept(reopen(group, dismissal)))
                 .thenApply(member -> new Opened(raft.group(group).orElseThrow(() -> closedMeanwhile(group)), false));
     }
 
@@ -117,12 +120,12 @@ final class ReplicaOpening {
     }
 
     /** The old member is out. */
-    private RatisGroup reopen(GroupId group, long dismissalTerm) {
+    private RatisGroup reopen(GroupId group, LogPosition dismissal) {
         if (unreadable.getOrDefault(group, 0) >= UNREADABLE_ATTEMPTS) {
             raft.distrusted().add(group, Distrust.damaged("they cannot be read"));
             unreadable.remove(group);
         }
-        return raft.openEmpty(group, dismissalTerm, factory);
+        return raft.openEmpty(group, dismissal, factory);
     }
 
     /** Why a replica is shut, and what it waits for. */

@@ -1,11 +1,13 @@
 package io.gq.broker.host;
 
 import io.gq.broker.peer.MemberChanges;
+import io.gq.broker.wire.ErrorMapping;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.GroupId;
 import io.gq.core.NodeId;
 import io.gq.core.PeerId;
+import io.gq.core.replication.LogPosition;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -27,8 +29,8 @@ final class ReplicaRejoin {
 
     /** Opens the replica with what its disk still holds of it, which may be nothing. */
     interface Opening {
-        /** @param dismissalTerm nothing is to be taken from leaders of earlier terms */
-        void open(long dismissalTerm);
+        /** @param dismissal the position of the configuration that excludes the old member */
+        void open(LogPosition dismissal);
     }
 
     private final PeerId self;
@@ -54,8 +56,17 @@ final class ReplicaRejoin {
         LOG.info("rejoining group={} as={}", group, self);
         return members.dismiss(leading(group, leader), group, self.node(), DISMISS_TIMEOUT)
                 .thenAcceptAsync(opening::open, executor)
-                .thenCompose(open -> members.admit(leading(group, leader), group, self, ADMIT_TIMEOUT))
+                .thenCompose(open -> admit(group, leader))
                 .thenRun(() -> LOG.info("rejoined group={} as={}", group, self));
+    }
+
+    /** A copy may take any time. The leader ends it if this replica stops responding. */
+    private CompletableFuture<Void> admit(GroupId group, Supplier<Optional<NodeId>> leader) {
+        return members.admit(leading(group, leader), group, self, ADMIT_TIMEOUT)
+                .exceptionallyCompose(
+                        failure -> ErrorMapping.toBrokerException(failure).code() == ErrorCode.TIMEOUT
+                                ? admit(group, leader)
+                                : CompletableFuture.failedFuture(failure));
     }
 
     private NodeId leading(GroupId group, Supplier<Optional<NodeId>> leader) {

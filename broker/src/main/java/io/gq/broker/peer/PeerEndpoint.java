@@ -5,6 +5,7 @@ import io.gq.broker.wire.ErrorMapping;
 import io.gq.controller.membership.FeatureLevels;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.Feature;
 import io.gq.core.Features;
 import io.gq.core.GroupId;
 import io.gq.core.NodeId;
@@ -76,6 +77,9 @@ public final class PeerEndpoint extends PeerGrpc.PeerImplBase {
 
     /** Full name of the mesh's method, whose calls have a thread of their own. */
     public static final String MESH = PeerGrpc.getMeshMethod().getFullMethodName();
+
+    /** Full name of the method that streams snapshots, whose calls block on the disk and on the move throttle. */
+    public static final String COPY_SNAPSHOT = PeerGrpc.getCopySnapshotMethod().getFullMethodName();
 
     /**
      * The parts of a node that belongs to a cluster.
@@ -173,10 +177,19 @@ public final class PeerEndpoint extends PeerGrpc.PeerImplBase {
                 () -> member(request.getClusterId())
                         .replicas()
                         .dismiss(GroupId.parse(request.getGroupId()), new NodeId(request.getNodeId())),
-                term -> DismissReplicaResponse.newBuilder().setTerm(term).build(),
+                this::dismissed,
                 error -> DismissReplicaResponse.newBuilder()
                         .setError(ErrorMapping.toProto(error))
                         .build());
+    }
+
+    private DismissReplicaResponse dismissed(LogPosition position) {
+        DismissReplicaResponse.Builder response =
+                DismissReplicaResponse.newBuilder().setTerm(position.term());
+        if (readyMember().features().has(Feature.REPLICA_MOVES)) {
+            response.setIndex(position.index());
+        }
+        return response.build();
     }
 
     @Override
@@ -283,7 +296,8 @@ public final class PeerEndpoint extends PeerGrpc.PeerImplBase {
                     .replicas()
                     .snapshot(
                             GroupId.parse(request.getGroupId()),
-                            request.getHave().asReadOnlyByteBuffer());
+                            request.getHave().asReadOnlyByteBuffer(),
+                            request.getNodeId() == 0 ? null : new NodeId(request.getNodeId()));
             new SnapshotSender((ServerCallStreamObserver<SnapshotFrames>) out, snapshot).start();
         } catch (BrokerException | IllegalArgumentException | IOException e) {
             out.onError(ErrorMapping.toStatus(e));

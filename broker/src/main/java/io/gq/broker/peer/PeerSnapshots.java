@@ -3,6 +3,7 @@ package io.gq.broker.peer;
 import com.google.protobuf.UnsafeByteOperations;
 import io.gq.core.BrokerException;
 import io.gq.core.GroupId;
+import io.gq.core.NodeId;
 import io.gq.core.PeerId;
 import io.gq.core.replication.SnapshotReader;
 import io.gq.proto.v1.CopySnapshotRequest;
@@ -15,12 +16,14 @@ import java.util.function.Supplier;
 /** Fetches snapshots of groups from the brokers that hold them. Safe for use by many threads. */
 public final class PeerSnapshots {
 
+    private final NodeId self;
     private final Supplier<String> clusterId;
     private final PeerClients clients;
     private final Duration timeout;
 
     /** @param timeout for the whole copy; a copy cut short is taken up again where it stopped */
-    public PeerSnapshots(Supplier<String> clusterId, PeerClients clients, Duration timeout) {
+    public PeerSnapshots(NodeId self, Supplier<String> clusterId, PeerClients clients, Duration timeout) {
+        this.self = self;
         this.clusterId = clusterId;
         this.clients = clients;
         this.timeout = timeout;
@@ -35,6 +38,7 @@ public final class PeerSnapshots {
         CopySnapshotRequest request = CopySnapshotRequest.newBuilder()
                 .setClusterId(clusterId.get())
                 .setGroupId(group.toString())
+                .setNodeId(self.value())
                 .setHave(UnsafeByteOperations.unsafeWrap(held))
                 .build();
         Context.CancellableContext context = Context.current().withCancellation();

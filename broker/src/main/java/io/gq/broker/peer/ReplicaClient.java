@@ -120,7 +120,7 @@ public final class ReplicaClient implements MemberChanges {
     }
 
     @Override
-    public CompletableFuture<Long> dismiss(NodeId leader, GroupId group, NodeId node, Duration timeout) {
+    public CompletableFuture<LogPosition> dismiss(NodeId leader, GroupId group, NodeId node, Duration timeout) {
         DismissReplicaRequest request = DismissReplicaRequest.newBuilder()
                 .setClusterId(clusterId.get())
                 .setGroupId(group.toString())
@@ -130,7 +130,7 @@ public final class ReplicaClient implements MemberChanges {
                 clients.call(leader, timeout.toMillis(), (stub, out) -> stub.dismissReplica(request, out));
         return answer.thenApply(r -> {
             check(r.hasError(), r.getError());
-            return r.getTerm();
+            return new LogPosition(r.getTerm(), r.hasIndex() ? r.getIndex() : -1);
         });
     }
 

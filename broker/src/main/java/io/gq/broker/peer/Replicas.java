@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** What other brokers may ask of the replicas hosted here. Safe for use by many threads. */
 public interface Replicas {
@@ -22,9 +23,9 @@ public interface Replicas {
     /**
      * Leader of the group: commits a configuration without any member of the node. Harmless to repeat.
      *
-     * @return a term: leaders of earlier ones may still count the member
+     * @return the position of that configuration; leaders of earlier terms may still count the member
      */
-    CompletableFuture<Long> dismiss(GroupId group, NodeId node);
+    CompletableFuture<LogPosition> dismiss(GroupId group, NodeId node);
 
     /** Leader of the group: takes the member in; completes when it has caught up and, where it is to vote, votes. */
     CompletableFuture<Void> admit(GroupId group, PeerId member, Duration timeout);
@@ -36,7 +37,7 @@ public interface Replicas {
     CompletableFuture<Void> appendFirings(GroupId group, Firings firings);
 
     /** @throws BrokerException UNKNOWN_PARTITION where the group is not hosted here, NOT_READY where it cannot serve one now */
-    SnapshotReader snapshot(GroupId group, ByteBuffer held) throws IOException;
+    SnapshotReader snapshot(GroupId group, ByteBuffer held, @Nullable NodeId receiver) throws IOException;
 
     /**
      * @param withDigest also reads every record up to the high watermark

@@ -45,6 +45,7 @@ public final class AuthorizingServices {
                                 permissions, services.groupProtocols().shares())),
                 new AuthorizedQueues(authorizer, services.queues()),
                 new AuthorizedSchedules(permissions, services.schedules()),
+                new AuthorizedMoves(authorizer, services.moves()),
                 services.budgets());
     }
 }

@@ -32,6 +32,7 @@ public final class MethodTable {
             "gq.v1.Admin/DescribeCluster",
             "gq.v1.Config/Describe",
             "gq.v1.Config/Alter",
+            "gq.v1.Moves/List",
             "gq.v1.Groups/Heartbeat",
             "gq.v1.Groups/Leave",
             "gq.v1.Groups/Commit",
@@ -63,6 +64,10 @@ public final class MethodTable {
             "gq.v1.Admin/TransferLeader",
             "gq.v1.Admin/BalanceLeaders",
             "gq.v1.Diagnostics/Inspect",
+            "gq.v1.Moves/Reassign",
+            "gq.v1.Moves/MoveReplica",
+            "gq.v1.Moves/SetReplicaCount",
+            "gq.v1.Moves/Cancel",
             "gq.v1.Admin/RecoverPartition",
             "gq.v1.Admin/VerifyPartition",
             "gq.v1.Admin/FinalizeUpgrade");

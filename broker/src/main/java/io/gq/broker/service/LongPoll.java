@@ -100,7 +100,9 @@ final class LongPoll {
         try {
             return read(wanted, replica.join(), bytesLeft, first);
         } catch (RuntimeException e) {
-            return refused(ErrorMapping.toBrokerException(e), -1, -1, wanted.offset());
+            RuntimeException cause =
+                    replica.isCompletedExceptionally() ? e : replica.join().readFailure(e);
+            return refused(ErrorMapping.toBrokerException(cause), -1, -1, wanted.offset());
         }
     }
 

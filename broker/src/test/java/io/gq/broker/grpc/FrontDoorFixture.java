@@ -66,6 +66,7 @@ final class FrontDoorFixture implements AutoCloseable {
                                 new GroupProtocols(null, null, null),
                                 queues,
                                 new FakeSchedules(),
+                                new FakeMoves(),
                                 ProcessBudgets.limited(
                                         config.produce().processBytesMax().bytes(),
                                         config.produce().partitionBytesMax().bytes(),

@@ -8,6 +8,7 @@ import io.gq.core.NodeId;
 import io.gq.core.PeerId;
 import io.gq.core.io.NioStorageFiles;
 import io.gq.core.replication.Leadership;
+import io.gq.core.replication.LogPosition;
 import io.gq.core.time.Scheduler;
 import io.gq.raft.AddressBook;
 import io.gq.raft.GroupFailure;
@@ -162,7 +163,7 @@ final class RaftTrio implements MemberChanges, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<Long> dismiss(NodeId leader, GroupId id, NodeId node, Duration timeout) {
+    public CompletableFuture<LogPosition> dismiss(NodeId leader, GroupId id, NodeId node, Duration timeout) {
         return group(leader).orElseThrow().dismiss(node, timeout);
     }
 

@@ -305,6 +305,11 @@ public final class Admin implements AutoCloseable {
                         .build()));
     }
 
+    /** Returns the operations that move replicas between brokers, with this client's timeout. */
+    public Moves moves() {
+        return new Moves(this);
+    }
+
     /** Transfers the leadership of a partition to the given node, or to the preferred leader if the node is 0. */
     public void transferLeader(TopicPartition partition, int toNode) {
         plain(
@@ -392,7 +397,7 @@ public final class Admin implements AutoCloseable {
         return (int) Math.min(Integer.MAX_VALUE, timeout.toMillis() / 4 * 3);
     }
 
-    private <Q, R> R plain(MethodDescriptor<Q, R> method, Q request) {
+    <Q, R> R plain(MethodDescriptor<Q, R> method, Q request) {
         try {
             return call(method, request).value();
         } catch (CallFailed e) {

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param epoch increases when a step begins; 0 if none ever has
  * @param retired former replicas whose brokers have not yet confirmed the deletion of their files, with the epoch that removed them
  */
-public record Assignment(List<NodeId> replicas, long epoch, @Nullable Move move, SortedMap<NodeId, Long> retired) {
+public record Assignment(
+        List<NodeId> replicas, long epoch, @Nullable Move move, SortedMap<NodeId, Long> retired) {
 
     public Assignment {
         replicas = checkReplicas(replicas);
@@ -36,7 +37,11 @@ public record Assignment(List<NodeId> replicas, long epoch, @Nullable Move move,
      * @param target the preferred leader first
      * @param step null while the move waits for its next step
      */
-    public record Move(List<NodeId> origin, List<NodeId> target, long startedMs, @Nullable Step step) {
+    public record Move(
+            List<NodeId> origin,
+            List<NodeId> target,
+            long startedMs,
+            @Nullable Step step) {
         public Move {
             origin = checkReplicas(origin);
             target = checkReplicas(target);

@@ -25,9 +25,13 @@ public final class AssignmentCodec {
                 .setEpoch(assignment.epoch());
         Assignment.Move move = assignment.move();
         if (move != null) {
-            stored.addAllOrigin(ids(move.origin())).addAllTarget(ids(move.target())).setStartedMs(move.startedMs());
+            stored.addAllOrigin(ids(move.origin()))
+                    .addAllTarget(ids(move.target()))
+                    .setStartedMs(move.startedMs());
         }
-        assignment.step().ifPresent(step -> stored.setStepNode(step.node().value()).setStepAdds(step.adds()));
+        assignment
+                .step()
+                .ifPresent(step -> stored.setStepNode(step.node().value()).setStepAdds(step.adds()));
         assignment.retired().forEach((node, epoch) -> stored.putRetired(node.value(), epoch));
         return stored.build();
     }
@@ -38,7 +42,8 @@ public final class AssignmentCodec {
                 : new Assignment.Step(new NodeId(stored.getStepNode()), stored.getStepAdds());
         Assignment.Move move = stored.getTargetCount() == 0
                 ? null
-                : new Assignment.Move(nodes(stored.getOriginList()), nodes(stored.getTargetList()), stored.getStartedMs(), step);
+                : new Assignment.Move(
+                        nodes(stored.getOriginList()), nodes(stored.getTargetList()), stored.getStartedMs(), step);
         SortedMap<NodeId, Long> retired = new TreeMap<>();
         stored.getRetiredMap().forEach((node, epoch) -> retired.put(new NodeId(node), epoch));
         return new Assignment(nodes(stored.getReplicasList()), stored.getEpoch(), move, retired);

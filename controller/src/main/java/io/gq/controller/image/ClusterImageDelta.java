@@ -75,7 +75,8 @@ public final class ClusterImageDelta {
     public ClusterImageDelta partitions(Collection<PartitionImage> changed) {
         Map<TopicId, List<PartitionImage>> byTopic = new LinkedHashMap<>();
         for (PartitionImage partition : changed) {
-            TopicId topic = Objects.requireNonNull(parts.groups.get(partition.group())).topic();
+            TopicId topic =
+                    Objects.requireNonNull(parts.groups.get(partition.group())).topic();
             byTopic.computeIfAbsent(topic, id -> new ArrayList<>(existing(id).partitions()))
                     .set(partition.partition(), partition);
         }
@@ -88,7 +89,8 @@ public final class ClusterImageDelta {
         return partitions(parts.topics.values().stream()
                 .flatMap(topic -> topic.partitions().stream())
                 .filter(partition -> partition.assignment().retired().containsKey(node))
-                .map(partition -> partition.withAssignment(partition.assignment().withoutRetired(node)))
+                .map(partition ->
+                        partition.withAssignment(partition.assignment().withoutRetired(node)))
                 .toList());
     }
 

@@ -23,7 +23,11 @@ public record PartitionImage(int partition, GroupId group, List<PeerId> founders
 
     /** A new partition, whose preferred leader is the first founder. */
     public PartitionImage(int partition, GroupId group, List<PeerId> founders) {
-        this(partition, group, founders, Assignment.initial(founders.stream().map(PeerId::node).toList()));
+        this(
+                partition,
+                group,
+                founders,
+                Assignment.initial(founders.stream().map(PeerId::node).toList()));
     }
 
     /** The brokers with a complete replica, the preferred leader first. Excludes a replica that is still being added. */

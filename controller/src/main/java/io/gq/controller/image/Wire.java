@@ -89,7 +89,8 @@ public final class Wire {
         }
         GroupId group = new GroupId(uuid("group id", assignment.getGroupId()));
         return assignment.hasCurrent()
-                ? new PartitionImage(assignment.getPartition(), group, founders, AssignmentCodec.fromRecord(assignment.getCurrent()))
+                ? new PartitionImage(
+                        assignment.getPartition(), group, founders, AssignmentCodec.fromRecord(assignment.getCurrent()))
                 : new PartitionImage(assignment.getPartition(), group, founders);
     }
 

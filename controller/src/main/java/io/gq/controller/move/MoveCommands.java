@@ -27,10 +27,12 @@ public final class MoveCommands {
 
     /** Like {@link #setTargets}, but rejected if one of the partitions has been given another target since {@code basis}. */
     public static ControllerCommand replaceTargets(ClusterImage basis, Map<GroupId, List<NodeId>> targets) {
-        return setTargets(targets, group -> basis.group(group).orElseThrow().partition().target());
+        return setTargets(
+                targets, group -> basis.group(group).orElseThrow().partition().target());
     }
 
-    private static ControllerCommand setTargets(Map<GroupId, List<NodeId>> targets, Function<GroupId, List<NodeId>> expected) {
+    private static ControllerCommand setTargets(
+            Map<GroupId, List<NodeId>> targets, Function<GroupId, List<NodeId>> expected) {
         SetReplicaTargets.Builder set = SetReplicaTargets.newBuilder();
         targets.forEach((group, replicas) -> set.addTargets(SetReplicaTargets.Target.newBuilder()
                 .setGroupId(group.toString())
@@ -43,7 +45,12 @@ public final class MoveCommands {
         BeginMoveSteps.Builder begin = BeginMoveSteps.newBuilder();
         steps.forEach((group, step) -> begin.addSteps(BeginMoveSteps.Step.newBuilder()
                 .setGroupId(group.toString())
-                .setEpoch(image.group(group).orElseThrow().partition().assignment().epoch() + 1)
+                .setEpoch(image.group(group)
+                                .orElseThrow()
+                                .partition()
+                                .assignment()
+                                .epoch()
+                        + 1)
                 .setNodeId(step.node().value())
                 .setAdds(step.adds())));
         return command().setBeginMoveSteps(begin).build();
@@ -51,7 +58,8 @@ public final class MoveCommands {
 
     public static ControllerCommand finish(GroupId group, long epoch) {
         return command()
-                .setFinishMoveStep(FinishMoveStep.newBuilder().setGroupId(group.toString()).setEpoch(epoch))
+                .setFinishMoveStep(
+                        FinishMoveStep.newBuilder().setGroupId(group.toString()).setEpoch(epoch))
                 .build();
     }
 

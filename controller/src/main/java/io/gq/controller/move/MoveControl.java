@@ -43,19 +43,27 @@ public final class MoveControl {
     private MoveControl() {}
 
     public static Decision setTargets(ClusterImage image, SetReplicaTargets command, long timestampMs) {
-        return decide(image, timestampMs, () -> command.getTargetsList().stream()
-                .map(target -> retarget(image, target, Math.max(timestampMs, image.lastTimestampMs())))
-                .toList());
+        return decide(
+                image,
+                timestampMs,
+                () -> command.getTargetsList().stream()
+                        .map(target -> retarget(image, target, Math.max(timestampMs, image.lastTimestampMs())))
+                        .toList());
     }
 
     public static Decision begin(ClusterImage image, BeginMoveSteps command, long timestampMs) {
-        return decide(image, timestampMs, () -> command.getStepsList().stream()
-                .flatMap(step -> find(image, step.getGroupId()).map(group -> begun(group.partition(), step)).stream())
-                .toList());
+        return decide(
+                image,
+                timestampMs,
+                () -> command.getStepsList().stream()
+                        .flatMap(step ->
+                                find(image, step.getGroupId()).map(group -> begun(group.partition(), step)).stream())
+                        .toList());
     }
 
     public static Decision finish(ClusterImage image, FinishMoveStep command, long timestampMs) {
-        return decide(image, timestampMs, () -> List.of(finished(existing(image, command.getGroupId()), command.getEpoch())));
+        return decide(
+                image, timestampMs, () -> List.of(finished(existing(image, command.getGroupId()), command.getEpoch())));
     }
 
     public static Decision confirmDeletion(ClusterImage image, ConfirmReplicaDeletion command, long timestampMs) {
@@ -63,8 +71,10 @@ public final class MoveControl {
             NodeId node = new NodeId(command.getNodeId());
             return find(image, command.getGroupId()).stream()
                     .map(GroupImage::partition)
-                    .filter(partition -> Objects.equals(partition.assignment().retired().get(node), command.getEpoch()))
-                    .map(partition -> partition.withAssignment(partition.assignment().withoutRetired(node)))
+                    .filter(partition ->
+                            Objects.equals(partition.assignment().retired().get(node), command.getEpoch()))
+                    .map(partition ->
+                            partition.withAssignment(partition.assignment().withoutRetired(node)))
                     .toList();
         });
     }
@@ -79,15 +89,20 @@ public final class MoveControl {
         Assignment current = group.partition().assignment();
         Move move = current.move();
         List<NodeId> origin = move == null ? current.replicas() : move.origin();
-        List<NodeId> target = command.getReplicasCount() == 0 ? origin : AssignmentCodec.nodes(command.getReplicasList());
+        List<NodeId> target =
+                command.getReplicasCount() == 0 ? origin : AssignmentCodec.nodes(command.getReplicasList());
         if (target.equals(current.target())) {
             return group.partition();
         }
-        if (command.getExpectedCount() > 0 && !command.getExpectedList().equals(AssignmentCodec.ids(current.target()))) {
-            throw new BrokerException(ErrorCode.NOT_READY, "Partition " + name(group) + " was reassigned concurrently.");
+        if (command.getExpectedCount() > 0
+                && !command.getExpectedList().equals(AssignmentCodec.ids(current.target()))) {
+            throw new BrokerException(
+                    ErrorCode.INVALID_REQUEST, "Partition " + name(group) + " was reassigned concurrently; try again.");
         }
         for (NodeId node : target) {
-            if (!current.replicas().contains(node) && !current.target().contains(node) && !acceptsReplicas(image, node)) {
+            if (!current.replicas().contains(node)
+                    && !current.target().contains(node)
+                    && !acceptsReplicas(image, node)) {
                 boolean known = image.broker(node).isPresent();
                 throw new BrokerException(
                         known ? ErrorCode.INVALID_REPLICAS : ErrorCode.UNKNOWN_BROKER,
@@ -146,7 +161,10 @@ public final class MoveControl {
             retired.put(step.node(), epoch);
         }
         return new PartitionImage(
-                partition.partition(), partition.group(), List.of(), settle(current.afterStep(), epoch, move.withStep(null), retired));
+                partition.partition(),
+                partition.group(),
+                List.of(),
+                settle(current.afterStep(), epoch, move.withStep(null), retired));
     }
 
     /** Ends the move if at most the order of the replicas remains to be changed. */
@@ -161,8 +179,9 @@ public final class MoveControl {
             return Decision.refused(
                     image,
                     ErrorCode.UNSUPPORTED_VERSION,
-                    "Moving replicas needs feature level " + Feature.REPLICA_MOVES.level() + ", but the cluster is at level "
-                            + image.featureLevel() + ". Upgrade all brokers, then run gq-admin finalize-upgrade.");
+                    "Moving replicas needs feature level " + Feature.REPLICA_MOVES.level()
+                            + ", but the cluster is at level " + image.featureLevel()
+                            + ". Upgrade all brokers, then run gq-admin finalize-upgrade.");
         }
         try {
             Set<GroupId> seen = new HashSet<>();
@@ -176,7 +195,10 @@ public final class MoveControl {
                     changed.add(partition);
                 }
             }
-            return Decision.accepted(changed.isEmpty() ? image : image.change(timestampMs).partitions(changed).build());
+            return Decision.accepted(
+                    changed.isEmpty()
+                            ? image
+                            : image.change(timestampMs).partitions(changed).build());
         } catch (BrokerException e) {
             return Decision.refused(image, e.code(), e.getMessage());
         } catch (IllegalArgumentException e) {
@@ -190,7 +212,8 @@ public final class MoveControl {
 
     private static GroupImage existing(ClusterImage image, String group) {
         return find(image, group)
-                .orElseThrow(() -> new BrokerException(ErrorCode.UNKNOWN_TOPIC, "The topic of group " + group + " does not exist."));
+                .orElseThrow(() -> new BrokerException(
+                        ErrorCode.UNKNOWN_TOPIC, "The topic of group " + group + " does not exist."));
     }
 
     private static String name(GroupImage group) {

@@ -15,14 +15,15 @@ import java.util.concurrent.CompletableFuture;
  */
 public interface MoveService {
 
-    /** The maximum number of targets in one call of {@link #reassign}. */
+    /** The maximum number of partitions that one call may change. */
     int TARGETS_MAX = 10_000;
 
     /** Sets the replicas that partitions should have, replacing the targets of moves in progress. */
     CompletableFuture<List<Target>> reassign(Principal principal, List<Target> targets, Duration timeout);
 
     /** Replaces one broker in a partition's target. Changes nothing if the target already has {@code to} and lacks {@code from}. */
-    CompletableFuture<List<Target>> moveReplica(Principal principal, String topic, int partition, NodeId from, NodeId to, Duration timeout);
+    CompletableFuture<List<Target>> moveReplica(
+            Principal principal, String topic, int partition, NodeId from, NodeId to, Duration timeout);
 
     /** Gives every partition of a topic this many replicas, choosing brokers by rack and replica count. */
     CompletableFuture<List<Target>> setReplicaCount(Principal principal, String topic, int replicas, Duration timeout);
@@ -33,7 +34,8 @@ public interface MoveService {
      * @param topic empty for all topics
      * @param partitions empty for all partitions
      */
-    CompletableFuture<List<Target>> cancel(Principal principal, String topic, List<Integer> partitions, Duration timeout);
+    CompletableFuture<List<Target>> cancel(
+            Principal principal, String topic, List<Integer> partitions, Duration timeout);
 
     /** Returns the unfinished moves by topic and partition, reflecting every change that completed before the call. */
     CompletableFuture<List<Move>> list(Principal principal, Duration timeout);
@@ -63,8 +65,17 @@ public interface MoveService {
      * @param bytesCopied by the replica that is being added; 0 if there is none or it did not respond
      * @param bytesTotal the partition's size on its leader while a replica is being added; otherwise 0
      */
-    record Move(String topic, int partition, List<NodeId> origin, List<NodeId> replicas, List<NodeId> target,
-            State state, String detail, long bytesCopied, long bytesTotal, long startedMs) {
+    record Move(
+            String topic,
+            int partition,
+            List<NodeId> origin,
+            List<NodeId> replicas,
+            List<NodeId> target,
+            State state,
+            String detail,
+            long bytesCopied,
+            long bytesTotal,
+            long startedMs) {
         public Move {
             origin = List.copyOf(origin);
             replicas = List.copyOf(replicas);

@@ -12,4 +12,5 @@ public record Services(
         GroupProtocols groupProtocols,
         QueueService queues,
         ScheduleService schedules,
+        MoveService moves,
         ProcessBudgets budgets) {}

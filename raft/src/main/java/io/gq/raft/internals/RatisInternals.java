@@ -48,6 +48,18 @@ public final class RatisInternals {
         }
     }
 
+    /** Ends a leader's staging of new members as if they had stopped responding. */
+    public static void failStaging(Object staging) {
+        try {
+            Class<?> progress = Class.forName("org.apache.ratis.server.impl.LeaderStateImpl$BootStrapProgress");
+            Method fail = staging.getClass().getDeclaredMethod("fail", progress);
+            fail.setAccessible(true);
+            fail.invoke(staging, field(progress, "NOPROGRESS").get(null));
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
     public static Object value(Object owner, Class<?> declaring, String name) throws ReflectiveOperationException {
         return field(declaring, name).get(owner);
     }

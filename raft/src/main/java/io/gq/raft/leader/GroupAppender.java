@@ -62,6 +62,7 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
     private record Answer(Sent sent, AppendEntriesReplyProto reply) {}
 
     private final ReadRounds rounds;
+    private final @Nullable Admission admission;
     private final PeerLink link;
     private final boolean together;
     private final Turns turns;
@@ -77,16 +78,19 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
     private final UntoldCommit untold = new UntoldCommit(COMMIT_DELAY_MS);
     private @Nullable PartingSearch search;
     private boolean asked;
+    private boolean holdingBack;
 
     public GroupAppender(
             RaftServer.Division division,
             LeaderState leaderState,
             FollowerInfo follower,
             ReadRounds rounds,
+            @Nullable Admission admission,
             PeerTransport transport,
             Executor catchUp) {
         super(division, leaderState, follower);
         this.rounds = rounds;
+        this.admission = admission;
         this.link = transport.link(follower.getId(), division.getMemberId().getGroupId());
         this.window = new AppendWindow(link.nanoTime());
         this.snapshot = new SnapshotRequest(
@@ -224,7 +228,10 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
             if (more) {
                 snapshot.ask();
             }
-            boolean onlyHeartbeat = snapshot.isOpen() || !window.hasRoom() || !link.hasRoom();
+            holdingBack = more
+                    && admission != null
+                    && admission.mustWait(getFollower().getNextIndex());
+            boolean onlyHeartbeat = holdingBack || snapshot.isOpen() || !window.hasRoom() || !link.hasRoom();
             boolean heartbeatDue = getHeartbeatWaitTimeMs() <= 0;
             boolean tell = !more && isToTell();
             if (tell && tellByNotice()) {
@@ -279,7 +286,29 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
         if (read.isEmpty() && entries.slow()) {
             window.delay(link.nanoTime(), 1);
         }
-        return read;
+        return isJoint(read) ? flushed(read) : read;
+    }
+
+    private boolean isJoint(List<LogEntryProto> read) {
+        // Ratis appends the entry before it adopts the configuration.
+        for (LogEntryProto entry : read) {
+            if (entry.getConfigurationEntry().getOldPeersCount() > 0) {
+                return true;
+            }
+        }
+        return !getServer().getRaftConf().getPreviousPeers().isEmpty();
+    }
+
+    /**
+     * A voter that is leaving cannot campaign. If its log were longer than that of a leader that crashed, it would also deny that leader
+     * the vote that the joint configuration needs.
+     */
+    private List<LogEntryProto> flushed(List<LogEntryProto> read) {
+        long flushIndex = getRaftLog().getFlushIndex();
+        List<LogEntryProto> flushed =
+                read.stream().filter(entry -> entry.getIndex() <= flushIndex).toList();
+        holdingBack = flushed.isEmpty();
+        return flushed;
     }
 
     /** On the event loop only what is there at once, or nearly; what is not is read in the pool, in the next turn. */
@@ -297,6 +326,9 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
                 Timestamp.currentTime());
         if (!heartbeat) {
             getFollower().increaseNextIndex(request.getEntries(count - 1).getIndex() + 1);
+            if (admission != null) {
+                admission.sent(sent.firstIndex(), request.getSerializedSize());
+            }
         }
         asked = true;
         untold.carried();
@@ -473,12 +505,15 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
         if (delayNanos > 0) {
             return TimeUnit.NANOSECONDS.toMillis(delayNanos) + 1; // until then nothing is sent, not even a heartbeat
         }
+        if (holdingBack) {
+            return Admission.THROTTLE_POLL.toMillis();
+        }
         long wait = Math.max(1, getHeartbeatWaitTimeMs());
         return untold.waits() ? Math.min(wait, COMMIT_DELAY_MS) : wait;
     }
 
     private void arm(long ms) {
-        if (together && window.delayNanos(link.nanoTime()) <= 0) {
+        if (together && !holdingBack && window.delayNanos(link.nanoTime()) <= 0) {
             timer.togetherIn(ms);
         } else {
             timer.in(ms);

@@ -1,12 +1,17 @@
 package org.apache.ratis.server.impl;
 
+import io.gq.core.replication.LogPosition;
 import io.gq.core.time.Scheduler;
 import io.gq.raft.internals.RatisInternals;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.JavaUtils;
 import org.apache.ratis.util.MemoizedSupplier;
@@ -22,12 +27,14 @@ public final class PooledDivision {
      *
      * @param kept whether members are stored already
      * @param backgroundCheckpoint returns the index of a new checkpoint that the machine took on its own, or -1
+     * @param dismissal see {@link VotingRights#isSuspended}
      * @param pool grows with need
      */
     public static void install(
             RaftServer.Division division,
             Predicate<RaftConfigurationProto> kept,
             LongSupplier backgroundCheckpoint,
+            LogPosition dismissal,
             Executor pool,
             Scheduler scheduler) {
         RaftServerImpl server = (RaftServerImpl) division;
@@ -37,7 +44,7 @@ public final class PooledDivision {
         try {
             ((ExecutorService) RatisInternals.value(server, "serverExecutor")).shutdown();
             RatisInternals.set(server, "serverExecutor", new GroupTasks(runtime));
-            RatisInternals.set(server, "role", new PooledRole(server.getId(), runtime));
+            RatisInternals.set(server, "role", new PooledRole(server.getId(), runtime, dismissal));
             RatisInternals.set(server.getState(), "stateMachineUpdater", updater);
         } catch (IllegalAccessException e) {
             throw new IllegalStateException(
@@ -52,6 +59,24 @@ public final class PooledDivision {
     public static <T, E extends Exception> T inPlace(RaftServer.Division division, CheckedSupplier<T, E> call)
             throws E {
         return ((GroupTasks) ((RaftServerImpl) division).getServerExecutor()).inPlace(call);
+    }
+
+    /** Starts a membership change on the calling thread, which may hold the division's monitor. */
+    public static CompletableFuture<RaftClientReply> setConfiguration(
+            RaftServer.Division division, SetConfigurationRequest request) {
+        try {
+            return ((RaftServerImpl) division).setConfigurationAsync(request);
+        } catch (IOException | RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /** Fails the admission of a member that is still catching up, if there is one. */
+    public static void abortStaging(RaftServer.Division division) {
+        ((RaftServerImpl) division)
+                .getRole()
+                .getLeaderState()
+                .ifPresent(leader -> ((PooledLeader) leader).abortStaging());
     }
 
     /** There is something to apply. */

@@ -6,8 +6,12 @@ import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.time.Duration;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.util.MemoizedSupplier;
@@ -31,6 +35,7 @@ final class PooledLeader extends LeaderStateImpl {
     private final Queue<StateUpdateEvent> events;
     private boolean prepared; // of the turn
     private volatile boolean checkDue;
+    private volatile CatchUpRounds rounds = new CatchUpRounds(0);
     private volatile Scheduler.@Nullable Cancellable checks;
 
     PooledLeader(RaftServerImpl server, GroupRuntime runtime) {
@@ -120,7 +125,32 @@ final class PooledLeader extends LeaderStateImpl {
     }
 
     @Override
+    PendingRequest startSetConfiguration(SetConfigurationRequest request, List<RaftPeer> voters) {
+        rounds = new CatchUpRounds(server.getRaftLog().getLastCommittedIndex());
+        return super.startSetConfiguration(request, voters);
+    }
+
+    void abortStaging() {
+        synchronized (server) {
+            if (isRunning() && inStagingState()) {
+                RatisInternals.failStaging(kept("stagingState"));
+            }
+        }
+    }
+
+    /** Whether this is a new member that is too far behind to be promoted. */
+    private boolean isCopying(FollowerInfo follower) {
+        return isFollowerBootstrapping(follower)
+                && server.getRaftConf().getPeer(follower.getId(), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER) == null
+                && !rounds.isCaughtUp(
+                        follower.getMatchIndex(), server.getRaftLog().getLastCommittedIndex());
+    }
+
+    @Override
     public void onFollowerSuccessAppendEntries(FollowerInfo follower) {
+        if (isCopying(follower)) {
+            return;
+        }
         super.onFollowerSuccessAppendEntries(follower);
         if (isFollowerBootstrapping(follower)) {
             turn.wake();
@@ -169,10 +199,14 @@ final class PooledLeader extends LeaderStateImpl {
 
     private void checkMembers() throws Throwable {
         synchronized (server) {
-            if (isRunning() && inStagingState()) {
+            if (isRunning()
+                    && inStagingState()
+                    && getLogAppenders()
+                            .noneMatch(appender -> !isSilent(appender) && isCopying(appender.getFollower()))) {
                 CHECK_STAGING.invokeExact((LeaderStateImpl) this);
-            } else if (isRunning()) {
-                checkLeadership();
+            }
+            if (isRunning()) {
+                checkLeadership(); // Ratis skips this during an admission, which can take hours
             }
         }
     }

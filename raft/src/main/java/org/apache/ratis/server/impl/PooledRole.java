@@ -1,5 +1,6 @@
 package org.apache.ratis.server.impl;
 
+import io.gq.core.replication.LogPosition;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -11,14 +12,20 @@ import org.apache.ratis.util.Preconditions;
 final class PooledRole extends RoleInfo {
 
     private final GroupRuntime runtime;
+    private final LogPosition dismissal;
     private final AtomicReference<PooledLeader> leader = new AtomicReference<>();
     private final AtomicReference<ElectionTimer> follower = new AtomicReference<>();
     private final AtomicReference<PooledElection> candidate = new AtomicReference<>();
     private volatile boolean electionsPaused;
 
-    PooledRole(RaftPeerId id, GroupRuntime runtime) {
+    PooledRole(RaftPeerId id, GroupRuntime runtime, LogPosition dismissal) {
         super(id);
         this.runtime = runtime;
+        this.dismissal = dismissal;
+    }
+
+    LogPosition dismissal() {
+        return dismissal;
     }
 
     @Override
@@ -65,7 +72,7 @@ final class PooledRole extends RoleInfo {
 
     @Override
     void startLeaderElection(RaftServerImpl server, boolean force) {
-        if (!electionsPaused) {
+        if (!electionsPaused && !VotingRights.isSuspended(server)) {
             begin(candidate, new PooledElection(server, force)).start(runtime);
         }
     }

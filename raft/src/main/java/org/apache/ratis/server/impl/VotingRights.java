@@ -1,0 +1,65 @@
+package org.apache.ratis.server.impl;
+
+import io.gq.core.replication.LogPosition;
+import io.gq.raft.internals.RatisInternals;
+import java.io.IOException;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.util.LifeCycle;
+
+/**
+ * Whether a replica may take part in elections while the membership changes. Ratis goes by the replica's own configuration, which is
+ * wrong in both directions. See docs/design/moves.md.
+ */
+public final class VotingRights {
+
+    private VotingRights() {}
+
+    /**
+     * Whether the replica was opened empty and has not yet copied the log as far as its dismissal. Until then, a configuration that names
+     * it refers to the former replica with the same id, whose votes and entries are lost.
+     */
+    public static boolean isSuspended(RaftServer.Division division) {
+        RaftServerImpl server = (RaftServerImpl) division;
+        LogPosition dismissal = dismissal(server);
+        if (dismissal.index() < 0) {
+            return false;
+        }
+        TermIndex last = server.getState().getLastEntry();
+        return last == null || new LogPosition(last.getTerm(), last.getIndex()).compareTo(dismissal) < 0;
+    }
+
+    /**
+     * Prepares for a vote request. Ratis keeps a joining or leaving replica from voting until a leader contacts it, but without its vote
+     * there may never be a leader again.
+     *
+     * @throws IOException if the replica must not vote
+     */
+    public static void beforeVote(RaftServer.Division division) throws IOException {
+        RaftServerImpl server = (RaftServerImpl) division;
+        synchronized (server) {
+            if (isSuspended(server)) {
+                throw new IOException(server.getMemberId() + " cannot vote until it has caught up.");
+            }
+            boolean intact =
+                    dismissal(server).index() >= 0 || server.getRaftConf().containsInOldConf(server.getId());
+            if (intact
+                    && lifeCycle(server).compareAndTransition(LifeCycle.State.STARTING, LifeCycle.State.RUNNING)
+                    && server.getRole().getFollowerState().isEmpty()) {
+                server.getRole().startFollowerState(server, "vote request");
+            }
+        }
+    }
+
+    private static LogPosition dismissal(RaftServerImpl server) {
+        return ((PooledRole) server.getRole()).dismissal();
+    }
+
+    private static LifeCycle lifeCycle(RaftServerImpl server) {
+        try {
+            return (LifeCycle) RatisInternals.value(server, "lifeCycle");
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+}

@@ -1,0 +1,163 @@
+package io.gq.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.gq.core.BrokerException;
+import io.gq.core.GroupId;
+import io.gq.core.NodeId;
+import io.gq.core.replication.Leadership;
+import io.gq.core.replication.LogPosition;
+import io.gq.raft.leader.CopyThrottle;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The membership changes of moves, with restarts between their steps. See docs/design/moves.md. */
+final class ReplicaMoveTest {
+
+    private static final Duration LONG = TestCluster.LONG;
+    private static final Runnable ALLOWED = () -> {};
+
+    @TempDir
+    Path directory;
+
+    private final GroupId group = TestCluster.newGroup();
+    private final AtomicLong bytesPerSecond = new AtomicLong(1);
+    /** Its clock stands still, so it lets one message pass and then nothing until the limit is removed. */
+    private final CopyThrottle throttle = new CopyThrottle(bytesPerSecond::get, () -> 0);
+
+    @Test
+    void shouldNotLetASoleFounderElectItselfWhileItMovesBack() throws Exception {
+        try (TestCluster cluster = new TestCluster(directory, 2)) {
+            TestCluster.Host one = cluster.host(1);
+            TestCluster.Host two = cluster.host(2);
+            List<String> words = found(cluster, 200 << 10, 4);
+            cluster.get(join(cluster, one, two, null));
+            cluster.get(one.group(group).transferLeadership(two.self.node(), LONG));
+            cluster.awaitLeader(group, two::equals);
+            cluster.get(two.group(group).retire(one.self.node(), List.of(two.self.node()), ALLOWED, LONG));
+            await().atMost(LONG).ignoreExceptions().untilAsserted(() -> one.raft.delete(group, one));
+
+            CompletableFuture<Void> back = join(cluster, two, one, throttle);
+            await().atMost(LONG).until(() -> one.group(group).status().appliedIndex() >= 0);
+            two.group(group).interruptMove();
+            assertThatThrownBy(() -> cluster.get(back)).isInstanceOf(BrokerException.class);
+            one.raft.close(group);
+            RatisGroup restarted = one.open(group, List.of());
+            long term = restarted.leadership().term();
+
+            assertThat(restarted.members().voters())
+                    .as("the obsolete configuration")
+                    .containsExactly(one.self);
+            assertThat(restarted.isBehindDismissal()).isTrue();
+            await().atMost(LONG).until(() -> restarted.leadership().role() == Leadership.Role.CANDIDATE);
+            cluster.get(two.group(group).admit(one.self, LONG));
+            one.awaitWords(group, words);
+            assertThat(restarted.leadership().term()).isEqualTo(term);
+            assertThat(two.group(group).isCommittedVoter(one.self)).isTrue();
+        }
+    }
+
+    @Test
+    void shouldThrottleASnapshotAndGiveWayToARepair() throws Exception {
+        try (TestCluster cluster =
+                new TestCluster(directory, TestCluster.quickConfig().withLog(1024, 10, 0), 3)) {
+            TestCluster.Host leader = cluster.host(1);
+            TestCluster.Host moved = cluster.host(2);
+            List<String> words = found(cluster, 10, 80);
+            cluster.get(leader.group(group).checkpoint(LONG));
+
+            CompletableFuture<Void> move = join(cluster, leader, moved, throttle);
+            await().atMost(LONG).until(() -> leader.group(group).moveSentBytes() > 0);
+            assertThat(moved.fetches).isNotEmpty();
+            cluster.get(join(cluster, leader, cluster.host(3), null));
+            assertThat(move).isCompletedExceptionally();
+            assertThat(leader.group(group).isCommittedVoter(moved.self)).isFalse();
+
+            bytesPerSecond.set(0);
+            cluster.get(join(cluster, leader, moved, throttle));
+            cluster.awaitWords(group, words);
+
+            List<NodeId> withAbsentNode = List.of(leader.self.node(), new NodeId(9));
+            assertThatThrownBy(() ->
+                            cluster.get(leader.group(group).retire(moved.self.node(), withAbsentNode, ALLOWED, LONG)))
+                    .hasMessageContaining("only 1 of the remaining replicas");
+            List<NodeId> others =
+                    List.of(leader.self.node(), cluster.host(3).self.node());
+            await().atMost(LONG)
+                    .ignoreExceptions()
+                    .untilAsserted(
+                            () -> cluster.get(leader.group(group).retire(moved.self.node(), others, ALLOWED, LONG)));
+            assertThat(leader.group(group).members().contains(moved.self.node()))
+                    .isFalse();
+        }
+    }
+
+    @Test
+    void shouldVoteAfterARestartInTheMiddleOfItsRemoval() throws Exception {
+        try (LoneReplica replica = new LoneReplica(directory)) {
+            LogEntryProto.Builder joint = FakeLeader.configuration(0, List.of(LoneReplica.SECOND)).toBuilder();
+            joint.getConfigurationEntryBuilder()
+                    .addAllOldPeers(FakeLeader.configuration(0, List.of(replica.host.self, LoneReplica.SECOND))
+                            .getConfigurationEntry()
+                            .getPeersList());
+            replica.append(replica.leader(LoneReplica.SECOND, 1).append(null, List.of(joint.build()), -1));
+            replica.host.raft.close(replica.group);
+            replica.host.open(replica.group, List.of());
+
+            assertThat(votes(replica)).isTrue();
+        }
+    }
+
+    @Test
+    void shouldVoteOnceItHasCopiedItsDismissalEvenIfItMissedItsPromotion() throws Exception {
+        try (LoneReplica replica = new LoneReplica(directory)) {
+            replica.host.raft.delete(replica.group, replica.host);
+            replica.host.raft.openEmpty(replica.group, new LogPosition(1, 1), replica.host);
+
+            copy(replica, null, FakeLeader.configuration(0, replica.founders()));
+            assertThatThrownBy(() -> votes(replica)).hasMessageContaining("until it has caught up");
+
+            copy(replica, TermIndex.valueOf(1, 0), FakeLeader.configuration(1, List.of(LoneReplica.SECOND)));
+            assertThat(votes(replica)).isTrue();
+        }
+    }
+
+    private static void copy(LoneReplica replica, TermIndex previous, LogEntryProto entry) throws IOException {
+        replica.append(replica.leader(LoneReplica.SECOND, 1).append(previous, List.of(entry), -1).toBuilder()
+                .setInitializing(true)
+                .build());
+    }
+
+    private static boolean votes(LoneReplica replica) throws IOException {
+        return replica.gated()
+                .requestVote(replica.leader(LoneReplica.SECOND, 2).requestVote(TermIndex.valueOf(1, 5), false))
+                .getServerReply()
+                .getSuccess();
+    }
+
+    /** Creates the group on host 1 alone. */
+    private List<String> found(TestCluster cluster, int payloadBytes, int entries) {
+        cluster.host(1).open(group, List.of(cluster.host(1).self));
+        TestCluster.Host leader = cluster.awaitLeader(group);
+        List<String> words = TestCluster.words("+w", entries);
+        words.forEach(word -> leader.propose(group, word, new byte[payloadBytes]));
+        return words;
+    }
+
+    private CompletableFuture<Void> join(
+            TestCluster cluster, TestCluster.Host leader, TestCluster.Host joining, @Nullable CopyThrottle limit) {
+        joining.raft.openEmpty(group, cluster.get(leader.group(group).dismiss(joining.self.node(), LONG)), joining);
+        return leader.group(group).admit(joining.self, limit, ALLOWED, LONG);
+    }
+}
