@@ -359,7 +359,9 @@ public final class GroupCoordinator {
         requireLeading();
         return log.barrier()
                 .thenApply(done -> machine.group(name)
-                        .orElseThrow(() -> Refusals.unknownGroup(name).asException()));
+                        .orElseThrow(
+                                () -> (shares.exists(name) ? Refusals.shareGroup(name) : Refusals.unknownGroup(name))
+                                        .asException()));
     }
 
     public List<GroupService.Listed> list() {

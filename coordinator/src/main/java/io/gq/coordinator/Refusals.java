@@ -72,4 +72,10 @@ final class Refusals {
                 ErrorCode.STALE_MEMBER_EPOCH,
                 "Epoch " + epoch + " is not the member's current epoch in group '" + group + "'.");
     }
+
+    static Applied shareGroup(String group) {
+        return Applied.refused(
+                ErrorCode.UNKNOWN_GROUP,
+                "Group '" + group + "' is a share group, not a consumer group. gq-admin list-queues shows its queues.");
+    }
 }

@@ -7,9 +7,11 @@ import io.gq.kafka.api.ApiRegistry;
 import io.gq.kafka.api.KafkaEnvironment;
 import io.gq.kafka.fetch.FetchApi;
 import io.gq.kafka.fetch.OffsetLookupApis;
+import io.gq.kafka.group.GroupApis;
 import io.gq.kafka.metadata.ClusterApis;
 import io.gq.kafka.metadata.MetadataApis;
 import io.gq.kafka.produce.ProduceApis;
+import io.gq.kafka.share.ShareApis;
 
 /** Lists every API that the listener serves. */
 final class KafkaApis {
@@ -25,6 +27,8 @@ final class KafkaApis {
         TopicApis.register(apis, env);
         ConfigApis.register(apis, env);
         StorageApis.register(apis, env);
+        GroupApis.register(apis, env);
+        ShareApis.register(apis, env);
         return apis;
     }
 }

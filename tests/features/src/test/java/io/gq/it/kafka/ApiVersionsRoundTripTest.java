@@ -20,6 +20,8 @@ class ApiVersionsRoundTripTest {
         Map<ApiKeys, ApiSample> samples = new EnumMap<>(ApiKeys.class);
         RecordSamples.addTo(samples);
         AdminSamples.addTo(samples);
+        GroupSamples.addTo(samples);
+        ShareSamples.addTo(samples);
 
         try (RawKafkaClient client = new RawKafkaClient(KafkaTestBroker.address())) {
             var advertised = client.call(new ApiVersionsRequestData(), 0, ApiVersionsResponseData.class)

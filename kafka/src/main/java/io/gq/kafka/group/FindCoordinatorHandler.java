@@ -1,0 +1,94 @@
+package io.gq.kafka.group;
+
+import static io.gq.kafka.group.GroupFields.require;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.gq.core.CoordinatorTopic;
+import io.gq.core.NodeId;
+import io.gq.core.service.Address;
+import io.gq.core.service.BrokerDescription;
+import io.gq.core.service.ClusterService;
+import io.gq.core.service.KafkaGroupService;
+import io.gq.kafka.api.ApiHandler;
+import io.gq.kafka.api.Futures;
+import io.gq.kafka.api.KafkaErrors;
+import io.gq.kafka.api.RequestContext;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.FindCoordinatorResponseData;
+import org.apache.kafka.common.message.FindCoordinatorResponseData.Coordinator;
+import org.apache.kafka.common.protocol.Errors;
+
+/** FindCoordinator: a group's coordinator is the leader of its shard. */
+record FindCoordinatorHandler(KafkaGroupService groups, ClusterService cluster)
+        implements ApiHandler<FindCoordinatorRequestData> {
+
+    private static final int BATCHED_VERSION = 4;
+    private static final byte GROUP = 0;
+    private static final byte TRANSACTION = 1;
+
+    @Override
+    public CompletableFuture<FindCoordinatorResponseData> handle(
+            RequestContext context, FindCoordinatorRequestData request) {
+        boolean batched = context.version() >= BATCHED_VERSION;
+        Map<NodeId, Address> addresses = new HashMap<>();
+        return Futures.each(
+                        batched ? request.coordinatorKeys() : List.of(request.key()),
+                        key -> {
+                            requireGroup(request.keyType());
+                            NodeId node = groups.coordinator(context.principal(), key);
+                            Address address = addresses.computeIfAbsent(node, id -> address(context, id));
+                            return completedFuture(new Coordinator()
+                                    .setKey(key)
+                                    .setNodeId(node.value())
+                                    .setHost(address.host())
+                                    .setPort(address.port()));
+                        },
+                        FindCoordinatorHandler::failed)
+                .thenApply(found ->
+                        batched ? new FindCoordinatorResponseData().setCoordinators(found) : single(found.get(0)));
+    }
+
+    private static void requireGroup(byte keyType) {
+        if (keyType == TRANSACTION) {
+            // Every client treats this code as fatal instead of retrying until its timeout.
+            throw Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.exception(
+                    "gq does not support transactions; remove transactional.id.");
+        }
+        require(keyType == GROUP, "key type: " + keyType + " (expected: 0, a group)");
+    }
+
+    private Address address(RequestContext context, NodeId node) {
+        return cluster
+                .metadata(context.principal(), context.listener(), List.of(CoordinatorTopic.NAME))
+                .brokers()
+                .stream()
+                .filter(broker -> broker.node().equals(node))
+                .findFirst()
+                .map(BrokerDescription::address)
+                .orElseThrow(() -> Errors.COORDINATOR_NOT_AVAILABLE.exception("The group's coordinator, broker " + node
+                        + ", has no listener named '" + context.listener() + "'."));
+    }
+
+    private static Coordinator failed(String key, Throwable failure) {
+        Errors error = KafkaErrors.ofCoordinator(failure);
+        return new Coordinator()
+                .setKey(key)
+                .setNodeId(-1)
+                .setPort(-1)
+                .setErrorCode((error == Errors.NOT_COORDINATOR ? Errors.COORDINATOR_NOT_AVAILABLE : error).code())
+                .setErrorMessage(KafkaErrors.message(failure));
+    }
+
+    private static FindCoordinatorResponseData single(Coordinator found) {
+        return new FindCoordinatorResponseData()
+                .setErrorCode(found.errorCode())
+                .setErrorMessage(found.errorMessage())
+                .setNodeId(found.nodeId())
+                .setHost(found.host())
+                .setPort(found.port());
+    }
+}

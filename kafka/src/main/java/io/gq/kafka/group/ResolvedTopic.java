@@ -1,0 +1,59 @@
+package io.gq.kafka.group;
+
+import io.gq.core.BrokerException;
+import io.gq.core.service.TopicDescription;
+import io.gq.kafka.api.KafkaErrors;
+import io.gq.kafka.api.RequestContext;
+import io.gq.kafka.api.TopicLookup;
+import java.util.function.Supplier;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A topic that an offsets request names. An unknown topic fails only its own partitions.
+ *
+ * @param description null if there is an error
+ */
+public record ResolvedTopic(@Nullable TopicDescription description, Errors error) {
+
+    public static ResolvedTopic byName(TopicLookup topics, RequestContext context, String name) {
+        return resolve(() -> topics.byName(context.principal(), name));
+    }
+
+    static ResolvedTopic byId(TopicLookup topics, RequestContext context, Uuid id) {
+        return resolve(() -> topics.byId(context.principal(), id));
+    }
+
+    private static ResolvedTopic resolve(Supplier<TopicDescription> lookup) {
+        try {
+            return new ResolvedTopic(lookup.get(), Errors.NONE);
+        } catch (BrokerException e) {
+            if (e.code().retriable()) {
+                throw e;
+            }
+            return new ResolvedTopic(null, KafkaErrors.of(e));
+        }
+    }
+
+    /** Throws the error if there is one. */
+    public TopicDescription get() {
+        if (description == null) {
+            throw error.exception();
+        }
+        return description;
+    }
+
+    /** Returns the zero id if there is an error. */
+    public Uuid uuid() {
+        return description == null ? Uuid.ZERO_UUID : TopicLookup.uuid(description.id());
+    }
+
+    public Errors errorOf(int partition) {
+        return description != null
+                        && (partition < 0
+                                || partition >= description.partitions().size())
+                ? Errors.UNKNOWN_TOPIC_OR_PARTITION
+                : error;
+    }
+}

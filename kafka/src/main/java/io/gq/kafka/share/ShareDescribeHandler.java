@@ -1,0 +1,74 @@
+package io.gq.kafka.share;
+
+import static io.gq.kafka.group.GroupFields.groupId;
+import static io.gq.kafka.group.GroupFields.orNull;
+
+import io.gq.core.service.GroupService;
+import io.gq.core.service.GroupView;
+import io.gq.core.service.KafkaGroupService;
+import io.gq.kafka.api.ApiHandler;
+import io.gq.kafka.api.Futures;
+import io.gq.kafka.api.KafkaErrors;
+import io.gq.kafka.api.RequestContext;
+import io.gq.kafka.api.TopicLookup;
+import io.gq.kafka.group.GroupFields;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
+import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
+import org.apache.kafka.common.message.ShareGroupDescribeResponseData.Assignment;
+import org.apache.kafka.common.message.ShareGroupDescribeResponseData.DescribedGroup;
+import org.apache.kafka.common.message.ShareGroupDescribeResponseData.Member;
+import org.apache.kafka.common.message.ShareGroupDescribeResponseData.TopicPartitions;
+
+/** ShareGroupDescribe. */
+record ShareDescribeHandler(KafkaGroupService groups) implements ApiHandler<ShareGroupDescribeRequestData> {
+
+    @Override
+    public CompletableFuture<ShareGroupDescribeResponseData> handle(
+            RequestContext context, ShareGroupDescribeRequestData request) {
+        return Futures.each(
+                        new LinkedHashSet<>(request.groupIds()),
+                        id -> groups.describe(context.principal(), groupId(id)).thenApply(ShareDescribeHandler::group),
+                        (id, failure) -> new DescribedGroup()
+                                .setGroupId(id)
+                                .setErrorCode(KafkaErrors.ofCoordinator(failure).code())
+                                .setErrorMessage(KafkaErrors.message(failure)))
+                .thenApply(described -> new ShareGroupDescribeResponseData().setGroups(described));
+    }
+
+    private static DescribedGroup group(GroupView group) {
+        GroupFields.requireType(group, GroupView.Type.SHARE);
+        return new DescribedGroup()
+                .setGroupId(group.name())
+                .setGroupState(GroupFields.state(group))
+                .setGroupEpoch(group.epoch())
+                .setAssignmentEpoch(group.epoch())
+                .setAssignorName(group.assignor())
+                .setMembers(group.members().stream()
+                        .map(ShareDescribeHandler::member)
+                        .toList());
+    }
+
+    private static Member member(GroupView.Member member) {
+        return new Member()
+                .setMemberId(member.id())
+                .setMemberEpoch(member.epoch())
+                .setRackId(orNull(member.consumer().rack()))
+                .setClientId(member.consumer().clientId())
+                .setClientHost(GroupFields.host(member.consumer()))
+                .setSubscribedTopicNames(member.subscription().topics())
+                .setAssignment(assignment(member.owned()));
+    }
+
+    private static Assignment assignment(List<GroupService.Assigned> topics) {
+        return new Assignment()
+                .setTopicPartitions(topics.stream()
+                        .map(topic -> new TopicPartitions()
+                                .setTopicId(TopicLookup.uuid(topic.topic()))
+                                .setTopicName(topic.name())
+                                .setPartitions(topic.partitions()))
+                        .toList());
+    }
+}

@@ -1,0 +1,5 @@
+/** Share groups (KIP-932), which consume gq's queues. */
+@NullMarked
+package io.gq.kafka.share;
+
+import org.jspecify.annotations.NullMarked;
