@@ -125,7 +125,7 @@ public final class ScheduleCommand extends ClientCommand {
         try {
             switch (action) {
                 case LIST -> list(schedules);
-                case CREATE -> create(client, schedules);
+                case CREATE -> create(client, schedules, limit);
                 case DELETE -> delete(schedules);
                 case DELIVER -> deliver(schedules);
             }
@@ -158,8 +158,16 @@ public final class ScheduleCommand extends ClientCommand {
         reply(list.json(), list.text());
     }
 
-    private void create(GqClient client, Schedules schedules) {
+    private void create(GqClient client, Schedules schedules, Duration limit) {
         ProducerRecord record = definition.record(topic, name, key, Objects.requireNonNullElse(argument, ""));
+        if (definition.zone != null && definition.every != null) {
+            terminal.say("warning: --zone has no effect with --every.");
+        }
+        if (definition.enqueuesJobs()
+                && !client.queues().within(limit).describe(topic).jobs()) {
+            throw new UsageException(
+                    topic + " is not a job queue. Convert it with: gq-admin alter-queue " + topic + " --jobs");
+        }
         if (name == null) {
             try (Producer producer = client.producer().build()) {
                 RecordMetadata written = producer.sendAndWait(record);

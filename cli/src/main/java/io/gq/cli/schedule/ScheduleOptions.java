@@ -54,6 +54,10 @@ final class ScheduleOptions {
     @Nullable
     String jobType;
 
+    boolean enqueuesJobs() {
+        return jobId != null || jobType != null;
+    }
+
     ProducerRecord record(String topic, @Nullable String name, @Nullable String key, String value) {
         String id = jobId == null && jobType != null ? name : jobId;
         if (id == null && jobType != null) {

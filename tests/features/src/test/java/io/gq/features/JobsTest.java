@@ -58,6 +58,16 @@ class JobsTest {
     }
 
     @Test
+    void shouldRejectARecurringJobInAPlainQueue(ClusterFixture cluster) {
+        AdminTool tool = new AdminTool(cluster);
+        var unused = tool.run("create-queue", "not-for-jobs", "--partitions", "1");
+
+        assertThat(tool.gq("schedule", "create", "not-for-jobs", "--job-id", "cleanup", "--every", "1h")
+                        .err())
+                .contains("not-for-jobs is not a job queue");
+    }
+
+    @Test
     void shouldDoEachJobOnceHoweverOftenItIsEnqueued(ClusterFixture cluster) throws Exception {
         Map<String, Integer> done = new ConcurrentHashMap<>();
         try (GqClient client = GqClient.connect(cluster.bootstrap());
