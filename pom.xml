@@ -34,6 +34,7 @@
     <module>bench/compare</module>
     <module>bench/jmh</module>
     <module>junit</module>
+    <module>integrations/opentelemetry</module>
     <module>dist</module>
     <module>tests/arch</module>
     <module>tests/cluster</module>

@@ -29,6 +29,7 @@
     <dependencies>
       <dependency><groupId>io.gq</groupId><artifactId>gq-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.gq</groupId><artifactId>gq-junit</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.gq</groupId><artifactId>gq-opentelemetry</artifactId><version>${project.version}</version></dependency>
     </dependencies>
   </dependencyManagement>
 </project>
