@@ -49,7 +49,8 @@ services:
     profiles: [metrics]
     image: prom/prometheus:v3.5.0
     ports: ["127.0.0.1:9090:9090"]
-    volumes: ["./prometheus.yaml:/etc/prometheus/prometheus.yml:ro", "prometheus:/prometheus"]
+    volumes: ["./prometheus.yaml:/etc/prometheus/prometheus.yml:ro", "prometheus:/prometheus",
+              "../deploy/prometheus/alerts.yaml:/etc/prometheus/alerts.yaml:ro"]
   grafana: # http://127.0.0.1:3000
     profiles: [metrics]
     image: grafana/grafana:12.1.0

@@ -1,4 +1,5 @@
 global: {scrape_interval: 5s}
+rule_files: [alerts.yaml]
 scrape_configs:
   - job_name: gq
     static_configs:

@@ -32,7 +32,17 @@ final class MetricsSample {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration POLL = Duration.ofMillis(100);
 
+    private static String shared = "";
+
     private MetricsSample() {}
+
+    /** Starts a broker only for the first caller. */
+    static synchronized String shared(Path home) throws IOException, InterruptedException {
+        if (shared.isEmpty()) {
+            shared = scrape(home);
+        }
+        return shared;
+    }
 
     /** Some metrics exist only while a feature is in use. Fails if any metric named in the source stays absent. */
     static String scrape(Path home) throws IOException, InterruptedException {
@@ -58,6 +68,8 @@ final class MetricsSample {
                     .untilAsserted(() -> assertThat(absent(registered, get(metrics)))
                             .as("metrics missing from the scrape; use their feature in MetricsSample")
                             .isEmpty());
+            System.gc(); // the pause timer appears with the first collection
+            await().atMost(TIMEOUT).until(() -> get(metrics).contains("jvm_gc_pause"));
             return get(metrics);
         }
     }

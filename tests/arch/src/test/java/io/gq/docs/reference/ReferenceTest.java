@@ -25,7 +25,7 @@ class ReferenceTest {
 
     @Test
     void shouldDocumentEveryMetric(@TempDir Path home) throws Exception {
-        check("metrics.md", MetricsReference.render(MetricsSample.scrape(home)));
+        check("metrics.md", MetricsReference.render(MetricsSample.shared(home)));
     }
 
     private static void check(String name, String generated) throws IOException {

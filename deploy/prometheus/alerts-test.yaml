@@ -1,0 +1,401 @@
+# Each alert has a case in which it fires and a near miss in which it does not. Run scripts/test-monitoring.sh.
+rule_files: [alerts.yaml]
+evaluation_interval: 30s
+tests:
+  - name: GqBrokerDown fires
+    interval: 1m
+    input_series:
+      - {series: 'up{job="gq", instance="one:8081"}', values: '0x60'}
+    alert_rule_test:
+      - alertname: GqBrokerDown
+        eval_time: 1h
+        exp_alerts:
+          - exp_labels: {severity: critical, job: "gq", instance: "one:8081"}
+            exp_annotations:
+              summary: "Prometheus cannot scrape the broker at one:8081."
+              runbook: docs/recovery.md#a-broker-is-down
+  - name: GqBrokerDown does not fire
+    interval: 1m
+    input_series:
+      - {series: 'up{job="gq", instance="one:8081"}', values: '1x58 0 0'}
+    alert_rule_test: [{alertname: GqBrokerDown, eval_time: 1h, exp_alerts: []}]
+
+  - name: GqPeerUnreachable fires
+    interval: 1m
+    input_series:
+      - {series: 'gq_mesh_peers_dead{job="gq"}', values: '1x60'}
+    alert_rule_test:
+      - alertname: GqPeerUnreachable
+        eval_time: 1h
+        exp_alerts:
+          - exp_labels: {severity: warning, job: "gq"}
+            exp_annotations:
+              summary: "A broker is down or cut off from its peers."
+              runbook: docs/recovery.md#a-broker-is-down
+  - name: GqPeerUnreachable does not fire
+    interval: 1m
+    input_series:
+      - {series: 'gq_mesh_peers_dead{job="gq"}', values: '0x58 1 1'}
+    alert_rule_test: [{alertname: GqPeerUnreachable, eval_time: 1h, exp_alerts: []}]
+
+  - name: GqNoController fires
+    interval: 1m
+    input_series:
+      - {series: 'gq_controller_leader{job="gq", node="1"}', values: '0x60'}
+      - {series: 'gq_controller_leader{job="gq", node="2"}', values: '0x60'}
+    alert_rule_test:
+      - alertname: GqNoController
+        eval_time: 1h
+        exp_alerts:
+          - exp_labels: {severity: critical, job: "gq"}
+            exp_annotations:
+              summary: "The controller has no leader."
+              runbook: docs/recovery.md#the-controller-has-no-leader
+  - name: GqNoController does not fire
+    interval: 1m
+    input_series:
+      - {series: 'gq_controller_leader{job="gq", node="1"}', values: '0x60'}
+      - {series: 'gq_controller_leader{job="gq", node="2"}', values: '1x60'}
+    alert_rule_test: [{alertname: GqNoController, eval_time: 1h, exp_alerts: []}]
+
+  - name: GqPartitionOffline fires
+    interval: 1m
+    input_series:
+      - {series: 'gq_partitions_leaderless{job="gq", node="1"}', values: '2x60'}
+      - {series: 'gq_partitions_leaderless{job="gq", node="2"}', values: '2x60'}
+    alert_rule_test:
+      - alertname: GqPartitionOffline
+        eval_time: 1h
+        exp_alerts:
+          - exp_labels: {severity: critical, job: "gq"}
+            exp_annotations:
+              summary: "At least one partition has no leader."
+              runbook: docs/recovery.md#a-partition-has-no-leader
+  - name: GqPartitionOffline does not fire
+    interval: 1m
+    input_series:
+      - {series: 'gq_partitions_leaderless{job="gq", node="1"}', values: '0x59 2'}
+      - {series: 'gq_partitions_leaderless{job="gq", node="2"}', values: '0x60'}
+    alert_rule_test: [{alertname: GqPartitionOffline, eval_time: 1h, exp_alerts: []}]
+
+  - name: GqUnderReplicated fires
+    interval: 1m
+    input_series:
+      - {series: 'gq_partitions_under_replicated{job="gq"}', values: '3x60'}
+    alert_rule_test:
+      - alertname: GqUnderReplicated
+        eval_time: 1h
+        exp_alerts:
+          - exp_labels: {severity: warning, job: "gq"}
+            exp_annotations:
+              summary: "Partitions are running with missing replicas."
+              runbook: docs/recovery.md#a-replica-is-behind
+  - name: GqUnderReplicated does not fire
+    interval: 1m
+    input_series:
+      - {series: 'gq_partitions_under_replicated{job="gq"}', values: '0x58 1 1'}
+    alert_rule_test: [{alertname: GqUnderReplicated, eval_time: 1h, exp_alerts: []}]
+
+  - name: GqReplicaLag fires
+    interval: 1m
+    input_series:
+      - {series: 'gq_replica_lag_entries{job="gq", replica="3"}', values: '1001x60'}
+    alert_rule_test:
+      - alertname: GqReplicaLag
+        eval_time: 1h
+        exp_alerts:
+          - exp_labels: {severity: warning, job: "gq", replica: "3"}
+            exp_annotations:
+              summary: "A replica on broker 3 is more than 1,000 entries behind."
+              runbook: docs/recovery.md#a-replica-is-behind
+  - name: GqReplicaLag does not fire
+    interval: 1m
+    input_series:
+      - {series: 'gq_replica_lag_entries{job="gq", replica="3"}', values: '1000x60'}
+    alert_rule_test: [{alertname: GqReplicaLag, eval_time: 1h, exp_alerts: []}]
+
+  - name: GqSlowRebuild fires
+    interval: 1m
+    input_series:
+      - {series: 'gq_partitions_rebuilding{job="gq", node="1"}', values: '1x60'}
+    alert_rule_test:
+      - alertname: GqSlowRebuild
+        eval_time: 1h
+        exp_alerts:
+          - exp_labels: {severity: warning, job: "gq", node: "1"}
+            exp_annotations:
+              summary: "Broker 1 has been rebuilding replicas for 30 minutes."
+              runbook: docs/recovery.md#a-replica-is-behind
+  - name: GqSlowRebuild does not fire
+    interval: 1m
+    input_series:
+      - {series: 'gq_partitions_rebuilding{job="gq", node="1"}', values: '0x35 1x24'}
+    alert_rule_test: [{alertname: GqSlowRebuild, eval_time: 1h, exp_alerts: []}]
+
+  - name: GqReplicaDistrusted fires
+    interval: 1m
+    input_series:
+      - {series: 'gq_partitions_distrusted{job="gq", node="1"}', values: '1x60'}
+    alert_rule_test:
+      - alertname: GqReplicaDistrusted
+        eval_time: 1h
+        exp_alerts:
+          - exp_labels: {severity: critical, job: "gq", node: "1"}
+            exp_annotations:
+              summary: "A replica on broker 1 cannot rejoin."
+              runbook: docs/recovery.md#a-majority-of-replicas-is-distrusted
+  - name: GqReplicaDistrusted does not fire
+    interval: 1m
+    input_series:
+      - {series: 'gq_partitions_distrusted{job="gq", node="1"}', values: '0x58 1 1'}
+    alert_rule_test: [{alertname: GqReplicaDistrusted, eval_time: 1h, exp_alerts: []}]
+
+  - name: GqFrequentFailovers fires
+    interval: 1m
+    input_series:
+      - {series: 'gq_mesh_deaths_total{job="gq", node="1"}', values: '0+1x60'}
+    alert_rule_test:
+      - alertname: GqFrequentFailovers
+        eval_time: 1h
+        exp_alerts:
+          - exp_labels: {severity: warning, job: "gq", node: "1"}
+            exp_annotations:
+              summary: "Broker 1 keeps losing contact with its peers."
+              runbook: docs/recovery.md#leaders-change-frequently
+  - name: GqFrequentFailovers does not fire
+    interval: 1m
+    input_series:
+      - {series: 'gq_mesh_deaths_total{job="gq", node="1"}', values: '0x54 2x5'}
+    alert_rule_test: [{alertname: GqFrequentFailovers, eval_time: 1h, exp_alerts: []}]
+
+  - name: GqDiskFull fires
+    interval: 1m
+    input_series:
+      - {series: 'gq_disk_refuses{job="gq", node="1"}', values: '1x60'}
+    alert_rule_test:
+      - alertname: GqDiskFull
+        eval_time: 1h
+        exp_alerts:
+          - exp_labels: {severity: critical, job: "gq", node: "1"}
+            exp_annotations:
+              summary: "Broker 1 rejects writes because its disk is full or not writable."
+              runbook: docs/recovery.md#a-disk-is-full
+  - name: GqDiskFull does not fire
+    interval: 1m
+    input_series:
+      - {series: 'gq_disk_refuses{job="gq", node="1"}', values: '0x60'}
+    alert_rule_test: [{alertname: GqDiskFull, eval_time: 1h, exp_alerts: []}]
+
+  - name: GqDiskFillingUp fires
+    interval: 1m
+    input_series:
+      - {series: 'gq_disk_free_bytes{job="gq", node="1"}', values: '1900-1x60'}
+      - {series: 'gq_disk_reserve_bytes{job="gq", node="1"}', values: '500x60'}
+    alert_rule_test:
+      - alertname: GqDiskFillingUp
+        eval_time: 1h
+        exp_alerts:
+          - exp_labels: {severity: warning, job: "gq", node: "1"}
+            exp_annotations:
+              summary: "The disk of broker 1 will be full within a day."
+              runbook: docs/recovery.md#a-disk-is-full
+  - name: GqDiskFillingUp does not fire
+    interval: 1m
+    input_series:
+      - {series: 'gq_disk_free_bytes{job="gq", node="1"}', values: '2100-1x60'}
+      - {series: 'gq_disk_reserve_bytes{job="gq", node="1"}', values: '500x60'}
+    alert_rule_test: [{alertname: GqDiskFillingUp, eval_time: 1h, exp_alerts: []}]
+
+  - name: GqCorruption fires
+    interval: 1m
+    input_series:
+      - {series: 'gq_scrub_damage_total{job="gq", node="1"}', values: '0x29 1x30'}
+    alert_rule_test:
+      - alertname: GqCorruption
+        eval_time: 1h
+        exp_alerts:
+          - exp_labels: {severity: critical, job: "gq", node: "1"}
+            exp_annotations:
+              summary: "The scrub found corrupt data on broker 1."
+              runbook: docs/recovery.md#a-replica-is-corrupt
+  - name: GqCorruption does not fire
+    interval: 1m
+    input_series:
+      - {series: 'gq_scrub_damage_total{job="gq", node="1"}', values: '1x60'}
+    alert_rule_test: [{alertname: GqCorruption, eval_time: 1h, exp_alerts: []}]
+
+  - name: GqSlowDisk fires
+    interval: 1m
+    input_series:
+      - {series: 'gq_disk_sync_seconds_bucket{job="gq", node="1", le="0.25"}', values: '0+900x60'}
+      - {series: 'gq_disk_sync_seconds_bucket{job="gq", node="1", le="0.5"}', values: '0+1000x60'}
+      - {series: 'gq_disk_sync_seconds_bucket{job="gq", node="1", le="+Inf"}', values: '0+1000x60'}
+    alert_rule_test:
+      - alertname: GqSlowDisk
+        eval_time: 1h
+        exp_alerts:
+          - exp_labels: {severity: warning, job: "gq", node: "1"}
+            exp_annotations:
+              summary: "The p99 sync time of broker 1 exceeds 250 ms."
+              runbook: docs/recovery.md#writes-are-slow
+  - name: GqSlowDisk does not fire
+    interval: 1m
+    input_series:
+      - {series: 'gq_disk_sync_seconds_bucket{job="gq", node="1", le="0.25"}', values: '0+995x60'}
+      - {series: 'gq_disk_sync_seconds_bucket{job="gq", node="1", le="0.5"}', values: '0+1000x60'}
+      - {series: 'gq_disk_sync_seconds_bucket{job="gq", node="1", le="+Inf"}', values: '0+1000x60'}
+    alert_rule_test: [{alertname: GqSlowDisk, eval_time: 1h, exp_alerts: []}]
+
+  - name: GqSlowProduce fires
+    interval: 1m
+    input_series:
+      - {series: 'gq_produce_seconds_bucket{job="gq", node="1", le="0.5"}', values: '0+900x60'}
+      - {series: 'gq_produce_seconds_bucket{job="gq", node="1", le="1.0"}', values: '0+1000x60'}
+      - {series: 'gq_produce_seconds_bucket{job="gq", node="1", le="+Inf"}', values: '0+1000x60'}
+    alert_rule_test:
+      - alertname: GqSlowProduce
+        eval_time: 1h
+        exp_alerts:
+          - exp_labels: {severity: warning, job: "gq", node: "1"}
+            exp_annotations:
+              summary: "The p99 produce latency of broker 1 exceeds 500 ms."
+              runbook: docs/recovery.md#writes-are-slow
+  - name: GqSlowProduce does not fire
+    interval: 1m
+    input_series:
+      - {series: 'gq_produce_seconds_bucket{job="gq", node="1", le="0.5"}', values: '0+995x60'}
+      - {series: 'gq_produce_seconds_bucket{job="gq", node="1", le="1.0"}', values: '0+1000x60'}
+      - {series: 'gq_produce_seconds_bucket{job="gq", node="1", le="+Inf"}', values: '0+1000x60'}
+    alert_rule_test: [{alertname: GqSlowProduce, eval_time: 1h, exp_alerts: []}]
+
+  - name: GqBackpressure fires
+    interval: 1m
+    input_series:
+      - {series: 'gq_produce_pauses_total{job="gq", node="1"}', values: '0+5x60'}
+    alert_rule_test:
+      - alertname: GqBackpressure
+        eval_time: 1h
+        exp_alerts:
+          - exp_labels: {severity: warning, job: "gq", node: "1"}
+            exp_annotations:
+              summary: "Broker 1 keeps pausing producers."
+              runbook: docs/recovery.md#writes-are-slow
+  - name: GqBackpressure does not fire
+    interval: 1m
+    input_series:
+      - {series: 'gq_produce_pauses_total{job="gq", node="1"}', values: '0x56 9x3'}
+    alert_rule_test: [{alertname: GqBackpressure, eval_time: 1h, exp_alerts: []}]
+
+  - name: GqTableMemoryExhausted fires
+    interval: 1m
+    input_series:
+      - {series: 'gq_table_checkpoint_waits_total{job="gq", node="1"}', values: '0+5x60'}
+    alert_rule_test:
+      - alertname: GqTableMemoryExhausted
+        eval_time: 1h
+        exp_alerts:
+          - exp_labels: {severity: warning, job: "gq", node: "1"}
+            exp_annotations:
+              summary: "Writes on broker 1 keep waiting for table memory."
+              runbook: docs/recovery.md#writes-are-slow
+  - name: GqTableMemoryExhausted does not fire
+    interval: 1m
+    input_series:
+      - {series: 'gq_table_checkpoint_waits_total{job="gq", node="1"}', values: '0x56 9x3'}
+    alert_rule_test: [{alertname: GqTableMemoryExhausted, eval_time: 1h, exp_alerts: []}]
+
+  - name: GqClockSkew fires
+    interval: 1m
+    input_series:
+      - {series: 'gq_clock_timestamp_seconds{job="gq", node="1"}', values: '-6+60x60'}
+    alert_rule_test:
+      - alertname: GqClockSkew
+        eval_time: 1h
+        exp_alerts:
+          - exp_labels: {severity: warning, job: "gq", node: "1"}
+            exp_annotations:
+              summary: "The clocks of broker 1 and Prometheus differ by more than 5 s."
+              runbook: docs/recovery.md#a-clock-is-wrong
+  - name: GqClockSkew does not fire
+    interval: 1m
+    input_series:
+      - {series: 'gq_clock_timestamp_seconds{job="gq", node="1"}', values: '1+60x60'}
+    alert_rule_test: [{alertname: GqClockSkew, eval_time: 1h, exp_alerts: []}]
+
+  - name: GqFileLimit fires
+    interval: 1m
+    input_series:
+      - {series: 'process_files_open_files{job="gq", node="1"}', values: '810x60'}
+      - {series: 'process_files_max_files{job="gq", node="1"}', values: '1000x60'}
+    alert_rule_test:
+      - alertname: GqFileLimit
+        eval_time: 1h
+        exp_alerts:
+          - exp_labels: {severity: warning, job: "gq", node: "1"}
+            exp_annotations:
+              summary: "Broker 1 uses more than 80% of its open-file limit."
+              runbook: docs/recovery.md#too-many-files-are-open
+  - name: GqFileLimit does not fire
+    interval: 1m
+    input_series:
+      - {series: 'process_files_open_files{job="gq", node="1"}', values: '790x60'}
+      - {series: 'process_files_max_files{job="gq", node="1"}', values: '1000x60'}
+    alert_rule_test: [{alertname: GqFileLimit, eval_time: 1h, exp_alerts: []}]
+
+  - name: GqConsumerLag fires
+    interval: 1m
+    input_series:
+      - {series: 'gq_group_lag_records{job="gq", group="billing", partition="0"}', values: '60000x60'}
+      - {series: 'gq_group_lag_records{job="gq", group="billing", partition="1"}', values: '60000x60'}
+    alert_rule_test:
+      - alertname: GqConsumerLag
+        eval_time: 1h
+        exp_alerts:
+          - exp_labels: {severity: warning, job: "gq", group: "billing"}
+            exp_annotations:
+              summary: "Group billing is more than 100,000 records behind."
+              runbook: docs/recovery.md#a-consumer-group-is-lagging
+  - name: GqConsumerLag does not fire
+    interval: 1m
+    input_series:
+      - {series: 'gq_group_lag_records{job="gq", group="billing", partition="0"}', values: '50000x60'}
+      - {series: 'gq_group_lag_records{job="gq", group="billing", partition="1"}', values: '50000x60'}
+    alert_rule_test: [{alertname: GqConsumerLag, eval_time: 1h, exp_alerts: []}]
+
+  - name: GqQueueStalled fires
+    interval: 1m
+    input_series:
+      - {series: 'gq_queue_oldest_seconds{job="gq", queue="mail"}', values: '1000+60x60'}
+    alert_rule_test:
+      - alertname: GqQueueStalled
+        eval_time: 1h
+        exp_alerts:
+          - exp_labels: {severity: warning, job: "gq", queue: "mail"}
+            exp_annotations:
+              summary: "Queue mail has a record that is more than an hour old."
+              runbook: docs/recovery.md#a-queue-is-stalled
+  - name: GqQueueStalled does not fire
+    interval: 1m
+    input_series:
+      - {series: 'gq_queue_oldest_seconds{job="gq", queue="mail"}', values: '0+60x60'}
+    alert_rule_test: [{alertname: GqQueueStalled, eval_time: 1h, exp_alerts: []}]
+
+  - name: GqDeadLetters fires
+    interval: 1m
+    input_series:
+      - {series: 'gq_queue_records{job="gq", queue="mail", state="dead_letters"}', values: '1x60'}
+      - {series: 'gq_queue_records{job="gq", queue="mail", state="delayed"}', values: '5x60'}
+    alert_rule_test:
+      - alertname: GqDeadLetters
+        eval_time: 1h
+        exp_alerts:
+          - exp_labels: {severity: warning, job: "gq", queue: "mail"}
+            exp_annotations:
+              summary: "Queue mail has dead letters."
+              runbook: docs/recovery.md#a-queue-has-dead-letters
+  - name: GqDeadLetters does not fire
+    interval: 1m
+    input_series:
+      - {series: 'gq_queue_records{job="gq", queue="mail", state="dead_letters"}', values: '0x60'}
+      - {series: 'gq_queue_records{job="gq", queue="mail", state="delayed"}', values: '5x60'}
+    alert_rule_test: [{alertname: GqDeadLetters, eval_time: 1h, exp_alerts: []}]
