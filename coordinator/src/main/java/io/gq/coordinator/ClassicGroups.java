@@ -2,6 +2,7 @@ package io.gq.coordinator;
 
 import com.google.protobuf.ByteString;
 import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
 import io.gq.core.service.ClassicGroupService.Join;
 import io.gq.core.service.ClassicGroupService.Joined;
 import io.gq.core.service.ClassicGroupService.Membership;
@@ -154,7 +155,11 @@ final class ClassicGroups {
     }
 
     String reserveId(Join join) {
-        check(join, machine.group(join.group()).orElse(null));
+        Group group = machine.group(join.group()).orElse(null);
+        check(join, group);
+        if (group != null) {
+            Protocols.check(join.group(), member(join), group.members().values());
+        }
         return ids.reserve(join);
     }
 
@@ -252,6 +257,17 @@ final class ClassicGroups {
             assign(sync, assignments);
         }
         return sync.answer();
+    }
+
+    void requireProtocol(Membership caller, String type, String protocol) {
+        // Read first, so that a generation that begins meanwhile is reported as such and not as a fatal mismatch.
+        String actual = generation(caller.group()).getProtocol();
+        String actualType = member(caller).getClassic().getProtocolType();
+        if (!(type.isEmpty() || type.equals(actualType)) || !(protocol.isEmpty() || protocol.equals(actual))) {
+            throw new BrokerException(
+                    ErrorCode.PROTOCOL_MISMATCH,
+                    "Group '" + caller.group() + "' uses protocol " + actual + " of type " + actualType + ".");
+        }
     }
 
     private void assign(Sync sync, Map<String, ByteBuffer> assignments) {

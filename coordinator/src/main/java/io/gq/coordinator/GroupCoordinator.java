@@ -257,7 +257,15 @@ public final class GroupCoordinator {
         return classic.reserveId(join);
     }
 
-    public CompletableFuture<ByteBuffer> sync(Membership member, Map<String, ByteBuffer> assignments) {
+    /** See {@link ClassicGroupService#sync}. */
+    public CompletableFuture<ByteBuffer> sync(
+            Membership member, String type, String protocol, Map<String, ByteBuffer> assignments) {
+        requireLeading();
+        classic.requireProtocol(member, type, protocol);
+        return sync(member, assignments);
+    }
+
+    CompletableFuture<ByteBuffer> sync(Membership member, Map<String, ByteBuffer> assignments) {
         requireLeading();
         CompletableFuture<ByteBuffer> answer = classic.sync(member, assignments);
         if (leading == null) {

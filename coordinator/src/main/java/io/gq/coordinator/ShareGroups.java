@@ -78,6 +78,9 @@ public final class ShareGroups {
             session(heartbeat).topics = Set.copyOf(topics);
         }
         Session session = session(heartbeat);
+        if (heartbeat.epoch() > session.epoch) {
+            throw Refusals.staleEpoch(group, heartbeat.epoch()).asException();
+        }
         session.deadlineNs = nanoTime.getAsLong()
                 + catalog.get().settings(group).shareSession().toNanos();
         return session.topics;

@@ -58,6 +58,19 @@ class ClassicConsumersTest {
     }
 
     @Test
+    void shouldRejectAnotherProtocolBeforeJoinAndInSync() {
+        Membership member = join(request("", "", "logs", -1));
+        Join consumer = request("", "", "logs", -1);
+        Join worker = new Join(
+                "g", "", "", CLIENT, consumer.session(), consumer.rebalance(), "connect", consumer.protocols());
+
+        assertFails(ErrorCode.PROTOCOL_MISMATCH, () -> shard.leader().reserveMemberId(worker));
+        assertFails(
+                ErrorCode.PROTOCOL_MISMATCH, () -> shard.await(shard.leader().sync(member, "", "sticky", Map.of())));
+        assertThat(shard.leader().sync(member, "consumer", "range", Map.of())).isCompleted();
+    }
+
+    @Test
     void shouldRemoveStaticMemberByInstanceId() {
         join(request("", "pod", "logs", -1));
 

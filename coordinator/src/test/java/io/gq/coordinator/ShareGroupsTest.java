@@ -43,6 +43,7 @@ class ShareGroupsTest {
                 .as("after a lost response")
                 .isEqualTo(assigned);
         assertThat(heartbeat("a", assigned.epoch(), null).assignment()).isNull();
+        assertFails(ErrorCode.STALE_MEMBER_EPOCH, () -> heartbeat("a", 99, null));
         assertThat(heartbeat("b", 0, TOPICS).assignment()).isEqualTo(assigned.assignment());
     }
 

@@ -23,8 +23,8 @@ public record ShardedClassicGroups(ShardedGroupService shards) implements Classi
 
     @Override
     public CompletableFuture<ByteBuffer> sync(
-            Principal principal, Membership member, Map<String, ByteBuffer> assignments) {
-        return shards.coordinator(member.group()).sync(member, assignments);
+            Principal principal, Membership member, String type, String protocol, Map<String, ByteBuffer> assignments) {
+        return shards.coordinator(member.group()).sync(member, type, protocol, assignments);
     }
 
     @Override

@@ -23,9 +23,9 @@ record AuthorizedClassicGroups(Permissions permissions, ClassicGroupService serv
 
     @Override
     public CompletableFuture<ByteBuffer> sync(
-            Principal principal, Membership member, Map<String, ByteBuffer> assignments) {
+            Principal principal, Membership member, String type, String protocol, Map<String, ByteBuffer> assignments) {
         permissions.checkGroup(principal, Operation.FETCH, member.group());
-        return service.sync(principal, member, assignments);
+        return service.sync(principal, member, type, protocol, assignments);
     }
 
     @Override

@@ -41,7 +41,7 @@ class AuthorizedGroupProtocolsTest {
 
         assertDenied(() -> groups.reserveMemberId(ALICE, join));
         assertDenied(() -> groups.join(ALICE, join));
-        assertDenied(() -> groups.sync(ALICE, MEMBER, Map.of()));
+        assertDenied(() -> groups.sync(ALICE, MEMBER, "", "", Map.of()));
         assertDenied(() -> groups.heartbeat(ALICE, MEMBER));
         assertDenied(() -> groups.leave(ALICE, SECRET, "m", ""));
     }

@@ -82,10 +82,12 @@ public interface ClassicGroupService {
     /**
      * Waits until the leader has assigned. Cancelling the answer says that the connection broke.
      *
+     * @param type must match the generation unless it is empty, as must {@code protocol}
      * @param assignments of all members, if this is the leader
      * @return what the member is assigned; empty: nothing
      */
-    CompletableFuture<ByteBuffer> sync(Principal principal, Membership member, Map<String, ByteBuffer> assignments);
+    CompletableFuture<ByteBuffer> sync(
+            Principal principal, Membership member, String type, String protocol, Map<String, ByteBuffer> assignments);
 
     CompletableFuture<Void> heartbeat(Principal principal, Membership member);
 

@@ -113,7 +113,14 @@ record ClassicGroupHandlers(ClassicGroupService groups) {
                 request.generationId());
         Map<String, ByteBuffer> assignments = new HashMap<>();
         request.assignments().forEach(one -> assignments.put(one.memberId(), ByteBuffer.wrap(one.assignment())));
-        return whileConnected(context, groups.sync(context.principal(), member, assignments))
+        return whileConnected(
+                        context,
+                        groups.sync(
+                                context.principal(),
+                                member,
+                                orEmpty(request.protocolType()),
+                                orEmpty(request.protocolName()),
+                                assignments))
                 .thenApply(assignment -> new SyncGroupResponseData()
                         .setProtocolType(request.protocolType())
                         .setProtocolName(request.protocolName())

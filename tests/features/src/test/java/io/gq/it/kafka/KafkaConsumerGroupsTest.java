@@ -141,6 +141,7 @@ class KafkaConsumerGroupsTest {
 
     @Test
     void shouldHaveTheSameOffsetsThroughBothProtocols() throws Exception {
+        clients.produce(20);
         try (GqClient gq = GqClient.connect(KafkaTestBroker.grpcAddress())) {
             admin.alterConsumerGroupOffsets(group, Map.of(clients.partition(0), new OffsetAndMetadata(3, "größe ✓")))
                     .all()

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gq.core.CoordinatorTopic;
 import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
-import io.gq.it.cluster.SharedCluster;
 import io.gq.it.cluster.Topics;
 import io.gq.it.kafka.GroupClients.Member;
 import io.gq.it.kafka.GroupClients.Protocol;
@@ -15,6 +14,9 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.SharePartitionOffsetInfo;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,16 +26,37 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Kafka's Java consumers while their coordinator is killed. */
 @Tag("cluster")
 @Tag("long")
-@Order(24)
-@SharedCluster(SharedCluster.FAULTY)
+@Order(1)
 class KafkaGroupFailoverTest {
 
     private static final int PARTITIONS = 6;
 
+    private static ClusterFixture cluster;
+
+    @BeforeAll
+    static void start() {
+        cluster = ClusterFixture.named("kafka-group-failover")
+                .nodes(3)
+                .kafka()
+                .set("groups.shards", "2")
+                .start();
+    }
+
+    @BeforeEach
+    void restartKilledBroker() {
+        cluster.brokers().stream().filter(broker -> !broker.alive()).forEach(BrokerProcess::start);
+        cluster.awaitReady();
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
     @ParameterizedTest
     @EnumSource(names = {"EAGER", "CONSUMER"})
-    void shouldKeepAssignmentsAndOffsets(Protocol protocol, ClusterFixture cluster) throws Exception {
-        try (GroupClients clients = clients(cluster, "failover-" + protocol)) {
+    void shouldKeepAssignmentsAndOffsets(Protocol protocol) throws Exception {
+        try (GroupClients clients = clients("failover-" + protocol)) {
             Member first = clients.join(protocol);
             Member second = clients.join(protocol);
             clients.awaitBalanced();
@@ -42,7 +65,7 @@ class KafkaGroupFailoverTest {
             first.revoked.clear();
             second.revoked.clear();
 
-            coordinator(cluster, clients).kill();
+            coordinator(clients).kill();
 
             assertThat(first.consumer.committed(first.consumer.assignment()).values())
                     .extracting(OffsetAndMetadata::offset)
@@ -60,15 +83,15 @@ class KafkaGroupFailoverTest {
     }
 
     @Test
-    void shouldNotRedeliverAcceptedShareRecords(ClusterFixture cluster) throws Exception {
-        try (GroupClients clients = clients(cluster, "failover-share");
+    void shouldNotRedeliverAcceptedShareRecords() throws Exception {
+        try (GroupClients clients = clients("failover-share");
                 Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.kafkaBootstrap()))) {
             clients.configure(admin, Map.of("share.auto.offset.reset", "earliest"));
             clients.produce(60);
             var consumer = clients.share();
             clients.acceptUntil(consumer, () -> clients.read.containsAll(clients.written));
 
-            coordinator(cluster, clients).kill();
+            coordinator(clients).kill();
             clients.produce(60);
             clients.acceptUntil(consumer, () -> clients.read.containsAll(clients.written));
 
@@ -93,12 +116,12 @@ class KafkaGroupFailoverTest {
         }
     }
 
-    private static GroupClients clients(ClusterFixture cluster, String topic) {
+    private static GroupClients clients(String topic) {
         new Topics(cluster).create(topic, PARTITIONS, 3);
         return new GroupClients(cluster.kafkaBootstrap(), topic, PARTITIONS);
     }
 
-    private static BrokerProcess coordinator(ClusterFixture cluster, GroupClients clients) {
+    private static BrokerProcess coordinator(GroupClients clients) {
         Topics topics = new Topics(cluster);
         int shards = topics.info(CoordinatorTopic.NAME).getPartitionsCount();
         return topics.leader(CoordinatorTopic.NAME, CoordinatorTopic.shardOf(clients.group, shards));
