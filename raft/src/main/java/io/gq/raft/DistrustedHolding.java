@@ -11,10 +11,12 @@ import java.util.List;
  * @param startOffset of the first record
  * @param endOffset the offset after the last record
  * @param voters in the configuration that would be in force here
+ * @param previousVoters the old half of that configuration if it is joint
  */
-public record DistrustedHolding(LogPosition last, long startOffset, long endOffset, List<PeerId> voters) {
+public record DistrustedHolding(LogPosition last, long startOffset, long endOffset, List<PeerId> voters, List<PeerId> previousVoters) {
 
     public DistrustedHolding {
         voters = List.copyOf(voters);
+previousVoters = List.copyOf(previousVoters);
     }
 }

@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -291,6 +292,11 @@ public final class RatisGroup implements ReplicatedGroup {
     /** The members of the configuration in force here; empty where this replica has not heard of one. */
     public GroupMembers members() {
         return view.members();
+    }
+
+    /** The old half of this replica's configuration if it is joint; otherwise empty. */
+    public List<PeerId> previousVoters() {
+        return view.previousVoters();
     }
 
     /**

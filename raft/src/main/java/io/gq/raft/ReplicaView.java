@@ -150,6 +150,14 @@ final class ReplicaView {
         }
     }
 
+    List<PeerId> previousVoters() {
+        try {
+            return peers(hosted.division().getRaftConf().getPreviousPeers());
+        } catch (IOException e) {
+            return List.of(); // closed
+        }
+    }
+
     private static List<PeerId> peers(Collection<RaftPeer> peers) {
         return peers.stream().map(peer -> PeerId.parse(peer.getId().toString())).toList();
     }

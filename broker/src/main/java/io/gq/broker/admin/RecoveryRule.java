@@ -37,11 +37,17 @@ final class RecoveryRule {
      * @param follows it leads, or knows who does
      * @param last its last whole entry; of no meaning where it is missing
      * @param voters by the configuration in force there
+     * @param previousVoters the old half of that configuration if it is joint
      */
-    record Replica(NodeId node, State state, boolean follows, LogPosition last, Set<NodeId> voters) {
+    record Replica(NodeId node, State state, boolean follows, LogPosition last, Set<NodeId> voters, Set<NodeId> previousVoters) {
         Replica {
             voters = Set.copyOf(voters);
-        }
+previousVoters = Set.copyOf(previousVoters);
+}
+
+Replica(NodeId node, State state, boolean follows, LogPosition last, Set<NodeId> voters) {
+this(node, state, follows, last, voters, Set.of());
+}
     }
 
     /**
@@ -70,7 +76,7 @@ final class RecoveryRule {
         Set<NodeId> voters = replicas.stream()
                 .filter(r -> r.state() != State.MISSING && r.voters().contains(r.node()))
                 .min(MOST_ADVANCED_FIRST)
-                .map(Replica::voters)
+                .map(RecoveryRule::electorate)
                 .orElse(Set.of());
         int majority = voters.size() / 2 + 1;
         List<Replica> trusted = in(State.TRUSTED, replicas, voters);
@@ -108,6 +114,15 @@ final class RecoveryRule {
                         .sorted(MOST_ADVANCED_FIRST)
                         .findFirst()
                         .orElseThrow());
+    }
+
+    /**
+     * The voters whose majority can elect a leader. The halves of a joint configuration differ by one voter, so a majority of the half
+     * with an even size is also a majority of the other.
+     */
+    private static Set<NodeId> electorate(Replica replica) {
+        Set<NodeId> previous = replica.previousVoters();
+        return !previous.isEmpty() && previous.size() % 2 == 0 ? previous : replica.voters();
     }
 
     private static List<Replica> in(State state, List<Replica> replicas, Set<NodeId> nodes) {

@@ -19,6 +19,16 @@ import org.junit.jupiter.api.Test;
 class RecoveryRuleTest {
 
     @Test
+    void shouldTrustAMajorityOfBothHalvesOfAJointConfiguration() {
+        Set<NodeId> remaining = Set.of(new NodeId(2));
+        Set<NodeId> previous = Set.of(new NodeId(1), new NodeId(2));
+        Replica leaving = new Replica(new NodeId(1), State.DISTRUSTED, false, new LogPosition(5, 90), remaining, previous);
+        Replica staying = new Replica(new NodeId(2), State.DISTRUSTED, false, new LogPosition(5, 91), remaining, previous);
+
+        assertThat(RecoveryRule.choose(List.of(leaving, staying), false).trust()).containsExactly(staying, leaving);
+    }
+
+    @Test
     void shouldTrustTheMostAdvancedMajorityWhenAllAreDistrusted() {
         Choice choice = choose(distrusted(1, 3, 90), distrusted(2, 3, 100), distrusted(3, 3, 95));
 

@@ -12,8 +12,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,6 +76,15 @@ public final class LogSalvage {
      * @return empty where no configuration is known
      */
     public List<PeerId> voters(LogPosition last) throws IOException {
+        return peers(last, RaftConfigurationProto::getPeersList);
+    }
+
+    /** The old half of that configuration if it is joint; otherwise empty. */
+    public List<PeerId> previousVoters(LogPosition last) throws IOException {
+        return peers(last, RaftConfigurationProto::getOldPeersList);
+    }
+
+    private List<PeerId> peers(LogPosition last, Function<RaftConfigurationProto, List<RaftPeerProto>> half) throws IOException {
         RaftConfigurationProto inForce = null;
         long index = -1;
         for (Place place : places) {
@@ -88,7 +99,7 @@ public final class LogSalvage {
         }
         return inForce == null
                 ? List.of()
-                : inForce.getPeersList().stream()
+                : half.apply(inForce).stream()
                         .map(peer -> PeerId.parse(peer.getId().toStringUtf8()))
                         .toList();
     }
