@@ -8,13 +8,16 @@ import io.gq.controller.image.ClusterImageCodec;
 import io.gq.controller.image.Decision;
 import io.gq.controller.image.TopicImage;
 import io.gq.controller.image.Wire;
+import io.gq.controller.move.MoveCommands;
 import io.gq.core.GroupId;
+import io.gq.core.NodeId;
 import io.gq.core.TopicId;
 import io.gq.core.replication.LogPosition;
 import io.gq.proto.v1.AddPartitionsCommand;
 import io.gq.proto.v1.AllocateProducerIds;
 import io.gq.proto.v1.AlterQueueCommand;
 import io.gq.proto.v1.AlterTopicCommand;
+import io.gq.proto.v1.BeginMoveSteps;
 import io.gq.proto.v1.BrokerRun;
 import io.gq.proto.v1.ConfirmDeletion;
 import io.gq.proto.v1.ControllerCommand;
@@ -105,7 +108,7 @@ class ControllerGoldenTest {
                 .map(name -> name.toUpperCase(Locale.ROOT))
                 .toList();
 
-        assertThat(commands().keySet()).containsExactlyElementsOf(kinds);
+        assertThat(commands().keySet()).containsExactlyInAnyOrderElementsOf(kinds);
     }
 
     /** What the commands make of an empty cluster: a change of any verdict shows in its bytes. */
@@ -240,6 +243,19 @@ class ControllerGoldenTest {
                                 .setExpected(queue)
                                 .setAltered(queue.toBuilder().setPaused(true)))
                         .build());
+        commands.put("SET_REPLICA_TARGETS", MoveCommands.setTargets(Map.of(GROUP, TestCluster.nodes(2, 1))));
+        commands.put(
+                "BEGIN_MOVE_STEPS",
+                at(21_000)
+                        .setBeginMoveSteps(BeginMoveSteps.newBuilder()
+                                .addSteps(BeginMoveSteps.Step.newBuilder()
+                                        .setGroupId(GROUP.toString())
+                                        .setEpoch(1)
+                                        .setNodeId(2)
+                                        .setAdds(true)))
+                        .build());
+        commands.put("FINISH_MOVE_STEP", MoveCommands.finish(GROUP, 1));
+        commands.put("CONFIRM_REPLICA_DELETION", MoveCommands.confirmDeletion(GROUP, new NodeId(1), 2));
         return commands;
     }
 

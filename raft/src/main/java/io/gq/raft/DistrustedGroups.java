@@ -157,7 +157,8 @@ public final class DistrustedGroups {
                     last,
                     extent.startOffset(),
                     extent.endOffset(),
-                    voters.isEmpty() ? registry.find(group).orElseThrow().founders() : voters, salvage.previousVoters(last));
+                    voters.isEmpty() ? registry.find(group).orElseThrow().founders() : voters,
+                    salvage.previousVoters(last));
             then.run(salvage, holding);
             return holding;
         } catch (DamagedReplicaException e) {

@@ -13,10 +13,11 @@ import java.util.List;
  * @param voters in the configuration that would be in force here
  * @param previousVoters the old half of that configuration if it is joint
  */
-public record DistrustedHolding(LogPosition last, long startOffset, long endOffset, List<PeerId> voters, List<PeerId> previousVoters) {
+public record DistrustedHolding(
+        LogPosition last, long startOffset, long endOffset, List<PeerId> voters, List<PeerId> previousVoters) {
 
     public DistrustedHolding {
         voters = List.copyOf(voters);
-previousVoters = List.copyOf(previousVoters);
+        previousVoters = List.copyOf(previousVoters);
     }
 }

@@ -176,7 +176,8 @@ public final class PartitionRecovery {
                 state,
                 status.getFollows() != 0,
                 new LogPosition(status.getLastTerm(), status.getLastIndex()),
-                status.getVotersList().stream().map(NodeId::new).collect(Collectors.toSet()), status.getPreviousVotersList().stream().map(NodeId::new).collect(Collectors.toSet()));
+                status.getVotersList().stream().map(NodeId::new).collect(Collectors.toSet()),
+                status.getPreviousVotersList().stream().map(NodeId::new).collect(Collectors.toSet()));
     }
 
     private static TrustedReplica wire(Replica replica) {

@@ -39,15 +39,21 @@ final class RecoveryRule {
      * @param voters by the configuration in force there
      * @param previousVoters the old half of that configuration if it is joint
      */
-    record Replica(NodeId node, State state, boolean follows, LogPosition last, Set<NodeId> voters, Set<NodeId> previousVoters) {
+    record Replica(
+            NodeId node,
+            State state,
+            boolean follows,
+            LogPosition last,
+            Set<NodeId> voters,
+            Set<NodeId> previousVoters) {
         Replica {
             voters = Set.copyOf(voters);
-previousVoters = Set.copyOf(previousVoters);
-}
+            previousVoters = Set.copyOf(previousVoters);
+        }
 
-Replica(NodeId node, State state, boolean follows, LogPosition last, Set<NodeId> voters) {
-this(node, state, follows, last, voters, Set.of());
-}
+        Replica(NodeId node, State state, boolean follows, LogPosition last, Set<NodeId> voters) {
+            this(node, state, follows, last, voters, Set.of());
+        }
     }
 
     /**

@@ -65,7 +65,8 @@ final class DistrustedReplicas {
                         .setLogStartOffset(holding.startOffset())
                         .setLogEndOffset(holding.endOffset());
                 holding.voters().forEach(peer -> status.addVoters(peer.node().value()));
-holding.previousVoters().forEach(peer -> status.addPreviousVoters(peer.node().value()));
+                holding.previousVoters()
+                        .forEach(peer -> status.addPreviousVoters(peer.node().value()));
             } catch (BrokerException e) {
                 if (e.code() != ErrorCode.REPLICA_DAMAGED) {
                     throw e;

@@ -145,7 +145,8 @@ public final class NodeReplicas implements Replicas {
                 .setDiskFull(load.get().getDiskFull())
                 .setDiskFreeBytes(load.get().getDiskFreeBytes());
         status.voters().forEach(peer -> answer.addVoters(peer.node().value()));
-replica.previousVoters().forEach(peer -> answer.addPreviousVoters(peer.node().value()));
+        replica.previousVoters()
+                .forEach(peer -> answer.addPreviousVoters(peer.node().value()));
         if (partition.isPresent()) {
             PartitionView view = partition.get().view();
             answer.setLogStartOffset(view.logStartOffset())

@@ -22,10 +22,13 @@ class RecoveryRuleTest {
     void shouldTrustAMajorityOfBothHalvesOfAJointConfiguration() {
         Set<NodeId> remaining = Set.of(new NodeId(2));
         Set<NodeId> previous = Set.of(new NodeId(1), new NodeId(2));
-        Replica leaving = new Replica(new NodeId(1), State.DISTRUSTED, false, new LogPosition(5, 90), remaining, previous);
-        Replica staying = new Replica(new NodeId(2), State.DISTRUSTED, false, new LogPosition(5, 91), remaining, previous);
+        Replica leaving =
+                new Replica(new NodeId(1), State.DISTRUSTED, false, new LogPosition(5, 90), remaining, previous);
+        Replica staying =
+                new Replica(new NodeId(2), State.DISTRUSTED, false, new LogPosition(5, 91), remaining, previous);
 
-        assertThat(RecoveryRule.choose(List.of(leaving, staying), false).trust()).containsExactly(staying, leaving);
+        assertThat(RecoveryRule.choose(List.of(leaving, staying), false).trust())
+                .containsExactly(staying, leaving);
     }
 
     @Test

@@ -2,7 +2,6 @@ package io.gq.broker.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
 import static org.awaitility.Awaitility.await;
 
 import io.gq.broker.metadata.ImageHolder;
@@ -73,12 +72,19 @@ class MoveRacesTest {
     private final List<ControllerCommand> proposed = new ArrayList<>();
     private final RaftHost raft = trio.host(SELF);
     private final PartitionMachines machines = machines();
-    private final ClusterImage created = ClusterImage.EMPTY.change(0)
+    private final ClusterImage created = ClusterImage.EMPTY
+            .change(0)
             .clusterId(UUID.randomUUID().toString())
             .featureLevel(Feature.REPLICA_MOVES.level())
-            .topic(new TopicImage(new TopicId(UUID.randomUUID()), "t", 0, Map.of(), List.of(new PartitionImage(0, group, List.of(trio.peer(SELF))))))
+            .topic(new TopicImage(
+                    new TopicId(UUID.randomUUID()),
+                    "t",
+                    0,
+                    Map.of(),
+                    List.of(new PartitionImage(0, group, List.of(trio.peer(SELF))))))
             .build();
-    private final ClusterImage movedAway = next(created, new Assignment(List.of(OTHER), 2, null, new TreeMap<>(Map.of(SELF, 2L))));
+    private final ClusterImage movedAway =
+            next(created, new Assignment(List.of(OTHER), 2, null, new TreeMap<>(Map.of(SELF, 2L))));
 
     @BeforeAll
     static void start() throws IOException {
@@ -95,18 +101,31 @@ class MoveRacesTest {
         Assignment adding = step(1, true);
         Assignment cancelled = step(2, false);
         PartitionMembership membership = new PartitionMembership(
-                SELF, images, new CopyThrottle(() -> 0, System::nanoTime), (node, id) -> new CompletableFuture<>(), node -> true, Runnable::run);
+                SELF,
+                images,
+                new CopyThrottle(() -> 0, System::nanoTime),
+                (node, id) -> new CompletableFuture<>(),
+                node -> true,
+                Runnable::run);
         RatisGroup before = lead();
         assertThat(membership.advance(before, cancelled).join()).isTrue();
-        before.propose(CommandCodec.encode(new PartitionCommand.Assign(0, new LoggedAssignment(1, adding.afterStep()))), null).join();
+        before.propose(
+                        CommandCodec.encode(
+                                new PartitionCommand.Assign(0, new LoggedAssignment(1, adding.afterStep()))),
+                        null)
+                .join();
         before.checkpoint(RaftTrio.LONG).join();
         raft.close(group);
 
         RatisGroup leader = lead();
         images.publish(next(created, adding));
 
-        assertThatThrownBy(() -> membership.admit(leader, trio.peer(OTHER), RaftTrio.LONG).join()).hasMessageContaining("a node the group is assigned to");
-        assertThatThrownBy(() -> membership.advance(leader, adding).join()).hasMessageContaining("has recorded LoggedAssignment[epoch=2");
+        assertThatThrownBy(() -> membership
+                        .admit(leader, trio.peer(OTHER), RaftTrio.LONG)
+                        .join())
+                .hasMessageContaining("a node the group is assigned to");
+        assertThatThrownBy(() -> membership.advance(leader, adding).join())
+                .hasMessageContaining("has recorded LoggedAssignment[epoch=2");
     }
 
     @Test
@@ -147,12 +166,15 @@ class MoveRacesTest {
     }
 
     private static Assignment step(long epoch, boolean adds) {
-        Assignment.Move move = new Assignment.Move(List.of(SELF), List.of(adds ? OTHER : SELF), 0, new Assignment.Step(OTHER, adds));
+        Assignment.Move move =
+                new Assignment.Move(List.of(SELF), List.of(adds ? OTHER : SELF), 0, new Assignment.Step(OTHER, adds));
         return new Assignment(List.of(SELF), epoch, move, new TreeMap<>());
     }
 
     private ClusterImage next(ClusterImage image, Assignment assignment) {
-        return image.change(0).partitions(List.of(new PartitionImage(0, group, List.of(), assignment))).build();
+        return image.change(0)
+                .partitions(List.of(new PartitionImage(0, group, List.of(), assignment)))
+                .build();
     }
 
     private PartitionReconciler reconciler() {
@@ -160,18 +182,39 @@ class MoveRacesTest {
         ReplicaOpening opening = new ReplicaOpening(self, raft, machines, new ReplicaRejoin(self, trio, Runnable::run));
         PartitionHost host = new PartitionHost(
                 Map.of(TopicConfig.Durability.FSYNC, new PartitionHost.Lane(raft, machines, opening)),
-                topic -> TopicConfig.Durability.FSYNC, new HostedPartitions(), new LeaderTable(), new FirstElections(SELF, scheduler), () -> {}, (id, what) -> {});
-        return new PartitionReconciler(self, images, host, topic -> {}, command -> CompletableFuture.completedFuture(proposed.add(command)), Runnable::run, Runnable::run, scheduler);
+                topic -> TopicConfig.Durability.FSYNC,
+                new HostedPartitions(),
+                new LeaderTable(),
+                new FirstElections(SELF, scheduler),
+                () -> {},
+                (id, what) -> {});
+        return new PartitionReconciler(
+                self,
+                images,
+                host,
+                topic -> {},
+                command -> CompletableFuture.completedFuture(proposed.add(command)),
+                Runnable::run,
+                Runnable::run,
+                scheduler);
     }
 
     private PartitionMachines machines() {
         StorageFiles files = new NioStorageFiles();
         StateStore store = new MemoryStateStore();
         return new PartitionMachines(
-                directory.resolve("partitions"), files, store,
-                new PartitionMachineFactory(files, new DiskFlusher(Runnable::run), store, CheckpointScheduler.standalone(), PartitionMetrics.NONE),
+                directory.resolve("partitions"),
+                files,
+                store,
+                new PartitionMachineFactory(
+                        files,
+                        new DiskFlusher(Runnable::run),
+                        store,
+                        CheckpointScheduler.standalone(),
+                        PartitionMetrics.NONE),
                 images,
-                topic -> TopicConfig.inForce(topic.config(), ControllerConfig.defaults().topicDefaults()),
+                topic -> TopicConfig.inForce(
+                        topic.config(), ControllerConfig.defaults().topicDefaults()),
                 new PartitionMachines.NodeSettings(4096, 1 << 20, 60_000, 100, 0, AppenderConfig.DEFAULT),
                 Clock.systemUTC(),
                 new DelayedDispatcher.Outside(OptionalLong::empty, new CronCalendar(), Runnable::run, null),

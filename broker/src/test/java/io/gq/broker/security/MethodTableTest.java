@@ -7,6 +7,7 @@ import io.gq.proto.v1.BrokerGrpc;
 import io.gq.proto.v1.ConfigGrpc;
 import io.gq.proto.v1.DiagnosticsGrpc;
 import io.gq.proto.v1.GroupsGrpc;
+import io.gq.proto.v1.MovesGrpc;
 import io.gq.proto.v1.PeerGrpc;
 import io.gq.proto.v1.QueuesGrpc;
 import io.gq.proto.v1.SchedulesGrpc;
@@ -30,6 +31,7 @@ class MethodTableTest {
                         GroupsGrpc.getServiceDescriptor(),
                         ConfigGrpc.getServiceDescriptor(),
                         DiagnosticsGrpc.getServiceDescriptor(),
+                        MovesGrpc.getServiceDescriptor(),
                         QueuesGrpc.getServiceDescriptor(),
                         SchedulesGrpc.getServiceDescriptor(),
                         PeerGrpc.getServiceDescriptor(),

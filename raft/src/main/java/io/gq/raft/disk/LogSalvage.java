@@ -84,7 +84,8 @@ public final class LogSalvage {
         return peers(last, RaftConfigurationProto::getOldPeersList);
     }
 
-    private List<PeerId> peers(LogPosition last, Function<RaftConfigurationProto, List<RaftPeerProto>> half) throws IOException {
+    private List<PeerId> peers(LogPosition last, Function<RaftConfigurationProto, List<RaftPeerProto>> half)
+            throws IOException {
         RaftConfigurationProto inForce = null;
         long index = -1;
         for (Place place : places) {
