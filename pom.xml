@@ -24,6 +24,7 @@
     <module>controller</module>
     <module>coordinator</module>
     <module>raft</module>
+    <module>console</module>
     <module>broker</module>
     <module>client</module>
     <module>sdk</module>
@@ -52,6 +53,7 @@
     <grpc.generator.version>1.83.0</grpc.generator.version>
     <protobuf.version>4.36.2</protobuf.version>
     <netty.version>4.2.17.Final</netty.version>
+    <vertx.version>5.2.3</vertx.version>
     <ratis.version>3.3.0</ratis.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <micrometer.version>1.17.2</micrometer.version>
@@ -103,6 +105,7 @@
       <dependency><groupId>io.gq</groupId><artifactId>gq-controller</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.gq</groupId><artifactId>gq-coordinator</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.gq</groupId><artifactId>gq-raft</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.gq</groupId><artifactId>gq-console</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.gq</groupId><artifactId>gq-broker</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.gq</groupId><artifactId>gq-client-unshaded</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.gq</groupId><artifactId>gq-cli</artifactId><version>${project.version}</version></dependency>
@@ -114,7 +117,8 @@
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${protobuf.version}</version></dependency>
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId><version>${protobuf.version}</version></dependency>
       <dependency><groupId>io.grpc</groupId><artifactId>grpc-bom</artifactId><version>${grpc.version}</version><type>pom</type><scope>import</scope></dependency>
-      <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId><version>${netty.version}</version></dependency>
+      <dependency><groupId>io.vertx</groupId><artifactId>vertx-web</artifactId><version>${vertx.version}</version></dependency>
+      <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-transport-classes-epoll</artifactId><version>${netty.version}</version></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><version>${netty.version}</version><classifier>linux-x86_64</classifier></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><version>${netty.version}</version><classifier>linux-aarch_64</classifier></dependency>

@@ -117,7 +117,7 @@ case $main in
     if [ "${0##*/}" = gq ]; then collector=-XX:+UseSerialGC; fi # gq dev: quick to start
     set -- "-Xms${heap%%..*}" "-Xmx${heap##*..}" "$collector" -XX:+ExitOnOutOfMemoryError \
       -XX:ThreadPriorityPolicy=1 -XX:CompilerThreadPriority=10 \
-      -Djava.net.preferIPv4Stack=false -Dsun.net.httpserver.maxReqTime=10 -Dsun.net.httpserver.maxRspTime=30 "$@"
+      -Djava.net.preferIPv4Stack=false "$@"
     ;;
   io.gq.broker.*) set -- -Xmx1g -XX:+UseSerialGC "$@" ;;
   io.gq.chaos.*) set -- -Dlogback.configurationFile=io/gq/chaos/logback.xml -Xmx1g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC "$@" ;;

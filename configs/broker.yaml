@@ -39,7 +39,7 @@ insecure: false
 peer_identities: []
 
 # Five listeners always exist: grpc (clients and brokers), raft (partitions), raft_replicated (partitions of topics with
-# durability=replicated), controller (Raft for the cluster metadata) and http (metrics and health checks). A listener
+# durability=replicated), controller (Raft for the cluster metadata) and http (monitoring, API, console). A listener
 # with any other name serves clients, and needs at least a bind address. It has the same fields, and also api, which is
 # grpc (the default) or kafka. For Kafka clients, add {name: kafka, api: kafka, bind: "127.0.0.1:19092"}, with the same
 # name on every broker.
@@ -50,7 +50,7 @@ listeners:
     bind: 127.0.0.1:9092
     # Address that clients and other brokers connect to. If empty, bind is used.
     advertised: ""
-    # Either plaintext or tls. The http listener supports only plaintext.
+    # Either plaintext or tls.
     protocol: plaintext
     # Allows this listener to bind to a non-loopback address without TLS.
     insecure: false
@@ -348,7 +348,7 @@ topics:
 
 # --- Operations -----------------------------------------------------------------------------------------------------------
 
-# Health checks and metrics, served by the http listener.
+# Health checks, metrics, the REST API and the console, served by the http listener.
 http:
   # Enables the http listener, which serves /health/live, /health/ready and the metrics.
   enabled: true
@@ -356,6 +356,12 @@ http:
   metrics_enabled: true
   # URL path of the metrics.
   metrics_path: /metrics
+  # What the REST API (/api/v1) and the web console (/console/) allow: off, read or write. auto is write if the http
+  # listener binds to a loopback address, and otherwise off. Health checks and metrics are not affected.
+  api: auto
+  # Host names by which the API and the console may be addressed, such as a proxy's. IP addresses, localhost and the
+  # listener's own hosts are always allowed.
+  allowed_hosts: []
 
 # The broker's own log. The rotation settings apply only if log_dir is set.
 logging:

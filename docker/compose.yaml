@@ -17,6 +17,7 @@ x-broker: &broker
 
 x-settings: &settings
   GQ_CONTROLLERS: 1@broker1:9092,2@broker2:9092,3@broker3:9092
+  GQ_HTTP_API: write # the console is at http://127.0.0.1:8081/console/
   GQ_INSECURE: "true" # no TLS inside the Compose network
   GQ_LISTENERS_MACHINE_BIND: 0.0.0.0:19092 # for clients on the host; advertises the published port
   GQ_LISTENERS_KAFKA_API: kafka # for Kafka clients in the Compose network: broker1:29092

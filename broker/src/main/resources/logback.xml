@@ -13,7 +13,7 @@
   <!-- one line a failed append and follower: the leader table and the metrics say who is down -->
   <logger name="org.apache.ratis.grpc.server.GrpcLogAppender" level="ERROR"/>
   <logger name="io.grpc" level="WARN"/>
-  <logger name="com.sun.net.httpserver" level="WARN"/>
+  <logger name="io.vertx" level="WARN"/>
 
   <root level="${gq.log.level:-INFO}">
     <appender-ref ref="log"/>

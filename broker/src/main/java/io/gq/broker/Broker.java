@@ -8,13 +8,13 @@ import io.gq.broker.host.ClusterMember;
 import io.gq.broker.host.NodeEvents;
 import io.gq.broker.host.NodeHost;
 import io.gq.broker.host.Readiness;
-import io.gq.broker.http.HealthView;
 import io.gq.broker.metrics.NodeGauges;
 import io.gq.broker.security.Authorizer;
 import io.gq.controller.ControllerProposals;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.Version;
+import io.gq.core.service.HealthView;
 import io.gq.proto.v1.Endpoint;
 import java.io.IOException;
 import java.time.Duration;
@@ -114,7 +114,10 @@ public final class Broker implements AutoCloseable {
                 new NodeServices(runtime, state, disk, load, cluster.clients(), proposals, authorizer, stopping::get);
 
         NodeKafka.frontDoor(runtime, authorizer, services.services()).ifPresent(doors::open);
-        doors.openGrpc(authorizer, services, cluster.endpoint());
+
+        NodeApi api = new NodeApi(runtime, state, disk.guard(), services, authorizer);
+        doors.serveApi(api);
+        doors.openGrpc(authorizer, services, cluster.endpoint(), api.endpoint());
         state.peers().learn(runtime.node(), listeners());
         cluster.join(host, services, load, proposals, stopping::get);
     }

@@ -4,6 +4,7 @@ import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.config.ConfigLoader;
 import io.gq.broker.config.Listener;
 import io.gq.broker.config.LoggingSetup;
+import io.gq.console.HttpSettings;
 import io.gq.core.BrokerException;
 import io.gq.core.Version;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
@@ -135,8 +136,12 @@ final class DevCommand implements Callable<Integer> {
         out.println("  clients  " + bootstrap);
         out.println("  kafka    " + broker.advertised(Listener.KAFKA));
         if (config.http().enabled()) {
-            out.println("  metrics  http://" + config.listener(Listener.HTTP).advertised()
-                    + config.http().metricsPath());
+            Listener http = config.listener(Listener.HTTP);
+            String url = (http.tls().isPresent() ? "https://" : "http://") + http.advertised();
+            if (NodeApi.settings(config).access() != HttpSettings.Access.OFF) {
+                out.println("  console  " + url + "/console/");
+            }
+            out.println("  metrics  " + url + config.http().metricsPath());
         }
         out.println("  log      " + LoneBroker.log(home));
         if (!bootstrap.equals("127.0.0.1:" + GRPC_PORT)) {

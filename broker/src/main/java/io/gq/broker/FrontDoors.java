@@ -9,18 +9,21 @@ import io.gq.broker.grpc.GrpcFrontDoor;
 import io.gq.broker.grpc.MovesEndpoint;
 import io.gq.broker.grpc.QueuesEndpoint;
 import io.gq.broker.grpc.SchedulesEndpoint;
-import io.gq.broker.http.HealthView;
-import io.gq.broker.http.HttpFrontDoor;
+import io.gq.broker.peer.ForwardingEndpoint;
 import io.gq.broker.peer.PeerEndpoint;
 import io.gq.broker.security.Authorizer;
+import io.gq.console.HttpListener;
+import io.gq.console.MonitoringPages;
 import io.gq.core.service.Address;
 import io.gq.core.service.FrontDoor;
+import io.gq.core.service.HealthView;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +35,8 @@ final class FrontDoors {
 
     private final BrokerRuntime runtime;
     private final List<FrontDoor> open = new CopyOnWriteArrayList<>();
-    private volatile @Nullable HttpFrontDoor http;
+    private volatile @Nullable HttpListener http;
+    private volatile @Nullable NodeApi api;
 
     FrontDoors(BrokerRuntime runtime) {
         this.runtime = runtime;
@@ -46,20 +50,27 @@ final class FrontDoors {
         }
         Listener listener = config.listener(Listener.HTTP);
         try {
-            http = HttpFrontDoor.start(
-                    listener,
-                    runtime.threads().calls(),
-                    health,
-                    config.http().metricsEnabled()
-                            ? Map.of(config.http().metricsPath(), runtime.metrics()::scrape)
-                            : Map.of());
+            http = HttpListener.start(
+                    NodeApi.settings(config),
+                    new MonitoringPages(
+                            runtime.threads().calls(),
+                            health,
+                            config.http().metricsEnabled()
+                                    ? Map.of(config.http().metricsPath(), runtime.metrics()::scrape)
+                                    : Map.of()));
         } catch (IOException e) {
             throw GrpcFrontDoor.bindFailure(listener, e);
         }
     }
 
+    /** Serves the REST API on the HTTP port, if that is open. */
+    void serveApi(NodeApi node) {
+        api = node;
+        Optional.ofNullable(http).ifPresent(node::serveOn);
+    }
+
     /** Opens gRPC, which serves clients, operators and the other brokers. */
-    void openGrpc(Authorizer authorizer, NodeServices node, PeerEndpoint peers) {
+    void openGrpc(Authorizer authorizer, NodeServices node, PeerEndpoint peers, ForwardingEndpoint forwarding) {
         RuntimeThreads threads = runtime.threads();
         BrokerEndpoint clients = new BrokerEndpoint(
                 runtime.nanoClock(),
@@ -85,6 +96,7 @@ final class FrontDoors {
                         node.maintenance().diagnosticsEndpoint(),
                         new QueuesEndpoint(node.services().queues()),
                         new SchedulesEndpoint(node.services().schedules()),
+                        forwarding,
                         peers),
                 Map.of(
                         PeerEndpoint.COPY_SNAPSHOT,
@@ -107,6 +119,7 @@ final class FrontDoors {
 
     /** Clients that wait are answered, and those that come are sent away. */
     void drain() {
+        Optional.ofNullable(http).ifPresent(HttpListener::drain);
         open.forEach(FrontDoor::drain);
     }
 
@@ -120,10 +133,11 @@ final class FrontDoors {
     }
 
     void stopHttp() {
-        HttpFrontDoor present = http;
+        HttpListener present = http;
         if (present != null) {
             present.stop();
         }
+        Optional.ofNullable(api).ifPresent(NodeApi::close);
     }
 
     /** Where clients are told to connect, by the listener's name. */
@@ -135,7 +149,7 @@ final class FrontDoors {
 
     /** Empty if HTTP is not open. */
     OptionalInt httpPort() {
-        HttpFrontDoor present = http;
+        HttpListener present = http;
         return present == null ? OptionalInt.empty() : OptionalInt.of(present.port());
     }
 }

@@ -35,6 +35,7 @@ final class RuntimeThreads implements AutoCloseable {
     private final ExecutorService calls;
     private final ExecutorService letters;
     private final ExecutorService letterScans;
+    private final ExecutorService api;
     private final ExecutorService candidates;
     private final ExecutorService disk;
     private final ExecutorService serving;
@@ -55,6 +56,7 @@ final class RuntimeThreads implements AutoCloseable {
         deleting = idling(DELETING, named("gq-deleting"));
         reads = Executors.newFixedThreadPool(Math.max(4, 2 * cores), named("gq-reads"));
         letters = idling(LETTER_THREADS, named("gq-letters"));
+        api = idling(callThreads, named("gq-api"));
         letterScans = idling(LETTER_THREADS, named("gq-letter-scans"));
         disk = Executors.newFixedThreadPool(diskThreads, named("gq-disk"));
         scrubbing = Executors.newSingleThreadExecutor(patient("gq-scrub"));
@@ -143,6 +145,11 @@ final class RuntimeThreads implements AutoCloseable {
         return reads;
     }
 
+    /** Runs the handlers of the REST API, which may read the disk but wait for nothing else. */
+    ExecutorService api() {
+        return api;
+    }
+
     /** Copies and expires dead letters; a task waits for disks and other brokers. */
     ExecutorService letters() {
         return letters;
@@ -216,6 +223,7 @@ final class RuntimeThreads implements AutoCloseable {
         // Dead-letter work can be repeated, so the stop does not wait for the brokers that it has called.
         letters.shutdown();
         letterScans.shutdown();
+        api.shutdown();
         for (ExecutorService executor : new ExecutorService[] {
             timer, mesh, elections, metadata, hosting, deleting, reads, calls, candidates, serving, scrubbing, disk
         }) {

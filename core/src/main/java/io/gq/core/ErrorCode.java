@@ -91,6 +91,11 @@ public enum ErrorCode {
     // 1800: delayed records.
     UNKNOWN_SCHEDULE(1800, Kind.NOT_FOUND, "the record was already delivered or cancelled; see gq schedule list"),
 
+    // 2100: the REST API.
+    HTTP_ACCESS_DENIED(2100, Kind.FATAL, "check http.api and http.allowed_hosts; see docs/rest-api.md"),
+    UNKNOWN_RESOURCE(2101, Kind.NOT_FOUND, "check the path and the id"),
+    CONFLICT(2102, Kind.FATAL, "read the current state, then repeat the request if it still applies"),
+
     // 2120: broker settings.
     RESTART_REQUIRED(2120, Kind.FATAL, "change it in the configuration file and restart the broker"),
     // 2000: deleting records.

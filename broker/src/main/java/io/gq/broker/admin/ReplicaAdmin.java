@@ -83,6 +83,22 @@ public final class ReplicaAdmin {
                 .thenApply(done -> asked.stream().map(CompletableFuture::join).toList());
     }
 
+    /** Like {@link #describe} for one partition, without waiting for brokers that are known to be down. */
+    CompletableFuture<List<ReplicaStatus>> describeReachable(String topic, int number) {
+        PartitionImage partition = Router.partition(router.topic(TopicSpec.named(topic)), number);
+        List<CompletableFuture<ReplicaStatus>> calls = partition.replicas().stream()
+                .map(node -> alive.test(node)
+                        ? replicas.describe(node, partition.group(), false)
+                                .exceptionally(failure -> unreachable(node, failure))
+                        : CompletableFuture.completedFuture(unreachable(
+                                node,
+                                new BrokerException(
+                                        ErrorCode.BROKER_UNAVAILABLE, "Broker " + node + " is unreachable."))))
+                .toList();
+        return CompletableFuture.allOf(calls.toArray(CompletableFuture[]::new))
+                .thenApply(done -> calls.stream().map(CompletableFuture::join).toList());
+    }
+
     /** Moves the leader of a partition; forwarded to the present leader. */
     public CompletableFuture<Void> transferLeader(TransferLeaderRequest request) {
         TopicImage topic = router.topic(TopicSpec.named(request.getTopic()));

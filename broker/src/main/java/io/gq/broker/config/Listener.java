@@ -61,12 +61,6 @@ public record Listener(
                         "protocol",
                         protocol,
                         "tls with tls.cert_file and tls.key_file, or plaintext without them")
-                .that(
-                        !name.equals(HTTP) || protocol == Protocol.PLAINTEXT,
-                        "protocol",
-                        protocol,
-                        "plaintext, because metrics and health checks do not support TLS; set"
-                                + " insecure: true on this listener to expose them to other machines")
                 .done();
     }
 

@@ -130,7 +130,9 @@ final class Options {
                 s.section(() -> new HttpConfig(
                         s.flag("http.enabled", true),
                         s.flag("http.metrics_enabled", true),
-                        s.text("http.metrics_path", "/metrics"))),
+                        s.text("http.metrics_path", "/metrics"),
+                        s.choice("http.api", HttpConfig.Api.AUTO),
+                        s.list("http.allowed_hosts", "", host -> host, "host names"))),
                 s.section(() -> new LoggingConfig(
                         s.choice("logging.level", LoggingConfig.Level.INFO),
                         s.value("logging.loggers", "", LoggerLevels::parse, LoggerLevels.EXPECTED),

@@ -2,7 +2,6 @@ package io.gq.broker.host;
 
 import io.gq.broker.host.ReplicaReadiness.Replica;
 import io.gq.broker.host.ReplicaReadiness.State;
-import io.gq.broker.http.HealthReport;
 import io.gq.broker.metadata.ImageHolder;
 import io.gq.broker.metadata.LeaderTable;
 import io.gq.controller.image.PartitionImage;
@@ -10,6 +9,7 @@ import io.gq.controller.image.TopicImage;
 import io.gq.core.GroupId;
 import io.gq.core.NodeId;
 import io.gq.core.TopicPartition;
+import io.gq.core.service.HealthReport;
 import io.gq.raft.RatisGroup;
 import java.util.ArrayList;
 import java.util.List;

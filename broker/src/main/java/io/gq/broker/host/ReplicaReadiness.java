@@ -1,7 +1,7 @@
 package io.gq.broker.host;
 
-import io.gq.broker.http.HealthReport;
 import io.gq.core.TopicPartition;
+import io.gq.core.service.HealthReport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;

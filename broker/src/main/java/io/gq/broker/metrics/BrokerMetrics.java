@@ -169,6 +169,13 @@ public final class BrokerMetrics implements AutoCloseable {
         return nanos -> timer.record(nanos, TimeUnit.NANOSECONDS);
     }
 
+    /** The sum of the counters or gauges with a name, over all labels; 0 if there are none. */
+    public double total(String name) {
+        return registry.find(name).meters().stream()
+                .mapToDouble(meter -> meter.measure().iterator().next().getValue())
+                .sum();
+    }
+
     /** All of it, in the Prometheus text format. */
     public synchronized String scrape() {
         beforeScrape.forEach(Runnable::run);

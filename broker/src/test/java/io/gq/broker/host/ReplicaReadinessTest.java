@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gq.broker.host.ReplicaReadiness.Replica;
 import io.gq.broker.host.ReplicaReadiness.State;
-import io.gq.broker.http.HealthReport;
 import io.gq.core.TopicPartition;
+import io.gq.core.service.HealthReport;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;

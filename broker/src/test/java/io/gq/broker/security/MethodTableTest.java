@@ -6,6 +6,7 @@ import io.gq.proto.v1.AdminGrpc;
 import io.gq.proto.v1.BrokerGrpc;
 import io.gq.proto.v1.ConfigGrpc;
 import io.gq.proto.v1.DiagnosticsGrpc;
+import io.gq.proto.v1.ForwardingGrpc;
 import io.gq.proto.v1.GroupsGrpc;
 import io.gq.proto.v1.MovesGrpc;
 import io.gq.proto.v1.PeerGrpc;
@@ -35,6 +36,7 @@ class MethodTableTest {
                         QueuesGrpc.getServiceDescriptor(),
                         SchedulesGrpc.getServiceDescriptor(),
                         PeerGrpc.getServiceDescriptor(),
+                        ForwardingGrpc.getServiceDescriptor(),
                         HealthGrpc.getServiceDescriptor(),
                         ServerReflectionGrpc.getServiceDescriptor())
                 .map(ServiceDescriptor::getMethods)

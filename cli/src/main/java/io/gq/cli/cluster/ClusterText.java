@@ -4,6 +4,10 @@ import io.gq.cli.support.Table;
 import io.gq.client.admin.BrokerDescription;
 import io.gq.client.admin.ClusterDescription;
 import io.gq.client.admin.MeshPeerDescription;
+import io.gq.client.admin.PartitionDescription;
+import io.gq.client.admin.ReplicaDescription;
+import io.gq.core.service.LeaderDiagnosis;
+import io.gq.core.service.ReplicaState;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -125,5 +129,24 @@ final class ClusterText {
                     peer.deaths());
         }
         return "failure detector of broker " + cluster.answeredBy() + "\n" + table.text();
+    }
+
+    static LeaderDiagnosis diagnose(String topic, PartitionDescription partition, List<ReplicaDescription> replicas) {
+        return LeaderDiagnosis.of(
+                topic,
+                new LeaderDiagnosis.Placement(partition.partition(), partition.leader(), partition.replicas()),
+                replicas.stream()
+                        .map(replica -> new ReplicaState(
+                                replica.node(),
+                                replica.role(),
+                                replica.follows(),
+                                replica.term(),
+                                replica.lastIndex(),
+                                replica.logStartOffset(),
+                                replica.highWatermark(),
+                                replica.bytes(),
+                                replica.diskFull(),
+                                replica.error()))
+                        .toList());
     }
 }

@@ -12,6 +12,7 @@ import io.gq.client.admin.PartitionDescription;
 import io.gq.client.admin.ReplicaDescription;
 import io.gq.client.admin.TopicDetails;
 import io.gq.core.ErrorCode;
+import io.gq.core.service.LeaderDiagnosis;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -55,7 +56,7 @@ public final class WhyNoLeaderCommand extends AdminCommand {
         List<ReplicaDescription> replicas = details.replicas().stream()
                 .filter(replica -> replica.partition() == partition)
                 .toList();
-        LeaderDiagnosis diagnosis = LeaderDiagnosis.of(topic, wanted, replicas);
+        LeaderDiagnosis diagnosis = ClusterText.diagnose(topic, wanted, replicas);
         reply(json(wanted, replicas, diagnosis), text(replicas, diagnosis));
         return diagnosis.healthy() ? ExitCodes.OK : ExitCodes.UNHEALTHY;
     }

@@ -3,12 +3,15 @@ package io.gq.client.jobs;
 import io.gq.client.internal.Causes;
 import io.gq.client.producer.ProducerRecord;
 import io.gq.core.Tags;
+import io.gq.core.queue.JobEncoding;
 import io.gq.core.record.BrokerHeaders;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,8 +36,6 @@ public record NewJob(
         int priority,
         OptionalInt attemptsMax,
         List<String> tags) {
-
-    static final String TIMEOUT_MS = "gq-job-timeout-ms";
 
     private static final Duration TIME_MAX = Duration.ofMillis(BrokerHeaders.TIME_MS_MAX);
 
@@ -111,14 +112,14 @@ public record NewJob(
     }
 
     ProducerRecord record(String queue, boolean replace) {
-        ByteBuffer place = StandardCharsets.UTF_8.encode(key == null ? id : key);
-        ProducerRecord record = ProducerRecord.of(queue, place, payload).header(BrokerHeaders.ID, id);
-        record = type.isEmpty() ? record : record.header(BrokerHeaders.JOB_TYPE, type);
-        record = timeout.isZero() ? record : record.header(TIMEOUT_MS, Long.toString(timeout.toMillis()));
-        record = delay.isZero() ? record : record.deliverAfter(delay);
-        record = priority == 0 ? record : record.priority(priority);
-        record = tags.isEmpty() ? record : record.header(BrokerHeaders.TAGS, Tags.text(tags));
-        record = replace ? record.header(BrokerHeaders.REPLACE, "true") : record;
-        return attemptsMax.isPresent() ? record.attemptsMax(attemptsMax.getAsInt()) : record;
+        JobEncoding job = new JobEncoding(id, key, type, timeout, delay, priority, attemptsMax, tags, replace);
+        return new ProducerRecord(
+                queue,
+                OptionalInt.empty(),
+                OptionalLong.empty(),
+                job.recordKey(),
+                payload,
+                job.headers(),
+                Optional.empty());
     }
 }

@@ -1,11 +1,11 @@
 package io.gq.client.jobs;
 
 import io.gq.client.queue.QueueRecord;
+import io.gq.core.queue.JobEncoding;
 import io.gq.core.record.BrokerHeaders;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Optional;
 
 /** The job that a handler is running. */
 public final class RunningJob {
@@ -62,12 +62,7 @@ public final class RunningJob {
 
     /** Returns the job's own timeout, or zero. */
     Duration timeout() {
-        Optional<String> timeout = record.record().header(NewJob.TIMEOUT_MS);
-        try {
-            return timeout.map(text -> Duration.ofMillis(Long.parseLong(text))).orElse(Duration.ZERO);
-        } catch (NumberFormatException e) {
-            return Duration.ZERO;
-        }
+        return JobEncoding.timeoutOf(record.record().headers());
     }
 
     @Override

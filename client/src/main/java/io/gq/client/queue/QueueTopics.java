@@ -8,6 +8,7 @@ import io.gq.client.internal.Errors;
 import io.gq.client.internal.QueueCalls;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.queue.JobEncoding;
 import io.gq.core.queue.QueuePolicy;
 import java.time.Duration;
 import java.util.List;
@@ -18,7 +19,6 @@ final class QueueTopics {
 
     private static final String DEDUPLICATION = "deduplication_enabled";
     private static final String WINDOW = "deduplication_window_ms";
-    private static final long JOB_WINDOW_MS = Duration.ofDays(1).toMillis();
 
     private final QueueCalls calls;
     private final Admin admin;
@@ -32,7 +32,8 @@ final class QueueTopics {
 
     /** Creates the queue's topic if it is missing, but only after the queue has passed validation. */
     void ensure(NewQueue queue, int partitions) {
-        NewTopic topic = new NewTopic(queue.topic(), partitions, 0, queue.jobs() ? jobConfig(JOB_WINDOW_MS) : Map.of());
+        NewTopic topic = new NewTopic(
+                queue.topic(), partitions, 0, queue.jobs() ? JobEncoding.topicConfig(JobEncoding.WINDOW_MS) : Map.of());
         try {
             validate(queue, admin.validateTopic(topic).partitions().size());
             var unused = admin.createTopic(topic);
@@ -46,7 +47,7 @@ final class QueueTopics {
                         "Topic " + queue.topic()
                                 + " exists without deduplication, which jobs need. Enable it with: gq-admin alter-topic "
                                 + queue.topic() + " --config " + DEDUPLICATION + "=true --config " + WINDOW + "="
-                                + JOB_WINDOW_MS);
+                                + JobEncoding.WINDOW_MS);
             }
         }
     }
@@ -97,14 +98,11 @@ final class QueueTopics {
     /** Enables deduplication with a window of at least a day. */
     void enableJobs(String topic) {
         long windowMs = Long.parseLong(config(topic).getOrDefault(WINDOW, "0"));
-        var unused = admin.alterTopic(topic, jobConfig(Math.max(windowMs, JOB_WINDOW_MS)), List.of());
+        var unused =
+                admin.alterTopic(topic, JobEncoding.topicConfig(Math.max(windowMs, JobEncoding.WINDOW_MS)), List.of());
     }
 
     private Map<String, String> config(String topic) {
         return admin.describeTopic(topic).topic().config();
-    }
-
-    private static Map<String, String> jobConfig(long windowMs) {
-        return Map.of(DEDUPLICATION, "true", WINDOW, Long.toString(windowMs));
     }
 }

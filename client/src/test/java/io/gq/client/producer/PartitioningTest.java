@@ -2,8 +2,8 @@ package io.gq.client.producer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gq.client.internal.Murmur2;
 import io.gq.client.internal.PartitionView;
+import io.gq.core.record.Murmur2;
 import io.gq.testing.Seeds;
 import java.nio.ByteBuffer;
 import java.util.Collections;

@@ -16,6 +16,11 @@ class LibraryRulesTest {
     }
 
     @Test
+    void shouldKnowVertxOnlyInTheHttpListener() {
+        onlyIn("io.vertx..", "io.gq.console");
+    }
+
+    @Test
     void shouldKnowRocksDbOnlyInStore() {
         onlyIn("org.rocksdb..", "io.gq.store..");
     }

@@ -20,6 +20,7 @@ class ModuleArrowsTest {
     private static final Map<String, List<String>> MAY_KNOW = Map.ofEntries(
             Map.entry("proto", List.of()),
             Map.entry("core", List.of()),
+            Map.entry("console", List.of("core")),
             Map.entry("store", List.of("core")),
             Map.entry("partition", List.of("core")),
             Map.entry("kafka", List.of("core")),
@@ -28,7 +29,16 @@ class ModuleArrowsTest {
             Map.entry("coordinator", List.of("core", "proto")),
             Map.entry(
                     "broker",
-                    List.of("core", "proto", "store", "partition", "raft", "controller", "coordinator", "kafka")),
+                    List.of(
+                            "core",
+                            "proto",
+                            "console",
+                            "store",
+                            "partition",
+                            "raft",
+                            "controller",
+                            "coordinator",
+                            "kafka")),
             Map.entry("client", List.of("core", "proto")),
             Map.entry("cli", List.of("core", "client")),
             Map.entry("bench", List.of("core", "client", "cli")));
@@ -36,7 +46,7 @@ class ModuleArrowsTest {
     /** The packages of the broker, from the ground up. The composition of the node, which stands on all of them, has none. */
     private static final List<List<String>> BROKER_FLOORS = List.of(
             List.of("config", "security", "wire"),
-            List.of("data", "http", "metadata", "scrub"),
+            List.of("data", "metadata", "scrub"),
             List.of("peer"),
             List.of("host"),
             List.of("service", "verify"),
@@ -99,6 +109,14 @@ class ModuleArrowsTest {
                 .should()
                 .beFreeOfCycles()
                 .check(Code.MAIN.that(resideInAPackage("io.gq.partition..")));
+    }
+
+    @Test
+    void shouldHaveNoCycleInConsole() {
+        slices().matching("io.gq.(**)")
+                .should()
+                .beFreeOfCycles()
+                .check(Code.MAIN.that(resideInAPackage("io.gq.console..")));
     }
 
     @Test

@@ -1,0 +1,139 @@
+package io.gq.broker;
+
+import io.gq.broker.admin.BrokerOperations;
+import io.gq.broker.admin.RateHistory;
+import io.gq.broker.config.BrokerConfig;
+import io.gq.broker.config.Listener;
+import io.gq.broker.config.ListenerTls;
+import io.gq.broker.data.DiskGuard;
+import io.gq.broker.grpc.TlsContexts;
+import io.gq.broker.metrics.BrokerMetrics;
+import io.gq.broker.peer.ForwardingClient;
+import io.gq.broker.peer.ForwardingEndpoint;
+import io.gq.broker.peer.PeerClients;
+import io.gq.broker.security.Authenticator;
+import io.gq.broker.security.Authorizer;
+import io.gq.broker.security.Operation;
+import io.gq.broker.security.Resource;
+import io.gq.console.HttpListener;
+import io.gq.console.HttpSettings;
+import io.gq.console.api.RestApi;
+import io.gq.console.cluster.Backend;
+import io.gq.core.service.Address;
+import io.gq.core.service.OperationsService;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/** Wires the REST API. Every broker serves forwarded calls, even if its own HTTP listener is off. Thread-safe. */
+final class NodeApi implements AutoCloseable {
+
+    private final Authorizer authorizer;
+    private final ForwardingClient peers;
+    private final ForwardingEndpoint endpoint;
+    private final Backend backend;
+    private @Nullable RestApi api;
+
+    NodeApi(BrokerRuntime runtime, NodeState state, DiskGuard disk, NodeServices node, Authorizer authorizer) {
+        this.authorizer = authorizer;
+        Executor workers = runtime.threads().api();
+        Listener grpc = runtime.config().grpcListeners().get(0);
+        BrokerMetrics metrics = runtime.metrics();
+        RateHistory history = new RateHistory(
+                runtime.clock(),
+                runtime.nanoClock(),
+                () -> new RateHistory.Totals(
+                        metrics.total("gq_produce_bytes"),
+                        metrics.total("gq_produce_batches"),
+                        metrics.total("gq_fetch_bytes"),
+                        metrics.total("gq_queue_deliveries"),
+                        metrics.total("gq_refused"),
+                        state.hosted().storedBytes()));
+        runtime.scheduler().every(RateHistory.TICK, history::tick);
+        OperationsService operations = new BrokerOperations(
+                authorizer,
+                state.images(),
+                state.hosted(),
+                node.operators().replicas(),
+                history,
+                runtime.clock().millis(),
+                disk::freeBytes,
+                () -> (long) (1000 * metrics.total("gq_scrub_last_round_timestamp_seconds")));
+        peers = new ForwardingClient(
+                runtime.node(),
+                state.images(),
+                state::heardLately,
+                () -> new PeerClients(
+                        state.peers(),
+                        runtime.nanoClock(),
+                        workers,
+                        grpc.tls().map(tls -> TlsContexts.client(grpc.name(), tls))),
+                runtime.config().server().callsPerConnectionMax());
+        backend = new Backend(
+                node.services(),
+                operations,
+                node.configService(),
+                metrics.frontDoor()::produceReceived,
+                peers,
+                workers,
+                runtime.scheduler(),
+                runtime.clock(),
+                runtime.nanoClock(),
+                runtime.random());
+        endpoint = new ForwardingEndpoint(state.images(), () -> api().cluster(), workers);
+    }
+
+    static HttpSettings settings(BrokerConfig config) {
+        Listener listener = config.listener(Listener.HTTP);
+        List<String> hosts = new ArrayList<>(config.http().allowedHosts());
+        hosts.add(listener.bind().host());
+        hosts.add(listener.advertised().host());
+        HttpSettings.Access access = switch (config.http().api()) {
+            case AUTO -> listener.bind().loopback() ? HttpSettings.Access.WRITE : HttpSettings.Access.OFF;
+            case OFF -> HttpSettings.Access.OFF;
+            case READ -> HttpSettings.Access.READ;
+            case WRITE -> HttpSettings.Access.WRITE;
+        };
+        HttpSettings.Tls tls = listener.tls()
+                .map(files -> new HttpSettings.Tls(
+                        files.certFile(),
+                        files.keyFile(),
+                        files.caFile(),
+                        files.clientAuth() != ListenerTls.ClientAuth.NONE,
+                        files.clientAuth() == ListenerTls.ClientAuth.REQUIRED))
+                .orElse(null);
+        return new HttpSettings(
+                new Address(listener.bind().host(), listener.bind().port()),
+                tls,
+                access,
+                hosts,
+                config.server().connectionsMax(),
+                new Authenticator(Set.copyOf(config.peerIdentities()))::principal);
+    }
+
+    /** Created on first use, to keep it out of the startup time. */
+    private synchronized RestApi api() {
+        if (api == null) {
+            api = RestApi.create(backend);
+        }
+        return api;
+    }
+
+    ForwardingEndpoint endpoint() {
+        return endpoint;
+    }
+
+    void serveOn(HttpListener listener) {
+        listener.serve(
+                () -> api().routes(),
+                principal -> authorizer.check(principal, Operation.CONNECT, Resource.CLUSTER),
+                backend.workers());
+    }
+
+    @Override
+    public void close() {
+        peers.close();
+    }
+}

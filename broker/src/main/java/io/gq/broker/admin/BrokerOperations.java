@@ -1,0 +1,113 @@
+package io.gq.broker.admin;
+
+import io.gq.broker.host.HostedPartition;
+import io.gq.broker.host.HostedPartitions;
+import io.gq.broker.metadata.ImageHolder;
+import io.gq.broker.security.Authorizer;
+import io.gq.broker.security.Operation;
+import io.gq.broker.security.Resource;
+import io.gq.broker.wire.ErrorMapping;
+import io.gq.core.NodeId;
+import io.gq.core.service.OperationsService;
+import io.gq.core.service.Principal;
+import io.gq.core.service.ReplicaState;
+import io.gq.partition.PartitionStateMachine;
+import io.gq.proto.v1.ReplicaStatus;
+import io.gq.proto.v1.TransferLeaderRequest;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Implements {@link OperationsService}, and authorizes each call. */
+public record BrokerOperations(
+        Authorizer authorizer,
+        ImageHolder images,
+        HostedPartitions hosted,
+        ReplicaAdmin admin,
+        RateHistory history,
+        long startedMs,
+        LongSupplier diskFreeBytes,
+        LongSupplier lastScrubMs)
+        implements OperationsService {
+
+    @Override
+    public Status status(Principal principal) {
+        authorizer.check(principal, Operation.DESCRIBE, Resource.CLUSTER);
+        return new Status(
+                startedMs,
+                diskFreeBytes.getAsLong(),
+                hosted.storedBytes(),
+                history.growthBytesPerS(),
+                lastScrubMs.getAsLong());
+    }
+
+    @Override
+    public List<Rates> rates(Principal principal) {
+        authorizer.check(principal, Operation.DESCRIBE, Resource.CLUSTER);
+        return history.rates();
+    }
+
+    @Override
+    public List<Log> logs(Principal principal, String topic) {
+        authorizer.check(principal, Operation.DESCRIBE, Resource.topic(topic));
+        return images.ready().topic(topic).stream()
+                .flatMap(found -> found.partitions().stream())
+                .flatMap(partition -> hosted.find(partition.group()).stream())
+                .filter(HostedPartition::serving)
+                .map(replica -> new Log(
+                        replica.name().partition(),
+                        replica.view().logStartOffset(),
+                        replica.view().highWatermark(),
+                        replica.view().bytes()))
+                .toList();
+    }
+
+    @Override
+    public Map<String, Long> delayedRecords(Principal principal) {
+        return hosted.all().stream()
+                .filter(replica -> replica.leaderTerm() != PartitionStateMachine.NOT_LEADING && replica.delayed() > 0)
+                .filter(replica -> authorizer.allows(
+                        principal,
+                        Operation.DESCRIBE,
+                        Resource.topic(replica.name().topic())))
+                .collect(Collectors.toMap(replica -> replica.name().topic(), HostedPartition::delayed, Long::sum));
+    }
+
+    @Override
+    public CompletableFuture<List<ReplicaState>> replicas(Principal principal, String topic, int partition) {
+        authorizer.check(principal, Operation.DESCRIBE, Resource.topic(topic));
+        return admin.describeReachable(topic, partition)
+                .thenApply(found -> found.stream().map(BrokerOperations::state).toList());
+    }
+
+    private static ReplicaState state(ReplicaStatus status) {
+        return new ReplicaState(
+                status.getNodeId(),
+                status.getRole(),
+                status.getFollows(),
+                status.getTerm(),
+                status.getLastIndex(),
+                status.getLogStartOffset(),
+                status.getCatchingUp() ? -1 : status.getHighWatermark(),
+                status.getBytes(),
+                status.getDiskFull(),
+                status.getError());
+    }
+
+    @Override
+    public CompletableFuture<Void> transferLeader(
+            Principal principal, String topic, int partition, @Nullable NodeId to) {
+        authorizer.check(principal, Operation.OPERATE, Resource.CLUSTER);
+        return admin.transferLeader(TransferLeaderRequest.newBuilder()
+                        .setTopic(topic)
+                        .setPartition(partition)
+                        .setToNode(to == null ? 0 : to.value())
+                        .build())
+                .exceptionally(failure -> {
+                    throw ErrorMapping.toBrokerException(failure);
+                });
+    }
+}

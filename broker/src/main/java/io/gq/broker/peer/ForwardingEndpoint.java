@@ -1,0 +1,64 @@
+package io.gq.broker.peer;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.google.protobuf.ByteString;
+import io.gq.broker.metadata.ImageHolder;
+import io.gq.broker.wire.ErrorMapping;
+import io.gq.console.cluster.Cluster;
+import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
+import io.gq.core.service.Principal;
+import io.gq.proto.v1.ForwardRequest;
+import io.gq.proto.v1.ForwardResponse;
+import io.gq.proto.v1.ForwardingGrpc;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+
+/** Runs the REST API calls that other brokers forward, as the principal whom they authenticated. */
+public final class ForwardingEndpoint extends ForwardingGrpc.ForwardingImplBase {
+
+    private final ImageHolder images;
+    private final Supplier<Cluster> api;
+    private final Executor workers;
+
+    public ForwardingEndpoint(ImageHolder images, Supplier<Cluster> api, Executor workers) {
+        this.images = images;
+        this.api = api;
+        this.workers = workers;
+    }
+
+    @Override
+    public void forward(ForwardRequest request, StreamObserver<ForwardResponse> out) {
+        CompletableFuture<Void> abandoned = new CompletableFuture<>();
+        ((ServerCallStreamObserver<ForwardResponse>) out).setOnCancelHandler(() -> abandoned.complete(null));
+        var unused = completedFuture(request)
+                .thenComposeAsync(call -> run(call, abandoned), workers)
+                .whenComplete((result, failure) -> {
+                    ForwardResponse.Builder response = ForwardResponse.newBuilder();
+                    if (failure == null) {
+                        response.setResult(ByteString.copyFrom(result));
+                    } else {
+                        response.setError(ErrorMapping.toProto(ErrorMapping.toBrokerException(failure)));
+                    }
+                    out.onNext(response.build());
+                    out.onCompleted();
+                });
+    }
+
+    private CompletableFuture<byte[]> run(ForwardRequest request, CompletableFuture<Void> abandoned) {
+        if (!request.getClusterId().equals(images.ready().clusterId())) {
+            throw new BrokerException(
+                    ErrorCode.CLUSTER_MISMATCH, "The call was forwarded by a broker of another cluster.");
+        }
+        return api.get()
+                .serve(
+                        new Principal(request.getPrincipalType(), request.getPrincipalName()),
+                        request.getCall(),
+                        request.getArgument().toByteArray(),
+                        abandoned);
+    }
+}

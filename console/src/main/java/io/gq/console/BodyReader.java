@@ -1,0 +1,70 @@
+package io.gq.console;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
+import io.gq.core.service.ByteBudget;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServerRequest;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/** Reads one request body within limits on its size, its time and the memory of all bodies. */
+final class BodyReader {
+
+    static final int BYTES_MAX = 4 << 20;
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    private final ByteBudget budget;
+    private final CompletableFuture<byte[]> result = new CompletableFuture<>();
+    private Buffer body = Buffer.buffer();
+    private long charged;
+
+    BodyReader(ByteBudget budget) {
+        this.budget = budget;
+    }
+
+    /** Must be called on the event loop. The rest of a rejected body is discarded, so that the client can read the response. */
+    CompletableFuture<byte[]> read(Vertx vertx, HttpServerRequest request) {
+        if (request.isEnded()) {
+            return completedFuture(new byte[0]);
+        }
+        long timer = vertx.setTimer(
+                TIMEOUT.toMillis(),
+                id -> fail(ErrorCode.INVALID_REQUEST, "The body did not arrive within " + TIMEOUT.toSeconds() + " s."));
+        request.handler(this::append)
+                .exceptionHandler(failure -> fail(ErrorCode.INVALID_REQUEST, "The body is incomplete."))
+                .endHandler(end -> result.complete(body.getBytes()))
+                .resume();
+        return result.whenComplete((bytes, failure) -> {
+            vertx.cancelTimer(timer);
+            body = Buffer.buffer(0);
+        });
+    }
+
+    private void append(Buffer chunk) {
+        if (result.isDone()) {
+            return;
+        }
+        if (charged + chunk.length() > BYTES_MAX) {
+            fail(ErrorCode.MESSAGE_TOO_LARGE, "The body is larger than " + BYTES_MAX + " bytes.");
+        } else if (budget.tryCharge(chunk.length())) {
+            charged += chunk.length();
+            body.appendBuffer(chunk);
+        } else {
+            fail(ErrorCode.THROTTLED, "The broker is receiving too many large requests.");
+        }
+    }
+
+    private void fail(ErrorCode code, String message) {
+        result.completeExceptionally(new BrokerException(code, message));
+    }
+
+    /** Call once, after {@link #read} has completed. */
+    void release() {
+        budget.release(charged);
+    }
+}

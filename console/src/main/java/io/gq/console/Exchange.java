@@ -1,0 +1,164 @@
+package io.gq.console;
+
+import io.gq.console.http.Failures;
+import io.gq.console.http.Inputs;
+import io.gq.console.http.Json;
+import io.gq.console.http.Problem;
+import io.gq.console.http.Request;
+import io.gq.console.http.Response;
+import io.gq.console.http.Routes;
+import io.gq.core.service.Principal;
+import io.vertx.core.Context;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServerResponse;
+import io.vertx.ext.web.RoutingContext;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** A {@link Request} on Vert.x. It encodes on the caller's thread and writes on the event loop. */
+final class Exchange implements Request {
+
+    private final RoutingContext context;
+    private final Context loop;
+    private final Routes.Route route;
+    private final Principal principal;
+    private final boolean writable;
+    private final Map<String, String> query = new HashMap<>();
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
+    private volatile byte[] content = {};
+
+    Exchange(RoutingContext context, Routes.Route route, Principal principal, boolean writable) {
+        this.context = context;
+        this.loop = context.vertx().getOrCreateContext();
+        this.route = route;
+        this.principal = principal;
+        this.writable = writable;
+        for (Map.Entry<String, String> parameter : context.queryParams()) {
+            String name = parameter.getKey();
+            if (!route.parameters().contains(name)) {
+                throw Failures.invalid(
+                        "query parameter",
+                        name,
+                        route.parameters().isEmpty() ? "none" : "one of " + route.parameters());
+            }
+            Inputs.check(
+                    query.put(name, parameter.getValue()) == null, "The query parameter " + name + " is repeated.");
+        }
+        context.addEndHandler(ended -> closed.complete(null));
+    }
+
+    CompletableFuture<Object> run(byte[] body) {
+        content = body;
+        if (route.method().equals("DELETE")) {
+            requireNoBody();
+        }
+        return route.handler().handle(this).thenApply(result -> result);
+    }
+
+    @Override
+    public Principal principal() {
+        return principal;
+    }
+
+    @Override
+    public boolean writable() {
+        return writable;
+    }
+
+    @Override
+    public String path(String name) {
+        return context.pathParam(name);
+    }
+
+    @Override
+    public @Nullable String query(String name) {
+        String value = query.get(name);
+        return value == null || value.isEmpty() ? null : value;
+    }
+
+    @Override
+    public @Nullable String header(String name) {
+        return context.request().getHeader(name);
+    }
+
+    @Override
+    public byte[] content() {
+        return content;
+    }
+
+    @Override
+    public CompletableFuture<Void> closed() {
+        return closed;
+    }
+
+    @Override
+    public CompletableFuture<Void> sendEvent(String name, @Nullable String id, Object data) {
+        Buffer event = Buffer.buffer("event: " + name + (id == null ? "" : "\nid: " + id) + "\ndata: ")
+                .appendBytes(Json.write(data))
+                .appendString("\n\n");
+        CompletableFuture<Void> written = new CompletableFuture<>();
+        loop.runOnContext(none -> {
+            HttpServerResponse response = context.response();
+            if (response.closed() || response.ended()) {
+                written.complete(null);
+                return;
+            }
+            if (!response.headWritten()) {
+                response.setChunked(true)
+                        .putHeader("Content-Type", "text/event-stream")
+                        .putHeader("X-Accel-Buffering", "no")
+                        .write("retry: 250\n\n");
+            }
+            response.write(event).onComplete(outcome -> written.complete(null));
+        });
+        return written;
+    }
+
+    /** Sends a handler's result or a {@link Problem}, and returns the status. */
+    int respond(@Nullable Object result) {
+        if (result instanceof Problem problem) {
+            finish(response -> reject(response, problem));
+            return problem.status();
+        }
+        if (result == null) {
+            finish(response -> response.setStatusCode(204).end());
+            return 204;
+        }
+        Response full = result instanceof Response explicit ? explicit : new Response(200, result);
+        Buffer json = encode(full.body());
+        finish(response -> response.setStatusCode(full.status())
+                .putHeader("Content-Type", "application/json")
+                .end(json));
+        return full.status();
+    }
+
+    private void finish(Consumer<HttpServerResponse> writer) {
+        loop.runOnContext(none -> {
+            HttpServerResponse response = context.response();
+            if (response.closed()) {
+                return;
+            }
+            if (response.headWritten()) {
+                response.end();
+            } else {
+                writer.accept(response);
+            }
+        });
+    }
+
+    static void reject(HttpServerResponse response, Problem problem) {
+        if (problem.retriable()) {
+            response.putHeader("Retry-After", "1");
+        }
+        response.setStatusCode(problem.status())
+                .putHeader("Content-Type", "application/problem+json")
+                .end(encode(problem));
+    }
+
+    private static Buffer encode(Object body) {
+        return Buffer.buffer(Json.write(body)).appendString("\n");
+    }
+}

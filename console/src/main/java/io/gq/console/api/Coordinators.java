@@ -1,0 +1,211 @@
+package io.gq.console.api;
+
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import io.gq.console.cluster.Async;
+import io.gq.console.cluster.Call;
+import io.gq.console.cluster.Cluster;
+import io.gq.console.http.Failures;
+import io.gq.console.http.Inputs;
+import io.gq.console.http.Request;
+import io.gq.core.BrokerException;
+import io.gq.core.CoordinatorTopic;
+import io.gq.core.ErrorCode;
+import io.gq.core.NodeId;
+import io.gq.core.TopicId;
+import io.gq.core.service.GroupService;
+import io.gq.core.service.Principal;
+import io.gq.core.service.TopicDescription;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/** Calls the coordinators of consumer groups. */
+final class Coordinators {
+
+    record Listed(String name, int members, int topics) {}
+
+    record Member(String id, String instance, String clientId, String host, List<String> topics, int partitions) {}
+
+    /** A partition that is assigned to a member, has a committed offset, or both. */
+    record Position(
+            String topic,
+            String topicId,
+            int partition,
+            @Nullable Long committed,
+            @Nullable String member) {}
+
+    record Group(String name, int epoch, int rebalancing, List<Member> members, List<Position> positions) {}
+
+    /** An offset of -1 stands for none. */
+    record Change(String topic, String topicId, Integer partition, Long from, Long to) {
+
+        Change {
+            Inputs.required("topic", topic);
+            Inputs.required("topic_id", topicId);
+            Inputs.required("partition", partition);
+            Inputs.required("from", from);
+            Inputs.range("to", Inputs.required("to", to), -1, Long.MAX_VALUE);
+        }
+    }
+
+    private record Reset(String group, List<Change> changes) {}
+
+    private final Cluster cluster;
+    private final Call<Void, List<Listed>> list;
+    private final Call<String, Group> describe;
+    private final Call<String, Void> delete;
+    private final Call<Reset, Void> reset;
+    private final Set<String> resetting = ConcurrentHashMap.newKeySet();
+
+    Coordinators(Cluster cluster) {
+        this.cluster = cluster;
+        list = cluster.defineRead(
+                "groups.list",
+                Void.class,
+                new TypeReference<>() {},
+                (principal, none) -> groups().list(principal)
+                        .thenApply(all -> all.stream()
+                                .map(group -> new Listed(group.group(), group.members(), group.topics()))
+                                .toList()));
+        describe = cluster.defineRead(
+                "groups.describe",
+                String.class,
+                new TypeReference<>() {},
+                (principal, group) -> groups().describe(principal, group).thenApply(Coordinators::view));
+        delete = cluster.defineWrite(
+                "groups.delete",
+                String.class,
+                new TypeReference<>() {},
+                (principal, group) -> groups().delete(principal, group));
+        reset = cluster.defineWrite("groups.reset", Reset.class, new TypeReference<>() {}, this::localReset);
+    }
+
+    private GroupService groups() {
+        return cluster.local().groups();
+    }
+
+    CompletableFuture<Page<Listed>> list(Request request) {
+        return cluster.gather(request.principal(), list, null).thenApply(gathered -> {
+            Map<String, Listed> groups = new HashMap<>();
+            gathered.results().values().forEach(listed -> listed.forEach(group -> groups.put(group.name(), group)));
+            List<Integer> missing = cluster.findTopic(request.principal(), CoordinatorTopic.NAME).stream()
+                    .flatMap(topic -> topic.partitions().stream())
+                    .filter(shard ->
+                            shard.leader() == null || !gathered.results().containsKey(shard.leader()))
+                    .map(TopicDescription.Partition::partition)
+                    .toList();
+            return Page.byName(request, groups.values(), Listed::name).withUnavailablePartitions(missing);
+        });
+    }
+
+    CompletableFuture<Group> describe(Principal principal, String group) {
+        return callExisting(principal, group, describe);
+    }
+
+    CompletableFuture<Void> delete(Principal principal, String group) {
+        return callExisting(principal, group, delete);
+    }
+
+    /** Commits the changes if the group still has the offsets that they start from. */
+    CompletableFuture<Void> reset(Principal principal, String group, List<Change> changes) {
+        return call(principal, group, reset, new Reset(group, changes));
+    }
+
+    private <R> CompletableFuture<R> callExisting(Principal principal, String group, Call<String, R> call) {
+        return cluster.findTopic(principal, CoordinatorTopic.NAME).isPresent()
+                ? call(principal, group, call, group)
+                : failedFuture(new BrokerException(
+                        ErrorCode.UNKNOWN_GROUP, "Group " + Failures.quote(group) + " does not exist."));
+    }
+
+    /** If the coordinators' topic is missing, the local service creates it and asks for a retry. */
+    private <Q, R> CompletableFuture<R> call(Principal principal, String group, Call<Q, R> call, Q argument) {
+        return cluster.retry(() -> {
+            NodeId node = cluster.findTopic(principal, CoordinatorTopic.NAME)
+                    .map(topic -> Cluster.leader(
+                            topic,
+                            CoordinatorTopic.shardOf(group, topic.partitions().size())))
+                    .orElse(cluster.self());
+            return cluster.at(node, principal, call, argument);
+        });
+    }
+
+    private CompletableFuture<Void> localReset(Principal principal, Reset request) {
+        String group = request.group();
+        if (!resetting.add(group)) {
+            throw Failures.conflict("Another reset of this group is in progress.");
+        }
+        CompletableFuture<Void> done = Async.attempt(() -> groups().committed(principal, group)).exceptionally(failure -> { Failures.tolerate(failure, ErrorCode.UNKNOWN_GROUP); return List.of(); })
+                .thenCompose(
+                        committed -> groups().commit(principal, group, "", 0, offsets(request.changes(), committed)))
+                .thenAccept(Failures::throwFirst);
+        // A copy, so that a cancellation cannot skip the cleanup.
+        return done.whenComplete((none, failure) -> resetting.remove(group)).copy();
+    }
+
+    private static List<GroupService.Offset> offsets(List<Change> changes, List<GroupService.Offset> committed) {
+        Map<String, GroupService.Offset> current = new HashMap<>();
+        committed.forEach(offset -> current.put(offset.topic() + "/" + offset.partition(), offset));
+        return changes.stream()
+                .map(change -> {
+                    GroupService.Offset before = current.get(change.topicId() + "/" + change.partition());
+                    if (change.from() != (before == null ? -1 : before.offset())) {
+                        throw Failures.conflict("The offset of " + change.topic() + "-" + change.partition()
+                                + " has changed since the dry run. Request a new plan.");
+                    }
+                    return new GroupService.Offset(
+                            new TopicId(UUID.fromString(change.topicId())),
+                            change.topic(),
+                            change.partition(),
+                            change.to(),
+                            before == null ? "" : before.metadata());
+                })
+                .toList();
+    }
+
+    private static Group view(GroupService.Description group) {
+        Map<String, Position> positions = new HashMap<>();
+        for (GroupService.Offset offset : group.offsets()) {
+            positions.put(
+                    offset.topic() + "/" + offset.partition(),
+                    new Position(offset.name(), offset.topic().toString(), offset.partition(), offset.offset(), null));
+        }
+        List<Member> members = new ArrayList<>();
+        for (GroupService.Member member : group.members()) {
+            members.add(new Member(
+                    member.id(),
+                    member.instance(),
+                    member.consumer().clientId(),
+                    member.consumer().host(),
+                    member.subscription().topics(),
+                    member.partitions().size()));
+            for (GroupService.MemberPartition owned : member.partitions()) {
+                positions.compute(
+                        owned.topic() + "/" + owned.partition(),
+                        (key, before) -> new Position(
+                                owned.name(),
+                                owned.topic().toString(),
+                                owned.partition(),
+                                before == null ? null : before.committed(),
+                                member.id()));
+            }
+        }
+        return new Group(
+                group.group(),
+                group.epoch(),
+                group.rebalancing(),
+                members,
+                positions.values().stream()
+                        .sorted(Comparator.comparing(Position::topic).thenComparingInt(Position::partition))
+                        .toList());
+    }
+}

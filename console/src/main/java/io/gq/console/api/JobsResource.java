@@ -1,0 +1,183 @@
+package io.gq.console.api;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import io.gq.console.api.QueueChanges.Action;
+import io.gq.console.cluster.Async;
+import io.gq.console.cluster.Call;
+import io.gq.console.cluster.Cluster;
+import io.gq.console.cluster.Deadline;
+import io.gq.console.http.Failures;
+import io.gq.console.http.Inputs;
+import io.gq.console.http.Request;
+import io.gq.console.http.Response;
+import io.gq.console.http.Routes;
+import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
+import io.gq.core.Feature;
+import io.gq.core.queue.Job;
+import io.gq.core.record.Murmur2;
+import io.gq.core.service.QueueService.Queue;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+
+/** Enqueues, finds, awaits and changes single jobs. */
+final class JobsResource {
+
+    private static final long POLL_FIRST_MS = 20;
+    private static final long POLL_MAX_MS = 500;
+
+    private record Enqueued(String id, boolean created) {}
+
+    private final Cluster cluster;
+    private final RecordWriter writer;
+    private final QueueChanges changes;
+    private final Call<QueueScan, QueueScan.Step<JobView>> scan;
+
+    JobsResource(Cluster cluster, RecordWriter writer, QueueChanges changes) {
+        this.cluster = cluster;
+        this.writer = writer;
+        this.changes = changes;
+        scan = cluster.defineRead("jobs.scan", QueueScan.class, new TypeReference<>() {}, new LocalJobs(cluster)::scan);
+    }
+
+    void register(Routes routes) {
+        routes.data("/queues/{queue}/jobs", this::enqueue);
+        routes.get(
+                "/queues/{queue}/jobs",
+                request -> new QueuePager<>(cluster, request, scan).run(),
+                "limit",
+                "after",
+                "q",
+                "state",
+                "type",
+                "key");
+        routes.get("/queues/{queue}/jobs/{job}", this::get, "key", "wait_ms");
+        routes.change("POST", "/queues/{queue}/jobs/{job}/cancel", request -> change(request, Action.CANCEL), "key");
+        routes.change("POST", "/queues/{queue}/jobs/{job}/retry", request -> change(request, Action.REDRIVE), "key");
+        routes.change("POST", "/queues/{queue}/jobs/{job}/run-now", request -> change(request, Action.RUN_NOW), "key");
+    }
+
+    private CompletableFuture<?> enqueue(Request request) {
+        NewJob job = request.body(NewJob.class);
+        String header = request.header("Idempotency-Key");
+        Inputs.check(
+                header == null || header.chars().allMatch(c -> c < 128),
+                "The Idempotency-Key header must be ASCII. Use the field id instead.");
+        Inputs.check(
+                header == null || job.id() == null || header.equals(job.id()),
+                "The Idempotency-Key header differs from the job's id.");
+        String id = Objects.requireNonNullElseGet(job.id() == null ? header : job.id(), cluster::randomId);
+        if (job.replace()) {
+            cluster.require(Feature.STORED_TABLES, "Replacing a cancelled job");
+        }
+        Queue queue = cluster.queue(request.principal(), request.path("queue"));
+        return writer.write(request.principal(), queue.topic(), job.draft(queue, id))
+                .thenApply(written -> Response.created(!written.known(), new Enqueued(id, !written.known())));
+    }
+
+    private CompletableFuture<?> get(Request request) {
+        Deadline deadline = cluster.deadline(Duration.ofMillis(request.number("wait_ms", 0, Request.WAIT_MS_MAX)));
+        Queue queue = cluster.queue(request.principal(), request.path("queue"));
+        return find(request, queue)
+                .thenCompose(job -> awaitEnd(request, queue, job, deadline, POLL_FIRST_MS))
+                .thenCompose(job -> refresh(request, queue, job, true));
+    }
+
+    private CompletableFuture<JobView> awaitEnd(
+            Request request, Queue queue, JobView job, Deadline deadline, long pauseMs) {
+        if (!job.active() || deadline.passed() || request.closed().isDone()) {
+            return completedFuture(job);
+        }
+        return cluster.delay(Duration.ofMillis(Math.min(pauseMs, deadline.remainingMs())))
+                .thenCompose(none -> Async.orDuringOutage(refresh(request, queue, job, false), job))
+                .thenCompose(
+                        current -> awaitEnd(request, queue, current, deadline, Math.min(POLL_MAX_MS, 2 * pauseMs)));
+    }
+
+    /** Without a key, selects the job that was enqueued without one, or else the only job with the id. */
+    private CompletableFuture<JobView> find(Request request, Queue queue) {
+        String id = request.path("job");
+        String key = request.query("key", id);
+        return lookUp(
+                        request,
+                        queue,
+                        Murmur2.partition(UTF_8.encode(key), queue.partitions()),
+                        QueueFilter.job(id, key),
+                        false)
+                .thenCompose(found -> !found.isEmpty()
+                        ? completedFuture(found)
+                        : Async.mapRange(
+                                        queue.partitions(),
+                                        partition -> lookUp(
+                                                request,
+                                                queue,
+                                                partition,
+                                                QueueFilter.job(id, request.query("key")),
+                                                false))
+                                .thenApply(all ->
+                                        all.stream().flatMap(List::stream).toList()))
+                .thenApply(found -> only(id, found));
+    }
+
+    private CompletableFuture<JobView> refresh(Request request, Queue queue, JobView job, boolean payload) {
+        return lookUp(request, queue, job.partition(), filter(job), payload).thenApply(found -> only(job.id(), found));
+    }
+
+    private CompletableFuture<List<JobView>> lookUp(
+            Request request, Queue queue, int partition, QueueFilter filter, boolean payload) {
+        return cluster.atLeader(
+                        request.principal(),
+                        queue.topic(),
+                        partition,
+                        scan,
+                        new QueueScan(queue.name(), partition, filter, "", 2, payload))
+                .thenApply(QueueScan.Step::items);
+    }
+
+    private static QueueFilter filter(JobView job) {
+        return QueueFilter.job(job.id(), Texts.orNull(job.key()));
+    }
+
+    private static JobView only(String id, List<JobView> found) {
+        if (found.isEmpty()) {
+            throw Failures.notFound("Job", id);
+        }
+        Inputs.check(
+                found.size() == 1,
+                "Several jobs have the id " + Failures.quote(id) + ". Select one with the parameter key.");
+        return found.get(0);
+    }
+
+    private CompletableFuture<?> change(Request request, Action action) {
+        request.requireNoBody();
+        Queue queue = cluster.queue(request.principal(), request.path("queue"));
+        return cluster.retry(() -> find(request, queue).thenCompose(job -> {
+            if (!action.appliesTo(job)) {
+                throw Failures.conflict("Job " + Failures.quote(job.id()) + " is " + job.state() + ".");
+            }
+            QueueFilter filter = job.deadLetter() != null && action.onLetters()
+                    ? QueueFilter.letters(List.of(job.deadLetter()))
+                    : filter(job);
+            return changes.total(
+                            request,
+                            queue,
+                            new QueueChanges.Selection(queue.id().toString(), action, filter, null),
+                            job.partition(),
+                            true)
+                    .thenAccept(changed -> {
+                        if (changed == 0 && (job.deadLetter() != null || job.in(Job.State.ENDED))) {
+                            throw Failures.conflict("The job's dead letter no longer exists.");
+                        }
+                        // Its delay has just ended, or its dead letter is still being written.
+                        if (changed == 0) {
+                            throw new BrokerException(ErrorCode.NOT_READY, "The job's state is changing.");
+                        }
+                    });
+        }));
+    }
+}

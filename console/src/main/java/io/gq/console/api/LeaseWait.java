@@ -1,0 +1,148 @@
+package io.gq.console.api;
+
+import static java.util.Objects.requireNonNullElse;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.gq.console.cluster.Async;
+import io.gq.console.cluster.Cluster;
+import io.gq.console.cluster.Deadline;
+import io.gq.console.http.Failures;
+import io.gq.core.NodeId;
+import io.gq.core.service.Principal;
+import io.gq.core.service.QueueService;
+import io.gq.core.service.TopicDescription;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One worker's long poll over all leaders of a queue. It first asks them one by one, so that a backlog is not leased twice.
+ * It then waits on all of them, takes the first grant and releases any other. Holds no thread while it waits.
+ */
+final class LeaseWait {
+
+    /** How often new leaders are added, and failed ones polled again. */
+    private static final Duration REVIEW = Duration.ofSeconds(1);
+
+    private final Cluster cluster;
+    private final Leases leases;
+    private final Principal principal;
+    private final QueueService.Queue queue;
+    private final Leases.Poll wanted;
+    private final Deadline deadline;
+    private final CompletableFuture<List<Leases.Item>> result = new CompletableFuture<>();
+    private final Map<NodeId, Long> calls = new ConcurrentHashMap<>();
+    private volatile boolean responded;
+    private volatile @Nullable Throwable outage;
+
+    LeaseWait(Cluster cluster, Leases leases, Principal principal, QueueService.Queue queue, Leases.Poll wanted) {
+        this.cluster = cluster;
+        this.leases = leases;
+        this.principal = principal;
+        this.queue = queue;
+        this.wanted = wanted;
+        this.deadline = cluster.deadline(Duration.ofMillis(wanted.waitMs()));
+    }
+
+    CompletableFuture<List<Leases.Item>> start(CompletableFuture<Void> abandoned) {
+        Async.onDone(abandoned, (none, failure) -> result.complete(List.of()));
+        Async.onDone(
+                result, (items, failure) -> calls.forEach((leader, call) -> leases.endPoll(leader, principal, call)));
+        Iterator<NodeId> leaders = leaders().iterator();
+        guard(Async.repeat(() -> leaders.hasNext() && !result.isDone()
+                        ? poll(leaders.next(), 0).thenApply(empty -> true)
+                        : completedFuture(false))
+                .thenCompose(none -> Async.repeat(() -> {
+                    review();
+                    long pauseMs = Math.min(REVIEW.toMillis(), deadline.remainingMs() + 1);
+                    return result.isDone()
+                            ? completedFuture(false)
+                            : cluster.delay(deadline.passed() ? REVIEW : Duration.ofMillis(pauseMs))
+                                    .thenApply(later -> true);
+                })));
+        return result;
+    }
+
+    /** Starts at a random partition, so that each leader is asked first in proportion to its share. */
+    private List<NodeId> leaders() {
+        List<TopicDescription.Partition> partitions =
+                new ArrayList<>(cluster.topic(principal, queue.topic()).partitions());
+        Collections.rotate(partitions, cluster.backend().random().nextInt(partitions.size()));
+        partitions.stream()
+                .map(TopicDescription.Partition::error)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .ifPresent(error -> outage = error);
+        return partitions.stream()
+                .map(TopicDescription.Partition::leader)
+                .filter(Objects::nonNull)
+                .distinct()
+                .toList();
+    }
+
+    private void review() {
+        if (result.isDone()) {
+            return;
+        }
+        if (!deadline.passed()) {
+            for (NodeId leader : leaders()) {
+                guard(poll(leader, deadline.remainingMs()).thenAccept(empty -> {
+                    if (empty) {
+                        review();
+                    }
+                }));
+            }
+        } else if (calls.isEmpty() && responded) {
+            result.complete(List.of());
+        } else if (calls.isEmpty()) {
+            result.completeExceptionally(requireNonNullElse(outage, Cluster.noLeader(queue.topic(), 0)));
+        }
+    }
+
+    /** Polls a leader unless it is being polled already. Returns whether it responded without items. */
+    private CompletableFuture<Boolean> poll(NodeId leader, long waitMs) {
+        long call = cluster.backend().random().nextLong(1, Long.MAX_VALUE);
+        if (result.isDone() || calls.putIfAbsent(leader, call) != null) {
+            return completedFuture(false);
+        }
+        return leases.poll(
+                        leader,
+                        principal,
+                        new Leases.Poll(
+                                queue.name(),
+                                call,
+                                wanted.worker(),
+                                wanted.max(),
+                                waitMs,
+                                wanted.tags(),
+                                wanted.types()))
+                .handle((items, failure) -> {
+                    calls.remove(leader);
+                    if (failure != null) {
+                        Failures.tolerateOutage(failure);
+                        outage = failure;
+                        return false;
+                    }
+                    responded = true;
+                    if (!items.isEmpty() && !result.complete(items)) {
+                        leases.release(principal, queue, items);
+                    }
+                    return items.isEmpty();
+                });
+    }
+
+    private void guard(CompletableFuture<?> task) {
+        Async.onDone(task, (done, failure) -> {
+            if (failure != null) {
+                result.completeExceptionally(failure);
+            }
+        });
+    }
+}

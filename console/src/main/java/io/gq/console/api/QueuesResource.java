@@ -1,0 +1,171 @@
+package io.gq.console.api;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import io.gq.console.cluster.Async;
+import io.gq.console.cluster.Call;
+import io.gq.console.cluster.Cluster;
+import io.gq.console.http.Failures;
+import io.gq.console.http.Request;
+import io.gq.console.http.Response;
+import io.gq.console.http.Routes;
+import io.gq.core.ErrorCode;
+import io.gq.core.queue.QueueDepth;
+import io.gq.core.queue.QueuePolicy;
+import io.gq.core.service.Principal;
+import io.gq.core.service.QueueService.Queue;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Lists, creates, changes and deletes queues. */
+final class QueuesResource {
+
+    record Depth(
+            long ready,
+            long leased,
+            long retrying,
+            long delayed,
+            long dead,
+            long cancelled,
+            long acknowledged,
+            long oldestMs) {
+
+        static final Depth EMPTY = new Depth(0, 0, 0, 0, 0, 0, 0, 0);
+
+        static Depth of(QueueDepth depth) {
+            return new Depth(
+                    depth.ready(),
+                    depth.leased(),
+                    depth.waiting(),
+                    depth.delayed(),
+                    depth.deadLetters(),
+                    depth.cancelled(),
+                    depth.acknowledged(),
+                    depth.oldest().toMillis());
+        }
+
+        Depth plus(Depth other) {
+            return new Depth(
+                    ready + other.ready,
+                    leased + other.leased,
+                    retrying + other.retrying,
+                    delayed + other.delayed,
+                    dead + other.dead,
+                    cancelled + other.cancelled,
+                    acknowledged + other.acknowledged,
+                    Math.max(oldestMs, other.oldestMs));
+        }
+    }
+
+    record View(
+            String name,
+            String id,
+            String topic,
+            int partitions,
+            boolean jobs,
+            boolean byKey,
+            boolean priorities,
+            String deadLetterTopic,
+            QueueSettings settings,
+            Depth depth,
+            List<Integer> unavailablePartitions) {}
+
+    private record Names(List<String> queues) {}
+
+    private final Cluster cluster;
+    /** Returns each queue's depth by partition. */
+    private final Call<Names, List<Map<Integer, Depth>>> depths;
+
+    QueuesResource(Cluster cluster) {
+        this.cluster = cluster;
+        depths = cluster.defineRead(
+                "queues.depths",
+                Names.class,
+                new TypeReference<>() {},
+                (principal, names) -> Async.map(names.queues(), name -> localDepth(principal, name)));
+    }
+
+    void register(Routes routes) {
+        routes.get("/queues", this::list, "limit", "after", "q", "sort", "jobs");
+        routes.get("/queues/{queue}", this::get);
+        routes.change("PUT", "/queues/{queue}", this::create);
+        routes.change("PATCH", "/queues/{queue}", this::alter);
+        routes.change(
+                "DELETE",
+                "/queues/{queue}",
+                request -> cluster.local().queues().delete(request.principal(), request.path("queue")));
+    }
+
+    private CompletableFuture<?> list(Request request) {
+        String jobs = request.choice("jobs", "true", "false");
+        Page<Queue> page = Page.byName(
+                request,
+                cluster.local().queues().list(request.principal()).stream()
+                        .filter(queue -> jobs.isEmpty() || queue.policy().jobs() == Boolean.parseBoolean(jobs))
+                        .toList(),
+                Queue::name);
+        return views(request.principal(), page.items()).thenApply(page::withItems);
+    }
+
+    CompletableFuture<View> get(Request request) {
+        return views(request.principal(), List.of(cluster.queue(request.principal(), request.path("queue"))))
+                .thenApply(views -> views.get(0));
+    }
+
+    private CompletableFuture<?> create(Request request) {
+        QueueCreation creation = new QueueCreation(
+                cluster, request.principal(), request.path("queue"), request.body(QueueCreation.NewQueue.class));
+        return cluster.onWorker(creation.run())
+                .thenCompose(created -> get(request).thenApply(view -> Response.created(created, view)));
+    }
+
+    private CompletableFuture<?> alter(Request request) {
+        QueueSettings change = request.body(QueueSettings.class);
+        return cluster.onWorker(
+                        cluster.local().queues().alter(request.principal(), request.path("queue"), change::applyTo))
+                .thenCompose(altered -> get(request));
+    }
+
+    private CompletableFuture<List<View>> views(Principal principal, List<Queue> queues) {
+        return cluster.gather(
+                        principal,
+                        depths,
+                        new Names(queues.stream().map(Queue::name).toList()))
+                .thenApply(gathered -> IntStream.range(0, queues.size())
+                        .mapToObj(index -> {
+                            // Keyed by partition, because two brokers can report the same one during a leader change.
+                            Map<Integer, Depth> partitions = new HashMap<>();
+                            gathered.results().values().forEach(result -> partitions.putAll(result.get(index)));
+                            return view(queues.get(index), partitions);
+                        })
+                        .toList());
+    }
+
+    private static View view(Queue queue, Map<Integer, Depth> partitions) {
+        QueuePolicy policy = queue.policy();
+        return new View(
+                queue.name(),
+                queue.id().toString(),
+                queue.topic(),
+                queue.partitions(),
+                policy.jobs(),
+                policy.byKey(),
+                policy.priorities(),
+                policy.deadLetterTopic(),
+                QueueSettings.of(policy),
+                partitions.values().stream().reduce(Depth.EMPTY, Depth::plus),
+                Page.missing(queue.partitions(), partitions.keySet().stream()));
+    }
+
+    private CompletableFuture<Map<Integer, Depth>> localDepth(Principal principal, String queue) {
+        return Async.attempt(() -> cluster.local().queues().depth(principal, queue))
+                .exceptionally(failure -> {
+                    Failures.tolerate(failure, ErrorCode.UNKNOWN_QUEUE);
+                    return List.of();
+                })
+                .thenApply(found -> found.stream().collect(Collectors.toMap(QueueDepth::partition, Depth::of)));
+    }
+}

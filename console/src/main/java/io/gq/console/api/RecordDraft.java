@@ -1,0 +1,59 @@
+package io.gq.console.api;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.gq.console.cluster.Cluster;
+import io.gq.console.http.Inputs;
+import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
+import io.gq.core.record.BrokerHeaders;
+import io.gq.core.record.Compression;
+import io.gq.core.record.Murmur2;
+import io.gq.core.record.RecordBatch;
+import io.gq.core.record.RecordBatchBuilder;
+import io.gq.core.record.RecordHeader;
+import io.gq.core.service.TopicDescription;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** A decoded record that has not been written yet. */
+record RecordDraft(
+        @Nullable Integer partition,
+        @Nullable ByteBuffer key,
+        @Nullable ByteBuffer value,
+        List<RecordHeader> headers) {
+
+    RecordDraft withHeader(String name, Object text) {
+        return new RecordDraft(
+                partition,
+                key,
+                value,
+                Stream.concat(headers.stream(), Stream.of(new RecordHeader(name, UTF_8.encode(text.toString()))))
+                        .toList());
+    }
+
+    /** @param fallback the partition for a record without a key */
+    int partitionIn(TopicDescription topic, int fallback) {
+        if (partition != null) {
+            return Cluster.partition(topic, partition).partition();
+        }
+        return key == null
+                ? fallback
+                : Murmur2.partition(key, topic.partitions().size());
+    }
+
+    ByteBuffer batch(Compression compression, long timestampMs, int bytesMax) {
+        Inputs.parsed(() -> BrokerHeaders.of(headers));
+        RecordBatchBuilder builder = new RecordBatchBuilder(compression, RecordBatch.HEADER_BYTES);
+        builder.append(timestampMs, key, value, headers);
+        ByteBuffer batch = builder.build();
+        if (batch.remaining() > bytesMax) {
+            throw new BrokerException(
+                    ErrorCode.MESSAGE_TOO_LARGE,
+                    "record: " + batch.remaining() + " bytes (expected: <= " + bytesMax + ")");
+        }
+        return batch;
+    }
+}

@@ -1,0 +1,163 @@
+package io.gq.console.api;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import io.gq.console.cluster.Call;
+import io.gq.console.cluster.Cluster;
+import io.gq.core.NodeId;
+import io.gq.core.record.BrokerHeaders;
+import io.gq.core.record.Record;
+import io.gq.core.record.RecordBatch;
+import io.gq.core.record.RecordBatchBuilder;
+import io.gq.core.record.RecordBatches;
+import io.gq.core.service.FetchService;
+import io.gq.core.service.Principal;
+import io.gq.core.service.ReadLevel;
+import io.gq.core.service.TopicSpec;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Reads and filters a range of records on the broker that stores them. Each step is one fetch. */
+final class RecordScanner {
+
+    private static final int FETCH_BYTES = 1 << 20;
+    private static final int PEEK_BYTES = 16 << 10;
+    private static final int DECODED_BYTES = 4 << 20;
+    private static final int RESULT_LENGTH = 128 << 10;
+
+    record Filter(@Nullable String key, String text) {
+
+        static final Filter NONE = new Filter(null, "");
+
+        boolean matches(Record record) {
+            return (key == null || UTF_8.encode(key).equals(record.key()))
+                    && (text.isEmpty()
+                            || contains(record.key())
+                            || contains(record.value())
+                            || record.headers().stream()
+                                    .anyMatch(header -> Page.contains(header.key(), text) || contains(header.value())));
+        }
+
+        private boolean contains(@Nullable ByteBuffer bytes) {
+            return Page.contains(BrokerHeaders.text(bytes), text);
+        }
+    }
+
+    /** @param backward whether the last matches of the range are wanted instead of the first */
+    record Range(
+            String topic,
+            int partition,
+            long from,
+            long to,
+            boolean backward,
+            Filter filter,
+            int limit,
+            int bytesMax) {}
+
+    /**
+     * @param matches in the direction of the scan
+     * @param position where the scan continues; unchanged if a backward range was too large for one step
+     */
+    record Step(List<RecordView> matches, long position, long logStart, long records, long bytes) {}
+
+    private final Cluster cluster;
+    private final Call<Range, Step> scan;
+
+    RecordScanner(Cluster cluster) {
+        this.cluster = cluster;
+        scan = cluster.defineRead("records.scan", Range.class, new TypeReference<>() {}, this::localScan);
+    }
+
+    CompletableFuture<Step> scan(Principal principal, Logs.Log log, Range range) {
+        return cluster.at(new NodeId(log.broker()), principal, scan, range);
+    }
+
+    /** The first record of a range, unless the range starts with a long run of offsets that hold none. */
+    CompletableFuture<Optional<RecordView>> first(Principal principal, Logs.Log log, long from, long to, int bytesMax) {
+        long start = Math.max(from, log.start());
+        if (start >= Math.min(to, log.end())) {
+            return completedFuture(Optional.empty());
+        }
+        return scan(principal, log, new Range(log.topic(), log.partition(), start, to, false, Filter.NONE, 1, bytesMax))
+                .thenApply(step -> step.matches().stream().findFirst());
+    }
+
+    private CompletableFuture<Step> localScan(Principal principal, Range range) {
+        int bytes = range.limit() == 1 ? PEEK_BYTES : FETCH_BYTES;
+        var partition = new FetchService.PartitionQuery(
+                TopicSpec.named(range.topic()), range.partition(), range.from(), bytes, 0, 0);
+        var query = new FetchService.FetchQuery(List.of(partition), Duration.ZERO, 0, bytes, ReadLevel.COMMITTED);
+        return cluster.onWorker(cluster.local().fetch().fetch(principal, query))
+                .thenApply(fetched -> step(range, fetched.get(0)));
+    }
+
+    private static Step step(Range range, FetchService.Fetched fetched) {
+        long logStart = fetched.logStartOffset();
+        if (range.from() < logStart) {
+            return new Step(List.of(), range.backward() ? range.to() : logStart, logStart, 0, 0);
+        }
+        if (fetched.error() != null) {
+            throw fetched.error();
+        }
+        if (range.backward() && fetched.nextOffset() < range.to()) {
+            return new Step(List.of(), range.to(), logStart, 0, 0);
+        }
+        List<RecordBatch> batches = new ArrayList<>();
+        for (RecordBatch batch : RecordBatches.in(fetched.batches())) {
+            if (!batch.control() && batch.nextOffset() > range.from() && batch.baseOffset() < range.to()) {
+                batches.add(batch);
+            }
+        }
+        List<RecordView> matches = new ArrayList<>();
+        long records = 0;
+        long bytes = 0;
+        long length = 0;
+        for (RecordBatch batch : directed(range, batches)) {
+            for (Record record : directed(range, records(batch, range.from(), range.to()))) {
+                records++;
+                bytes += RecordBatchBuilder.recordBytesMax(record.key(), record.value(), record.headers());
+                if (range.filter().matches(record)) {
+                    RecordView match = RecordView.of(range.partition(), record, range.bytesMax());
+                    matches.add(match);
+                    length += match.length();
+                }
+                if (matches.size() == range.limit() || length >= RESULT_LENGTH || bytes >= DECODED_BYTES) {
+                    return new Step(matches, record.offset() + (range.backward() ? 0 : 1), logStart, records, bytes);
+                }
+            }
+        }
+        return new Step(
+                matches,
+                range.backward() ? range.from() : Math.min(range.to(), fetched.nextOffset()),
+                logStart,
+                records,
+                bytes);
+    }
+
+    /** Verifies a batch and returns its records in a half-open range of offsets. */
+    static List<Record> records(RecordBatch batch, long from, long to) {
+        batch.validate(Integer.MAX_VALUE);
+        List<Record> records = new ArrayList<>();
+        for (Record record : batch.records()) {
+            if (record.offset() >= from && record.offset() < to) {
+                records.add(record);
+            }
+        }
+        return records;
+    }
+
+    private static <T> List<T> directed(Range range, List<T> ascending) {
+        if (range.backward()) {
+            Collections.reverse(ascending);
+        }
+        return ascending;
+    }
+}

@@ -1,0 +1,64 @@
+package io.gq.console.api;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import io.gq.console.cluster.Call;
+import io.gq.console.cluster.Cluster;
+import io.gq.core.record.Compression;
+import io.gq.core.service.Principal;
+import io.gq.core.service.TopicDescription;
+import io.gq.core.service.TopicSpec;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Writes single records through their partition's leader. */
+final class RecordWriter {
+
+    private record Append(String topic, int partition, ByteBuffer batch) {}
+
+    /** @param known whether deduplication already knew the record's key and id */
+    record Written(int partition, long offset, boolean known) {}
+
+    private final Cluster cluster;
+    private final Call<Append, Written> append;
+
+    RecordWriter(Cluster cluster) {
+        this.cluster = cluster;
+        append = cluster.defineWrite("records.append", Append.class, new TypeReference<>() {}, this::localAppend);
+    }
+
+    CompletableFuture<Written> write(Principal principal, String name, RecordDraft record) {
+        TopicDescription topic = cluster.topic(principal, name);
+        List<TopicDescription.Partition> led = topic.partitions().stream()
+                .filter(partition -> partition.leader() != null)
+                .toList();
+        int partition = record.partitionIn(
+                topic,
+                led.isEmpty()
+                        ? 0
+                        : led.get(cluster.backend().random().nextInt(led.size()))
+                                .partition());
+        ByteBuffer batch = record.batch(
+                Compression.named(topic.config().getOrDefault("compression_type", ""))
+                        .orElse(Compression.NONE),
+                cluster.backend().clock().millis(),
+                cluster.local().cluster().node(principal).messageBytesMax());
+        return cluster.atLeader(principal, name, partition, append, new Append(name, partition, batch));
+    }
+
+    private CompletableFuture<Written> localAppend(Principal principal, Append request) {
+        // The service takes ownership of the buffer, and a retry needs the original.
+        ByteBuffer batch = ByteBuffer.allocate(request.batch().remaining())
+                .put(request.batch().duplicate())
+                .flip();
+        cluster.backend().producedBytes().accept(batch.remaining());
+        return cluster.local()
+                .produce()
+                .produce(
+                        principal, TopicSpec.named(request.topic()), request.partition(), batch, Cluster.COMMIT_TIMEOUT)
+                .thenApply(produced -> new Written(
+                        request.partition(),
+                        produced.baseOffset(),
+                        !produced.known().isEmpty()));
+    }
+}

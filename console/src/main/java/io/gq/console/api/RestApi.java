@@ -1,0 +1,45 @@
+package io.gq.console.api;
+
+import io.gq.console.cluster.Backend;
+import io.gq.console.cluster.Cluster;
+import io.gq.console.http.Routes;
+
+/** The API's routes, and the calls that it serves for other brokers. */
+public record RestApi(Routes routes, Cluster cluster) {
+
+    public static RestApi create(Backend backend) {
+        Routes routes = new Routes();
+        Cluster cluster = new Cluster(backend);
+        Logs logs = new Logs(cluster);
+        RecordScanner scanner = new RecordScanner(cluster);
+        RecordWriter writer = new RecordWriter(cluster);
+        Coordinators coordinators = new Coordinators(cluster);
+        QueueChanges changes = new QueueChanges(cluster);
+        Operations operations = new Operations(cluster);
+        ClusterResource overview = new ClusterResource(cluster);
+        RatesResource rates = new RatesResource(cluster);
+        RecordsResource records = new RecordsResource(cluster, logs, scanner, writer);
+
+        // Routes are matched in order, so those of workers and producers come first.
+        new LeasesResource(cluster, new Leases(cluster)).register(routes);
+        new JobsResource(cluster, writer, changes).register(routes);
+        records.register(routes);
+        overview.register(routes);
+        rates.register(routes);
+        operations.register(routes);
+        new EventsResource(cluster, overview, rates, records).register(routes);
+        new TopicsResource(cluster, logs).register(routes);
+        new PartitionsResource(cluster, operations).register(routes);
+        new GroupsResource(cluster, coordinators, logs, scanner).register(routes);
+        new OffsetResets(cluster, coordinators, logs).register(routes);
+        new QueuesResource(cluster).register(routes);
+        new WorkersResource(cluster).register(routes);
+        new DeadLettersResource(cluster).register(routes);
+        new BulkResource(cluster, logs, changes, operations).register(routes);
+        new ScheduleLists(cluster).register(routes);
+        new SchedulesResource(cluster).register(routes);
+        new SettingsResource(backend.config()).register(routes);
+        new MovesResource(cluster).register(routes);
+        return new RestApi(routes, cluster);
+    }
+}

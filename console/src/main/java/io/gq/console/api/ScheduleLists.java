@@ -1,0 +1,160 @@
+package io.gq.console.api;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import io.gq.console.cluster.Call;
+import io.gq.console.cluster.Cluster;
+import io.gq.console.http.Failures;
+import io.gq.console.http.Request;
+import io.gq.console.http.Routes;
+import io.gq.core.record.Repeat;
+import io.gq.core.service.Principal;
+import io.gq.core.service.ScheduleService;
+import io.gq.core.service.ScheduleService.Position;
+import io.gq.core.service.TopicDescription;
+import io.gq.core.service.TopicSpec;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Lists delayed records and schedules. */
+final class ScheduleLists {
+
+    private record Schedule(
+            int partition,
+            long offset,
+            long dueMs,
+            @Nullable String name,
+            @Nullable String cron,
+            @Nullable String zone,
+            @Nullable Long everyMs,
+            @Nullable String jobId,
+            @Nullable String jobType,
+            @Nullable Bytes key,
+            @Nullable Bytes value) {
+
+        static Schedule of(ScheduleService.Listed listed) {
+            Position at = listed.position();
+            Optional<Repeat> cron = listed.repeat().filter(repeat -> repeat.everyMs() == 0);
+            return new Schedule(
+                    at.partition(),
+                    at.offset(),
+                    at.dueMs(),
+                    Texts.orNull(listed.name()),
+                    cron.map(Repeat::cron).orElse(null),
+                    cron.map(Repeat::zone).orElse(null),
+                    listed.repeat().map(Repeat::everyMs).filter(ms -> ms > 0).orElse(null),
+                    Texts.orNull(listed.jobId()),
+                    Texts.orNull(listed.jobType()),
+                    Bytes.of(listed.key(), Bytes.PREVIEW),
+                    Bytes.of(listed.value(), Bytes.PREVIEW));
+        }
+
+        Position position() {
+            return new Position(dueMs, partition, offset);
+        }
+    }
+
+    private record ScheduledTopic(String name, long waiting) {}
+
+    private record Query(String topic, Position after, int limit) {}
+
+    private record Found(List<Schedule> items, List<Integer> partitions, long waiting, boolean more) {}
+
+    private final Cluster cluster;
+    private final Call<Query, Found> list;
+    private final Call<Void, Map<String, Long>> counts;
+
+    ScheduleLists(Cluster cluster) {
+        this.cluster = cluster;
+        list = cluster.defineRead("schedules.list", Query.class, new TypeReference<>() {}, this::localList);
+        counts = cluster.defineRead(
+                "schedules.counts",
+                Void.class,
+                new TypeReference<>() {},
+                (principal, none) ->
+                        completedFuture(cluster.backend().operations().delayedRecords(principal)));
+    }
+
+    void register(Routes routes) {
+        routes.get("/schedules", this::topics, "limit", "after", "q");
+        routes.get("/topics/{topic}/schedules", this::schedules, "limit", "after");
+    }
+
+    private CompletableFuture<?> topics(Request request) {
+        return cluster.gather(request.principal(), counts, null).thenApply(gathered -> {
+            Map<String, Long> sums = new HashMap<>();
+            gathered.results()
+                    .values()
+                    .forEach(part -> part.forEach((topic, count) -> sums.merge(topic, count, Long::sum)));
+            return Page.byName(
+                            request,
+                            sums.entrySet().stream()
+                                    .map(sum -> new ScheduledTopic(sum.getKey(), sum.getValue()))
+                                    .toList(),
+                            ScheduledTopic::name)
+                    .withUnavailableBrokers(gathered.unavailable());
+        });
+    }
+
+    private CompletableFuture<?> schedules(Request request) {
+        TopicDescription topic = cluster.topic(request.principal(), request.path("topic"));
+        return cluster.gather(
+                        request.principal(),
+                        list,
+                        new Query(topic.name(), position(request.query("after")), request.limit()))
+                .thenApply(gathered -> {
+                    Collection<Found> parts = gathered.results().values();
+                    // A broker's page can end early because of its size, and the merged page must not skip its
+                    // remaining items.
+                    Optional<Position> end = parts.stream()
+                            .filter(part -> part.more() && !part.items().isEmpty())
+                            .map(part ->
+                                    part.items().get(part.items().size() - 1).position())
+                            .min(Comparator.naturalOrder());
+                    Stream<Schedule> merged = parts.stream()
+                            .flatMap(part -> part.items().stream())
+                            .distinct()
+                            .filter(item -> end.isEmpty() || item.position().compareTo(end.get()) <= 0)
+                            .sorted(Comparator.comparing(Schedule::position));
+                    return Page.first(
+                                    merged,
+                                    request.limit(),
+                                    end.isPresent(),
+                                    item -> item.dueMs() + ":" + item.partition() + ":" + item.offset())
+                            .withTotal(parts.stream().mapToLong(Found::waiting).sum())
+                            .withUnavailablePartitions(Page.missing(
+                                    topic.partitions().size(),
+                                    parts.stream().flatMap(part -> part.partitions().stream())));
+                });
+    }
+
+    private static Position position(@Nullable String cursor) {
+        if (cursor == null) {
+            return Position.START;
+        }
+        if (!cursor.matches("\\d{1,18}:\\d{1,9}:\\d{1,18}")) {
+            throw Failures.invalidCursor(cursor);
+        }
+        String[] parts = cursor.split(":", -1);
+        return new Position(Long.parseLong(parts[0]), Integer.parseInt(parts[1]), Long.parseLong(parts[2]));
+    }
+
+    private CompletableFuture<Found> localList(Principal principal, Query query) {
+        return cluster.local()
+                .schedules()
+                .list(principal, TopicSpec.named(query.topic()), query.after(), query.limit())
+                .thenApply(page -> new Found(
+                        page.records().stream().map(Schedule::of).toList(),
+                        page.partitions(),
+                        page.waiting(),
+                        page.more()));
+    }
+}

@@ -1,0 +1,180 @@
+package io.gq.console.api;
+
+import static java.util.Objects.requireNonNullElse;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.gq.console.cluster.Async;
+import io.gq.console.cluster.Cluster;
+import io.gq.console.http.Failures;
+import io.gq.console.http.Inputs;
+import io.gq.console.http.Request;
+import io.gq.console.http.Response;
+import io.gq.console.http.Routes;
+import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
+import io.gq.core.TopicPartition;
+import io.gq.core.service.ClusterService;
+import io.gq.core.service.Principal;
+import io.gq.core.service.QueueService;
+import io.gq.core.service.TopicDescription;
+import io.gq.core.service.TopicService;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Lists, creates, changes and deletes topics. */
+record TopicsResource(Cluster cluster, Logs logs) {
+
+    private record Topic(
+            String name,
+            String id,
+            int partitions,
+            int replicas,
+            long leaderlessPartitions,
+            @Nullable Long records,
+            @Nullable Long bytes,
+            @Nullable Map<String, String> config,
+            @Nullable List<String> queues) {}
+
+    private record NewTopic(
+            int partitions, int replicas, @Nullable Map<String, String> config, boolean dryRun) {}
+
+    private record Change(
+            @Nullable Integer partitions,
+            @Nullable Map<String, String> set,
+            @Nullable List<String> unset) {}
+
+    void register(Routes routes) {
+        routes.get("/topics", this::list, "limit", "after", "q", "sort");
+        routes.get(
+                "/topics/{topic}",
+                request -> details(request.principal(), cluster.topic(request.principal(), request.path("topic"))));
+        routes.change("PUT", "/topics/{topic}", this::create);
+        routes.change("PATCH", "/topics/{topic}", this::alter);
+        routes.change(
+                "DELETE",
+                "/topics/{topic}",
+                request -> topics().delete(request.principal(), request.path("topic"), Cluster.RESPONSE_TIMEOUT));
+    }
+
+    private TopicService topics() {
+        return cluster.local().topics();
+    }
+
+    private CompletableFuture<?> list(Request request) {
+        Principal principal = request.principal();
+        List<String> names = cluster.local().cluster().leaders(principal, ClusterResource.LISTENER, List.of()).stream()
+                .map(ClusterService.TopicLeaders::name)
+                .toList();
+        Page<String> page = Page.byName(request, names, name -> name);
+        return logs.of(principal, page.items())
+                .thenApply(found -> page.withItems(page.items().stream()
+                        .flatMap(name -> cluster.findTopic(principal, name).stream())
+                        .map(topic -> view(topic, found, null))
+                        .toList()));
+    }
+
+    private CompletableFuture<Topic> details(Principal principal, TopicDescription topic) {
+        CompletableFuture<List<String>> queues =
+                Async.attempt(() -> completedFuture(cluster.local().queues().list(principal).stream()
+                        .filter(queue -> queue.topicId().equals(topic.id()))
+                        .map(QueueService.Queue::name)
+                        .toList()));
+        return logs.of(principal, List.of(topic.name()))
+                .thenCombine(Async.orDuringOutage(queues, List.of()), (found, names) -> view(topic, found, names));
+    }
+
+    /** @param queues null for a row of the list */
+    private static Topic view(
+            TopicDescription topic, Map<TopicPartition, Logs.Log> found, @Nullable List<String> queues) {
+        List<Logs.Log> own = topic.partitions().stream()
+                .map(partition -> found.get(new TopicPartition(topic.name(), partition.partition())))
+                .filter(Objects::nonNull)
+                .toList();
+        boolean complete = own.size() == topic.partitions().size();
+        return new Topic(
+                topic.name(),
+                topic.id().toString(),
+                topic.partitions().size(),
+                topic.partitions().get(0).replicas().size(),
+                topic.partitions().stream()
+                        .filter(partition -> partition.leader() == null)
+                        .count(),
+                complete
+                        ? own.stream().mapToLong(log -> log.end() - log.start()).sum()
+                        : null,
+                complete ? own.stream().mapToLong(Logs.Log::bytes).sum() : null,
+                queues == null ? null : topic.config(),
+                queues);
+    }
+
+    private CompletableFuture<?> create(Request request) {
+        Principal principal = request.principal();
+        NewTopic body = request.body(NewTopic.class);
+        var wanted = new TopicService.NewTopic(
+                request.path("topic"), body.partitions(), body.replicas(), requireNonNullElse(body.config(), Map.of()));
+        if (body.dryRun()) {
+            return completedFuture(view(topics().preview(principal, wanted), Map.of(), List.of()));
+        }
+        return cluster.onWorker(Async.attempt(() -> topics().create(principal, wanted, Cluster.COMMIT_TIMEOUT)))
+                .handle((created, failure) -> {
+                    if (failure != null) {
+                        Failures.tolerate(failure, ErrorCode.TOPIC_EXISTS);
+                    }
+                    return failure == null;
+                })
+                .thenCompose(created -> cluster.awaitMetadata(() -> cluster.topic(principal, wanted.name()))
+                        .thenCompose(topic -> {
+                            if (!created && !matches(principal, topic, wanted)) {
+                                throw new BrokerException(
+                                        ErrorCode.TOPIC_EXISTS,
+                                        "Topic " + topic.name() + " exists with other settings.");
+                            }
+                            return details(principal, topic).thenApply(view -> Response.created(created, view));
+                        }));
+    }
+
+    private boolean matches(Principal principal, TopicDescription topic, TopicService.NewTopic wanted) {
+        return (wanted.partitions() == 0
+                        || wanted.partitions() == topic.partitions().size())
+                && (wanted.replicas() == 0
+                        || wanted.replicas()
+                                == topic.partitions().get(0).replicas().size())
+                && hasConfig(principal, topic, wanted.config());
+    }
+
+    private boolean hasConfig(Principal principal, TopicDescription topic, Map<String, String> wanted) {
+        if (topic.config().entrySet().containsAll(wanted.entrySet())) {
+            return true;
+        }
+        // A preview under an unused name converts values such as 7d to their stored form.
+        Map<String, String> merged = new HashMap<>(topic.config());
+        merged.putAll(wanted);
+        String unused = "%.200s-%s".formatted(topic.name(), cluster.randomId());
+        return topics().preview(principal, new TopicService.NewTopic(unused, 1, 1, merged))
+                .config()
+                .equals(topic.config());
+    }
+
+    private CompletableFuture<?> alter(Request request) {
+        Principal principal = request.principal();
+        Change change = request.body(Change.class);
+        TopicDescription topic = cluster.topic(principal, request.path("topic"));
+        Map<String, String> set = requireNonNullElse(change.set(), Map.of());
+        List<String> unset = requireNonNullElse(change.unset(), List.of());
+        boolean resizes = change.partitions() != null
+                && change.partitions() != topic.partitions().size();
+        CompletableFuture<TopicDescription> changed = completedFuture(topic);
+        if (!set.isEmpty() || !unset.isEmpty()) {
+            Inputs.check(
+                    !resizes, "Change the settings and the partitions in separate requests, because either can fail.");
+            changed = topics().alter(principal, topic.name(), set, unset);
+        } else if (resizes) {
+            changed = topics().addPartitions(principal, topic.name(), change.partitions(), Cluster.COMMIT_TIMEOUT);
+        }
+        return cluster.onWorker(changed).thenCompose(after -> details(principal, after));
+    }
+}

@@ -1,0 +1,30 @@
+package io.gq.console.cluster;
+
+import io.gq.core.service.ConfigService;
+import io.gq.core.service.OperationsService;
+import io.gq.core.service.Services;
+import io.gq.core.time.Scheduler;
+import java.time.InstantSource;
+import java.util.concurrent.Executor;
+import java.util.function.IntConsumer;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+
+/**
+ * What the REST API needs from its broker. All services authorize their callers.
+ *
+ * @param producedBytes counts a batch that was written over HTTP
+ * @param workers a bounded pool
+ * @param random thread-safe
+ */
+public record Backend(
+        Services services,
+        OperationsService operations,
+        ConfigService config,
+        IntConsumer producedBytes,
+        Peers peers,
+        Executor workers,
+        Scheduler scheduler,
+        InstantSource clock,
+        LongSupplier nanoTime,
+        RandomGenerator random) {}

@@ -1,0 +1,80 @@
+package io.gq.console.http;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.gq.core.NodeId;
+import io.gq.core.service.Principal;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** An authenticated request whose body has been read. Thread-safe. */
+public interface Request {
+
+    int LIMIT_DEFAULT = 50;
+    int LIMIT_MAX = 500;
+    int WAIT_MS_MAX = 60_000;
+
+    Principal principal();
+
+    /** Whether the listener accepts changes. */
+    boolean writable();
+
+    String path(String name);
+
+    /** Returns null if the parameter is absent or empty. */
+    @Nullable
+    String query(String name);
+
+    default String query(String name, String fallback) {
+        return requireNonNullElse(query(name), fallback);
+    }
+
+    @Nullable
+    String header(String name);
+
+    byte[] content();
+
+    /** Completes when the response has ended, the client has disconnected or the broker is stopping. */
+    CompletableFuture<Void> closed();
+
+    /** Sends a server-sent event, and completes when it was written. */
+    CompletableFuture<Void> sendEvent(String name, @Nullable String id, Object data);
+
+    default <T> T body(Class<T> type) {
+        return Json.readRequest(content(), type);
+    }
+
+    /** Keeps a field such as dry_run from being ignored by an operation that has none. */
+    default void requireNoBody() {
+        Inputs.check(body(Map.class).isEmpty(), "This operation takes no fields in its body.");
+    }
+
+    default long number(String name, long fallback, long max) {
+        String text = query(name);
+        return text == null ? fallback : Inputs.number(name, text, 0, max);
+    }
+
+    /** Returns the empty string if the parameter is absent. */
+    default String choice(String name, String... allowed) {
+        String text = query(name);
+        return text == null ? "" : Inputs.oneOf(name, text, List.of(allowed));
+    }
+
+    default int limit() {
+        return (int) Inputs.number("limit", query("limit", Integer.toString(LIMIT_DEFAULT)), 1, LIMIT_MAX);
+    }
+
+    default int partition() {
+        return (int) Inputs.number("partition", path("partition"), 0, Integer.MAX_VALUE);
+    }
+
+    default long offset() {
+        return Inputs.number("offset", path("offset"), 0, Long.MAX_VALUE - 1);
+    }
+
+    default NodeId broker() {
+        return new NodeId((int) Inputs.number("broker", path("broker"), 1, Integer.MAX_VALUE));
+    }
+}

@@ -1,0 +1,1560 @@
+openapi: 3.1.0
+info:
+  title: gq REST API
+  version: "1"
+  description: >-
+    Any broker answers for the whole cluster. POST, PUT and PATCH require `Content-Type: application/json`; an empty body
+    means `{}`. Unknown fields and query parameters are rejected. Responses omit optional fields instead of sending null.
+    Times are epoch milliseconds. Percent-encode names and ids in paths.
+servers:
+  - url: /api/v1
+paths:
+  /session:
+    get:
+      operationId: getSession
+      tags: [Cluster]
+      summary: Describe the caller and its access
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/Session"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /cluster:
+    get:
+      operationId: getCluster
+      tags: [Cluster]
+      summary: Describe the cluster and its health
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/Cluster"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /brokers:
+    get:
+      operationId: listBrokers
+      tags: [Cluster]
+      summary: List the brokers with their disks and peers
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/BrokerList"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /brokers/{broker}:
+    parameters:
+      - {name: broker, in: path, required: true, schema: {type: integer}}
+    get:
+      operationId: getBroker
+      tags: [Cluster]
+      summary: Describe a broker
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/Broker"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /rates:
+    get:
+      operationId: getRates
+      tags: [Cluster]
+      summary: Get the rates of the last 15 minutes
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/Rates"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /events:
+    get:
+      operationId: streamEvents
+      tags: [Cluster]
+      summary: Stream changes, rates and new records
+      description: >-
+        A `cluster` event (Cluster) is sent at the start and after brokers, topics or leaders change. A `rates` event
+        (RateSample) is sent every 5 s. With `topic`, `records` events (RecordPage) carry new records. A `problem` event
+        (Problem) reports a failure. The stream ends after 25 s and resumes from `Last-Event-ID`. A broker serves at
+        most 32 streams.
+      parameters:
+        - {name: topic, in: query, schema: {type: string}, description: The topic to follow.}
+        - {name: after, in: query, schema: {type: string}, description: The tail cursor of a record page. The default is the end of the topic.}
+        - {name: partition, in: query, schema: {type: integer}}
+        - {name: key, in: query, schema: {type: string}}
+        - {name: q, in: query, schema: {type: string}}
+      responses:
+        "200":
+          description: OK
+          content: {text/event-stream: {schema: {type: string}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /partitions:
+    get:
+      operationId: listPartitions
+      tags: [Cluster]
+      summary: List partitions with their replicas and diagnosis
+      parameters:
+        - $ref: "#/components/parameters/limit"
+        - $ref: "#/components/parameters/after"
+        - $ref: "#/components/parameters/q"
+        - {name: topic, in: query, schema: {type: string}}
+        - {name: broker, in: query, schema: {type: integer}, description: Only partitions with a replica on this broker.}
+        - {name: state, in: query, schema: {type: string, enum: [leaderless, under_replicated, not_preferred]}}
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/PartitionPage"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /topics/{topic}/partitions/{partition}/leader:
+    parameters:
+      - {name: topic, in: path, required: true, schema: {type: string}}
+      - {name: partition, in: path, required: true, schema: {type: integer}}
+    post:
+      operationId: transferLeader
+      tags: [Cluster]
+      summary: Move a partition's leader
+      requestBody:
+        content: {application/json: {schema: {$ref: "#/components/schemas/LeaderTransfer"}}}
+      responses:
+        "204":
+          description: Done
+        default: {$ref: "#/components/responses/Problem"}
+  /leaders/balance:
+    post:
+      operationId: balanceLeaders
+      tags: [Cluster]
+      summary: Move leaders to their preferred brokers
+      requestBody:
+        content: {application/json: {schema: {$ref: "#/components/schemas/LeaderBalance"}}}
+      responses:
+        "200":
+          description: The plan of a dry run
+          content: {application/json: {schema: {$ref: "#/components/schemas/LeaderPlan"}}}
+        "202":
+          description: Started
+          content: {application/json: {schema: {$ref: "#/components/schemas/Operation"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /operations:
+    get:
+      operationId: listOperations
+      tags: [Cluster]
+      summary: List the caller's running and recent bulk changes
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/OperationList"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /operations/{operation}:
+    parameters:
+      - {name: operation, in: path, required: true, schema: {type: string}}
+    get:
+      operationId: getOperation
+      tags: [Cluster]
+      summary: Get the progress of a bulk change
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/Operation"}}}
+        default: {$ref: "#/components/responses/Problem"}
+    delete:
+      operationId: cancelOperation
+      tags: [Cluster]
+      summary: Stop a bulk change after its current step
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/Operation"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /topics:
+    get:
+      operationId: listTopics
+      tags: [Topics]
+      summary: List topics
+      parameters:
+        - $ref: "#/components/parameters/limit"
+        - $ref: "#/components/parameters/after"
+        - $ref: "#/components/parameters/q"
+        - {name: sort, in: query, schema: {type: string, enum: [name, "-name"]}}
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/TopicPage"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /topics/{topic}:
+    parameters:
+      - {name: topic, in: path, required: true, schema: {type: string}}
+    get:
+      operationId: getTopic
+      tags: [Topics]
+      summary: Describe a topic
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/Topic"}}}
+        default: {$ref: "#/components/responses/Problem"}
+    put:
+      operationId: createTopic
+      tags: [Topics]
+      summary: Create a topic
+      description: >-
+        Returns 200 for a dry run or if the topic already exists as requested, and 409 if it exists with other settings.
+      requestBody:
+        content: {application/json: {schema: {$ref: "#/components/schemas/NewTopic"}}}
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/Topic"}}}
+        "201":
+          description: Created
+          content: {application/json: {schema: {$ref: "#/components/schemas/Topic"}}}
+        default: {$ref: "#/components/responses/Problem"}
+    patch:
+      operationId: alterTopic
+      tags: [Topics]
+      summary: Change settings or add partitions
+      requestBody:
+        content: {application/json: {schema: {$ref: "#/components/schemas/TopicChange"}}}
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/Topic"}}}
+        default: {$ref: "#/components/responses/Problem"}
+    delete:
+      operationId: deleteTopic
+      tags: [Topics]
+      summary: Delete a topic with its records and queues
+      responses:
+        "204":
+          description: Done
+        default: {$ref: "#/components/responses/Problem"}
+  /topics/{topic}/records:
+    parameters:
+      - {name: topic, in: path, required: true, schema: {type: string}}
+    get:
+      operationId: searchRecords
+      tags: [Topics]
+      summary: Browse or search records
+      description: >-
+        A request reads at most 64 MB or for 5 s, so a page may be empty and still have `next`. Keys, values and headers
+        are truncated to 4 KB, and only the first 100 headers are included.
+      parameters:
+        - $ref: "#/components/parameters/limit"
+        - $ref: "#/components/parameters/after"
+        - {name: order, in: query, schema: {type: string, enum: [newest, oldest]}, description: "The default is oldest if offset or timestamp_ms is given, and otherwise newest."}
+        - {name: partition, in: query, schema: {type: integer}}
+        - {name: offset, in: query, schema: {type: integer, format: int64}, description: "Starts at this offset, inclusive."}
+        - {name: timestamp_ms, in: query, schema: {type: integer, format: int64}, description: Starts at this time.}
+        - {name: key, in: query, schema: {type: string}, description: The exact key.}
+        - {name: q, in: query, schema: {type: string}, description: "Text in the key, value or headers, ignoring case."}
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/RecordPage"}}}
+        default: {$ref: "#/components/responses/Problem"}
+    post:
+      operationId: produceRecord
+      tags: [Topics]
+      summary: Write a record
+      requestBody:
+        content: {application/json: {schema: {$ref: "#/components/schemas/NewRecord"}}}
+      responses:
+        "201":
+          description: Created
+          content: {application/json: {schema: {$ref: "#/components/schemas/Produced"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /topics/{topic}/partitions/{partition}/records/{offset}:
+    parameters:
+      - {name: topic, in: path, required: true, schema: {type: string}}
+      - {name: partition, in: path, required: true, schema: {type: integer}}
+      - {name: offset, in: path, required: true, schema: {type: integer, format: int64}}
+    get:
+      operationId: getRecord
+      tags: [Topics]
+      summary: Get a complete record
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/Record"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /groups:
+    get:
+      operationId: listGroups
+      tags: [Groups]
+      summary: List consumer groups with their lag
+      parameters:
+        - $ref: "#/components/parameters/limit"
+        - $ref: "#/components/parameters/after"
+        - $ref: "#/components/parameters/q"
+        - {name: sort, in: query, schema: {type: string, enum: [name, "-name"]}}
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/GroupPage"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /groups/{group}:
+    parameters:
+      - {name: group, in: path, required: true, schema: {type: string}}
+    get:
+      operationId: getGroup
+      tags: [Groups]
+      summary: Describe a group
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/GroupDetails"}}}
+        default: {$ref: "#/components/responses/Problem"}
+    delete:
+      operationId: deleteGroup
+      tags: [Groups]
+      summary: Delete a group that has no members
+      responses:
+        "204":
+          description: Done
+        default: {$ref: "#/components/responses/Problem"}
+  /groups/{group}/offsets:
+    parameters:
+      - {name: group, in: path, required: true, schema: {type: string}}
+    post:
+      operationId: resetOffsets
+      tags: [Groups]
+      summary: Plan, apply or undo an offset reset
+      description: >-
+        Applying returns 409 if the group has members, or if its offsets changed after the dry run.
+      requestBody:
+        content: {application/json: {schema: {$ref: "#/components/schemas/OffsetReset"}}}
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/OffsetResetResult"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /queues:
+    get:
+      operationId: listQueues
+      tags: [Queues]
+      summary: List queues with their depth
+      parameters:
+        - $ref: "#/components/parameters/limit"
+        - $ref: "#/components/parameters/after"
+        - $ref: "#/components/parameters/q"
+        - {name: sort, in: query, schema: {type: string, enum: [name, "-name"]}}
+        - {name: jobs, in: query, schema: {type: boolean}, description: "Only job queues, or only other queues."}
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/QueuePage"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /queues/{queue}:
+    parameters:
+      - {name: queue, in: path, required: true, schema: {type: string}}
+    get:
+      operationId: getQueue
+      tags: [Queues]
+      summary: Describe a queue
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/Queue"}}}
+        default: {$ref: "#/components/responses/Problem"}
+    put:
+      operationId: createQueue
+      tags: [Queues]
+      summary: Create a queue
+      description: >-
+        Returns 200 if the queue already exists as requested, and 409 if it exists with other settings.
+      requestBody:
+        content: {application/json: {schema: {$ref: "#/components/schemas/NewQueue"}}}
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/Queue"}}}
+        "201":
+          description: Created
+          content: {application/json: {schema: {$ref: "#/components/schemas/Queue"}}}
+        default: {$ref: "#/components/responses/Problem"}
+    patch:
+      operationId: alterQueue
+      tags: [Queues]
+      summary: Change, pause or resume a queue
+      requestBody:
+        content: {application/json: {schema: {$ref: "#/components/schemas/QueueSettings"}}}
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/Queue"}}}
+        default: {$ref: "#/components/responses/Problem"}
+    delete:
+      operationId: deleteQueue
+      tags: [Queues]
+      summary: Delete a queue and keep its topic
+      responses:
+        "204":
+          description: Done
+        default: {$ref: "#/components/responses/Problem"}
+  /queues/{queue}/workers:
+    parameters:
+      - {name: queue, in: path, required: true, schema: {type: string}}
+    get:
+      operationId: listWorkers
+      tags: [Queues]
+      summary: List workers
+      parameters:
+        - $ref: "#/components/parameters/limit"
+        - $ref: "#/components/parameters/after"
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/WorkerPage"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /queues/{queue}/dead-letters:
+    parameters:
+      - {name: queue, in: path, required: true, schema: {type: string}}
+    get:
+      operationId: listDeadLetters
+      tags: [Queues]
+      summary: List dead letters
+      parameters:
+        - $ref: "#/components/parameters/limit"
+        - $ref: "#/components/parameters/after"
+        - {name: cause, in: query, schema: {type: string}}
+        - {name: key, in: query, schema: {type: string}}
+        - {name: job_id, in: query, schema: {type: string}}
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/DeadLetterPage"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /queues/{queue}/dead-letters/{letter}:
+    parameters:
+      - {name: queue, in: path, required: true, schema: {type: string}}
+      - {name: letter, in: path, required: true, schema: {type: string}}
+    get:
+      operationId: getDeadLetter
+      tags: [Queues]
+      summary: Get a dead letter with its value
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/DeadLetter"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /queues/{queue}/redrive:
+    parameters:
+      - {name: queue, in: path, required: true, schema: {type: string}}
+    post:
+      operationId: redriveDeadLetters
+      tags: [Queues]
+      summary: Return matching dead letters or dead jobs to the queue
+      requestBody:
+        content: {application/json: {schema: {$ref: "#/components/schemas/BulkChange"}}}
+      responses:
+        "200":
+          description: The plan of a dry run
+          content: {application/json: {schema: {$ref: "#/components/schemas/BulkPlan"}}}
+        "202":
+          description: Started
+          content: {application/json: {schema: {$ref: "#/components/schemas/Operation"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /queues/{queue}/discard:
+    parameters:
+      - {name: queue, in: path, required: true, schema: {type: string}}
+    post:
+      operationId: discardDeadLetters
+      tags: [Queues]
+      summary: Discard matching dead letters
+      requestBody:
+        content: {application/json: {schema: {$ref: "#/components/schemas/BulkChange"}}}
+      responses:
+        "200":
+          description: The plan of a dry run
+          content: {application/json: {schema: {$ref: "#/components/schemas/BulkPlan"}}}
+        "202":
+          description: Started
+          content: {application/json: {schema: {$ref: "#/components/schemas/Operation"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /queues/{queue}/purge:
+    parameters:
+      - {name: queue, in: path, required: true, schema: {type: string}}
+    post:
+      operationId: purgeQueue
+      tags: [Queues]
+      summary: Remove all waiting records
+      description: >-
+        Takes no filter or rate, and also removes records that arrive after the dry run.
+      requestBody:
+        content: {application/json: {schema: {$ref: "#/components/schemas/BulkChange"}}}
+      responses:
+        "200":
+          description: The plan of a dry run
+          content: {application/json: {schema: {$ref: "#/components/schemas/BulkPlan"}}}
+        "202":
+          description: Started
+          content: {application/json: {schema: {$ref: "#/components/schemas/Operation"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /queues/{queue}/jobs:
+    parameters:
+      - {name: queue, in: path, required: true, schema: {type: string}}
+    post:
+      operationId: enqueueJob
+      tags: [Jobs]
+      summary: Enqueue a job
+      parameters:
+        - {name: Idempotency-Key, in: header, schema: {type: string}}
+      requestBody:
+        content: {application/json: {schema: {$ref: "#/components/schemas/NewJob"}}}
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/Enqueued"}}}
+        "201":
+          description: Created
+          content: {application/json: {schema: {$ref: "#/components/schemas/Enqueued"}}}
+        default: {$ref: "#/components/responses/Problem"}
+    get:
+      operationId: listJobs
+      tags: [Jobs]
+      summary: List jobs by partition and offset
+      description: >-
+        A request searches for at most 5 s, so a page may be empty and still have `next`.
+      parameters:
+        - $ref: "#/components/parameters/limit"
+        - $ref: "#/components/parameters/after"
+        - $ref: "#/components/parameters/q"
+        - {name: state, in: query, schema: {$ref: "#/components/schemas/JobState"}}
+        - {name: type, in: query, schema: {type: string}}
+        - {name: key, in: query, schema: {type: string}}
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/JobPage"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /queues/{queue}/jobs/{job}:
+    parameters:
+      - {name: queue, in: path, required: true, schema: {type: string}}
+      - {name: job, in: path, required: true, schema: {type: string}}
+    get:
+      operationId: getJob
+      tags: [Jobs]
+      summary: Get a job, or wait for its result
+      parameters:
+        - $ref: "#/components/parameters/key"
+        - {name: wait_ms, in: query, schema: {type: integer, format: int64}, description: "Waits up to 60,000 ms for the job to end, then returns its current state."}
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/Job"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /queues/{queue}/jobs/{job}/cancel:
+    parameters:
+      - {name: queue, in: path, required: true, schema: {type: string}}
+      - {name: job, in: path, required: true, schema: {type: string}}
+    post:
+      operationId: cancelJob
+      tags: [Jobs]
+      summary: Cancel a job that has not ended
+      parameters:
+        - $ref: "#/components/parameters/key"
+      responses:
+        "204":
+          description: Done
+        default: {$ref: "#/components/responses/Problem"}
+  /queues/{queue}/jobs/{job}/retry:
+    parameters:
+      - {name: queue, in: path, required: true, schema: {type: string}}
+      - {name: job, in: path, required: true, schema: {type: string}}
+    post:
+      operationId: retryJob
+      tags: [Jobs]
+      summary: Retry a dead job
+      parameters:
+        - $ref: "#/components/parameters/key"
+      responses:
+        "204":
+          description: Done
+        default: {$ref: "#/components/responses/Problem"}
+  /queues/{queue}/jobs/{job}/run-now:
+    parameters:
+      - {name: queue, in: path, required: true, schema: {type: string}}
+      - {name: job, in: path, required: true, schema: {type: string}}
+    post:
+      operationId: runJobNow
+      tags: [Jobs]
+      summary: End a scheduled job's delay or backoff
+      parameters:
+        - $ref: "#/components/parameters/key"
+      responses:
+        "204":
+          description: Done
+        default: {$ref: "#/components/responses/Problem"}
+  /queues/{queue}/cancel:
+    parameters:
+      - {name: queue, in: path, required: true, schema: {type: string}}
+    post:
+      operationId: cancelJobs
+      tags: [Jobs]
+      summary: Cancel matching jobs
+      requestBody:
+        content: {application/json: {schema: {$ref: "#/components/schemas/BulkChange"}}}
+      responses:
+        "200":
+          description: The plan of a dry run
+          content: {application/json: {schema: {$ref: "#/components/schemas/BulkPlan"}}}
+        "202":
+          description: Started
+          content: {application/json: {schema: {$ref: "#/components/schemas/Operation"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /queues/{queue}/run-now:
+    parameters:
+      - {name: queue, in: path, required: true, schema: {type: string}}
+    post:
+      operationId: runJobsNow
+      tags: [Jobs]
+      summary: Run matching scheduled jobs now
+      requestBody:
+        content: {application/json: {schema: {$ref: "#/components/schemas/BulkChange"}}}
+      responses:
+        "200":
+          description: The plan of a dry run
+          content: {application/json: {schema: {$ref: "#/components/schemas/BulkPlan"}}}
+        "202":
+          description: Started
+          content: {application/json: {schema: {$ref: "#/components/schemas/Operation"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /queues/{queue}/leases:
+    parameters:
+      - {name: queue, in: path, required: true, schema: {type: string}}
+    post:
+      operationId: lease
+      tags: [Workers]
+      summary: Lease jobs or records by long poll
+      requestBody:
+        content: {application/json: {schema: {$ref: "#/components/schemas/LeaseRequest"}}}
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/LeaseList"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /queues/{queue}/leases/{lease}/extend:
+    parameters:
+      - {name: queue, in: path, required: true, schema: {type: string}}
+      - {name: lease, in: path, required: true, schema: {type: string}}
+    post:
+      operationId: extendLease
+      tags: [Workers]
+      summary: Extend a lease and report progress
+      requestBody:
+        content: {application/json: {schema: {$ref: "#/components/schemas/Extension"}}}
+      responses:
+        "204":
+          description: Done
+        default: {$ref: "#/components/responses/Problem"}
+  /queues/{queue}/leases/{lease}/complete:
+    parameters:
+      - {name: queue, in: path, required: true, schema: {type: string}}
+      - {name: lease, in: path, required: true, schema: {type: string}}
+    post:
+      operationId: completeLease
+      tags: [Workers]
+      summary: Acknowledge a job or record
+      requestBody:
+        content: {application/json: {schema: {$ref: "#/components/schemas/Completion"}}}
+      responses:
+        "204":
+          description: Done
+        default: {$ref: "#/components/responses/Problem"}
+  /queues/{queue}/leases/{lease}/fail:
+    parameters:
+      - {name: queue, in: path, required: true, schema: {type: string}}
+      - {name: lease, in: path, required: true, schema: {type: string}}
+    post:
+      operationId: failLease
+      tags: [Workers]
+      summary: Report a failed attempt
+      requestBody:
+        content: {application/json: {schema: {$ref: "#/components/schemas/Failure"}}}
+      responses:
+        "204":
+          description: Done
+        default: {$ref: "#/components/responses/Problem"}
+  /queues/{queue}/leases/{lease}/release:
+    parameters:
+      - {name: queue, in: path, required: true, schema: {type: string}}
+      - {name: lease, in: path, required: true, schema: {type: string}}
+    post:
+      operationId: releaseLease
+      tags: [Workers]
+      summary: Return a job or record without counting an attempt
+      requestBody:
+        content: {application/json: {schema: {$ref: "#/components/schemas/Release"}}}
+      responses:
+        "204":
+          description: Done
+        default: {$ref: "#/components/responses/Problem"}
+  /schedules:
+    get:
+      operationId: listScheduledTopics
+      tags: [Schedules]
+      summary: List the topics that have delayed records or schedules
+      parameters:
+        - $ref: "#/components/parameters/limit"
+        - $ref: "#/components/parameters/after"
+        - $ref: "#/components/parameters/q"
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/ScheduledTopicPage"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /topics/{topic}/schedules:
+    parameters:
+      - {name: topic, in: path, required: true, schema: {type: string}}
+    get:
+      operationId: listSchedules
+      tags: [Schedules]
+      summary: List delayed records and schedules by due time
+      parameters:
+        - $ref: "#/components/parameters/limit"
+        - $ref: "#/components/parameters/after"
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/SchedulePage"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /topics/{topic}/schedules/{schedule}:
+    parameters:
+      - {name: topic, in: path, required: true, schema: {type: string}}
+      - {name: schedule, in: path, required: true, schema: {type: string}}
+    put:
+      operationId: putSchedule
+      tags: [Schedules]
+      summary: Create or replace a named schedule
+      requestBody:
+        content: {application/json: {schema: {$ref: "#/components/schemas/NewSchedule"}}}
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/SavedSchedule"}}}
+        default: {$ref: "#/components/responses/Problem"}
+    delete:
+      operationId: deleteSchedule
+      tags: [Schedules]
+      summary: Delete a named schedule
+      responses:
+        "204":
+          description: Done
+        default: {$ref: "#/components/responses/Problem"}
+  /topics/{topic}/partitions/{partition}/delayed/{offset}:
+    parameters:
+      - {name: topic, in: path, required: true, schema: {type: string}}
+      - {name: partition, in: path, required: true, schema: {type: integer}}
+      - {name: offset, in: path, required: true, schema: {type: integer, format: int64}}
+    delete:
+      operationId: cancelDelayed
+      tags: [Schedules]
+      summary: Cancel a delayed record or schedule
+      responses:
+        "204":
+          description: Done
+        default: {$ref: "#/components/responses/Problem"}
+  /topics/{topic}/partitions/{partition}/delayed/{offset}/deliver:
+    parameters:
+      - {name: topic, in: path, required: true, schema: {type: string}}
+      - {name: partition, in: path, required: true, schema: {type: integer}}
+      - {name: offset, in: path, required: true, schema: {type: integer, format: int64}}
+    post:
+      operationId: deliverDelayed
+      tags: [Schedules]
+      summary: Deliver a delayed record now
+      responses:
+        "204":
+          description: Done
+        default: {$ref: "#/components/responses/Problem"}
+  /settings:
+    get:
+      operationId: listSettings
+      tags: [Cluster]
+      summary: List the brokers' settings with their origin
+      parameters:
+        - {name: broker, in: query, schema: {type: integer}, description: The default is every broker.}
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/BrokerSettingsList"}}}
+        default: {$ref: "#/components/responses/Problem"}
+    patch:
+      operationId: alterSettings
+      tags: [Cluster]
+      summary: Change settings or log levels until the next restart
+      description: >-
+        Returns the named settings with their new values. An unreachable broker has an `error` and does not stop the
+        others.
+      parameters:
+        - {name: broker, in: query, schema: {type: integer}, description: The default is every broker.}
+      requestBody:
+        content: {application/json: {schema: {$ref: "#/components/schemas/SettingsChange"}}}
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/BrokerSettingsList"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /moves:
+    get:
+      operationId: listMoves
+      tags: [Scaling]
+      summary: List unfinished replica moves
+      parameters:
+        - $ref: "#/components/parameters/limit"
+        - $ref: "#/components/parameters/after"
+        - $ref: "#/components/parameters/q"
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/MovePage"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /topics/{topic}/partitions/{partition}/replicas:
+    parameters:
+      - {name: topic, in: path, required: true, schema: {type: string}}
+      - {name: partition, in: path, required: true, schema: {type: integer}}
+    put:
+      operationId: assignReplicas
+      tags: [Scaling]
+      summary: Move a partition's replicas in the background
+      requestBody:
+        content: {application/json: {schema: {$ref: "#/components/schemas/ReplicaAssignment"}}}
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/MoveTargetList"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /topics/{topic}/partitions/{partition}/move:
+    parameters:
+      - {name: topic, in: path, required: true, schema: {type: string}}
+      - {name: partition, in: path, required: true, schema: {type: integer}}
+    delete:
+      operationId: cancelMove
+      tags: [Scaling]
+      summary: Return a moving partition to its original replicas
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/MoveTargetList"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /topics/{topic}/replicas:
+    parameters:
+      - {name: topic, in: path, required: true, schema: {type: string}}
+    put:
+      operationId: setReplicaCount
+      tags: [Scaling]
+      summary: Change a topic's replica count in the background
+      requestBody:
+        content: {application/json: {schema: {$ref: "#/components/schemas/ReplicaCount"}}}
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/MoveTargetList"}}}
+        default: {$ref: "#/components/responses/Problem"}
+components:
+  parameters:
+    limit: {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 500, default: 50}}
+    after: {name: after, in: query, schema: {type: string}, description: The next field of the previous page.}
+    q: {name: q, in: query, schema: {type: string}, description: "Text to search for, ignoring case."}
+    key: {name: key, in: query, schema: {type: string}, description: Required if several jobs have the id.}
+  responses:
+    Problem:
+      description: An error
+      content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
+  schemas:
+    JobState:
+      type: string
+      enum: [scheduled, pending, in_flight, completed, dead, cancelled, ended]
+    Problem:
+      type: object
+      description: An error in the format of RFC 9457.
+      required: [type, title, status, detail, code, name, hint, retriable, outcome_unknown]
+      properties:
+        type: {type: string}
+        title: {type: string}
+        status: {type: integer}
+        detail: {type: string}
+        code: {type: string, description: Such as GQ-1100.}
+        name: {type: string, description: Such as UNKNOWN_TOPIC.}
+        hint: {type: string}
+        retriable: {type: boolean, description: "The request had no effect, and a retry may succeed."}
+        outcome_unknown: {type: boolean, description: The request may have taken effect.}
+    Bytes:
+      type: object
+      description: "Stored bytes. They are never parsed, so numbers in JSON values keep every digit."
+      required: [encoding, data, size, truncated]
+      properties:
+        encoding: {type: string, enum: [utf8, base64], description: base64 only if the bytes are not valid UTF-8.}
+        data: {type: string}
+        size: {type: integer, description: The complete size in bytes.}
+        truncated: {type: boolean}
+    Session:
+      type: object
+      required: [principal, access, broker, version]
+      properties:
+        principal: {type: string}
+        access: {type: string, enum: [read, write]}
+        broker: {type: integer, description: The broker that responded.}
+        version: {type: string}
+    Cluster:
+      type: object
+      required: [id, answered_by, controller_voters, feature_level, metadata_version, topics, partitions, leaderless_partitions, under_replicated_partitions, health, brokers]
+      properties:
+        id: {type: string}
+        answered_by: {type: integer}
+        controller: {type: integer, description: Absent while the controller has no leader.}
+        controller_voters: {type: array, items: {type: integer}}
+        feature_level: {type: integer}
+        metadata_version: {type: integer, format: int64}
+        topics: {type: integer}
+        partitions: {type: integer}
+        leaderless_partitions: {type: integer}
+        under_replicated_partitions: {type: integer, description: Partitions with a replica on a broker that is down.}
+        health: {$ref: "#/components/schemas/Health"}
+        brokers: {type: array, items: {$ref: "#/components/schemas/Broker"}}
+    Health:
+      type: object
+      required: [status, summary, problems]
+      properties:
+        status: {type: string, enum: [healthy, degraded, unavailable]}
+        summary: {type: string, description: One sentence.}
+        problems: {type: array, items: {$ref: "#/components/schemas/HealthProblem"}}
+    HealthProblem:
+      type: object
+      required: [kind, message, advice]
+      properties:
+        kind: {type: string, enum: [broker_down, no_controller, leaderless, disk_full, upgrade_pending]}
+        message: {type: string}
+        advice: {type: string}
+        broker: {type: integer}
+    Broker:
+      type: object
+      required: [id, alive, rack, version, feature_level, listeners, replicas, leaders, disk_full]
+      properties:
+        id: {type: integer}
+        alive: {type: boolean}
+        rack: {type: string}
+        version: {type: string, description: Empty if the broker is down.}
+        feature_level: {type: integer}
+        listeners: {type: object, additionalProperties: {type: string}}
+        replicas: {type: integer}
+        leaders: {type: integer}
+        disk_full: {type: boolean}
+        status: {$ref: "#/components/schemas/BrokerStatus", description: "Only under /brokers, and only if the broker responded."}
+        error: {$ref: "#/components/schemas/Problem"}
+    BrokerStatus:
+      type: object
+      required: [started_ms, disk_free_bytes, stored_bytes, peers]
+      properties:
+        started_ms: {type: integer, format: int64}
+        disk_free_bytes: {type: integer, format: int64}
+        stored_bytes: {type: integer, format: int64}
+        disk_full_in_s: {type: integer, format: int64, description: Extrapolated from the last 15 minutes. Absent unless the stored data is growing.}
+        last_scrub_ms: {type: integer, format: int64}
+        peers: {type: array, items: {$ref: "#/components/schemas/Peer"}}
+    Peer:
+      type: object
+      required: [broker, state, silent_ms, deaths]
+      properties:
+        broker: {type: integer}
+        state: {type: string, enum: [UNKNOWN, ALIVE, DEAD, STALLED]}
+        silent_ms: {type: integer, format: int64, description: "-1 if it was never heard."}
+        deaths: {type: integer, format: int64}
+    BrokerList:
+      type: object
+      required: [items]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/Broker"}}
+    Rates:
+      type: object
+      required: [interval_ms, samples, unavailable_brokers]
+      properties:
+        interval_ms: {type: integer}
+        samples: {type: array, items: {$ref: "#/components/schemas/RateSample"}, description: "Oldest first, summed over the brokers that responded."}
+        unavailable_brokers: {type: array, items: {type: integer}}
+    RateSample:
+      type: object
+      required: [time_ms, produce_bytes_per_s, produce_batches_per_s, fetch_bytes_per_s, queue_deliveries_per_s, rejected_per_s]
+      properties:
+        time_ms: {type: integer, format: int64}
+        produce_bytes_per_s: {type: number}
+        produce_batches_per_s: {type: number}
+        fetch_bytes_per_s: {type: number}
+        queue_deliveries_per_s: {type: number}
+        rejected_per_s: {type: number}
+    Topic:
+      type: object
+      required: [name, id, partitions, replicas, leaderless_partitions]
+      properties:
+        name: {type: string}
+        id: {type: string}
+        partitions: {type: integer}
+        replicas: {type: integer}
+        leaderless_partitions: {type: integer}
+        records: {type: integer, format: int64, description: Retained offsets. Absent if a partition has no reachable replica.}
+        bytes: {type: integer, format: int64, description: The size of one copy. Absent like records.}
+        config: {type: object, additionalProperties: {type: string}, description: Every setting in effect. Absent in lists.}
+        queues: {type: array, items: {type: string}, description: Absent in lists.}
+    TopicPage:
+      type: object
+      required: [items, total]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/Topic"}}
+        next: {type: string, description: Pass it as after. Absent on the last page.}
+        total: {type: integer, format: int64}
+    NewTopic:
+      type: object
+      properties:
+        partitions: {type: integer}
+        replicas: {type: integer}
+        config: {type: object, additionalProperties: {type: string}}
+        dry_run: {type: boolean}
+    TopicChange:
+      type: object
+      description: Changes either the settings or the partitions.
+      properties:
+        partitions: {type: integer, description: The new total.}
+        set: {type: object, additionalProperties: {type: string}}
+        unset: {type: array, items: {type: string}}
+    Partition:
+      type: object
+      required: [topic, partition, preferred_leader, term, healthy, diagnosis, replicas]
+      properties:
+        topic: {type: string}
+        partition: {type: integer}
+        leader: {type: integer}
+        preferred_leader: {type: integer}
+        term: {type: integer, format: int64}
+        start_offset: {type: integer, format: int64}
+        end_offset: {type: integer, format: int64}
+        bytes: {type: integer, format: int64}
+        healthy: {type: boolean, description: It has a leader that accepts writes.}
+        diagnosis: {type: string, description: "Why there is no leader, and what to do."}
+        replicas: {type: array, items: {$ref: "#/components/schemas/Replica"}}
+    Replica:
+      type: object
+      required: [broker, role, term, bytes]
+      properties:
+        broker: {type: integer}
+        role: {type: string, description: "LEADER, FOLLOWER, CANDIDATE, LEARNER, CLOSED, DAMAGED, REBUILDING, DISTRUSTED or UNREACHABLE."}
+        term: {type: integer, format: int64}
+        end_offset: {type: integer, format: int64}
+        lag: {type: integer, format: int64, description: Records behind the most advanced replica.}
+        bytes: {type: integer, format: int64}
+        error: {type: string}
+    PartitionPage:
+      type: object
+      required: [items, total]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/Partition"}}
+        next: {type: string, description: Pass it as after. Absent on the last page.}
+        total: {type: integer, format: int64}
+    LeaderTransfer:
+      type: object
+      properties:
+        broker: {type: integer, description: The default is the preferred leader.}
+    LeaderMove:
+      type: object
+      required: [topic, partition, from, to]
+      properties:
+        topic: {type: string}
+        partition: {type: integer}
+        from: {type: integer}
+        to: {type: integer}
+    LeaderPlan:
+      type: object
+      required: [moves]
+      properties:
+        moves: {type: array, items: {$ref: "#/components/schemas/LeaderMove"}}
+    LeaderBalance:
+      type: object
+      description: Exactly one of dry_run and approved is required.
+      properties:
+        dry_run: {type: boolean}
+        approved: {$ref: "#/components/schemas/LeaderPlan"}
+    Header:
+      type: object
+      required: [name]
+      properties:
+        name: {type: string}
+        value: {$ref: "#/components/schemas/Bytes"}
+    Record:
+      type: object
+      required: [partition, offset, timestamp_ms, headers]
+      properties:
+        partition: {type: integer}
+        offset: {type: integer, format: int64}
+        timestamp_ms: {type: integer, format: int64}
+        key: {$ref: "#/components/schemas/Bytes"}
+        value: {$ref: "#/components/schemas/Bytes"}
+        headers: {type: array, items: {$ref: "#/components/schemas/Header"}}
+    RecordPage:
+      type: object
+      required: [items, tail, scanned_records, scanned_bytes, remaining, unavailable_partitions]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/Record"}}
+        next: {type: string, description: Pass it as after. Absent once every available partition was searched to its end.}
+        tail: {type: string, description: "The end of each partition, as a cursor for /events or for a later search with order=oldest."}
+        scanned_records: {type: integer, format: int64}
+        scanned_bytes: {type: integer, format: int64}
+        remaining: {type: integer, format: int64, description: Offsets that were not searched yet.}
+        unavailable_partitions: {type: array, items: {type: integer}}
+    NewHeader:
+      type: object
+      required: [name]
+      properties:
+        name: {type: string}
+        value: {type: string}
+        value_base64: {type: string}
+    NewRecord:
+      type: object
+      properties:
+        partition: {type: integer, description: "By default the key's hash selects it, as in the Java SDK."}
+        key: {type: string}
+        key_base64: {type: string}
+        value: {description: "A string is stored as its text, and any other JSON value exactly as written."}
+        value_base64: {type: string}
+        headers: {type: array, items: {$ref: "#/components/schemas/NewHeader"}}
+        delay_ms: {type: integer, format: int64}
+    Produced:
+      type: object
+      required: [partition, offset]
+      properties:
+        partition: {type: integer}
+        offset: {type: integer, format: int64}
+    Group:
+      type: object
+      required: [name, members, topics]
+      properties:
+        name: {type: string}
+        members: {type: integer}
+        topics: {type: integer}
+        lag: {type: integer, format: int64, description: Records after the committed offsets. Absent if it cannot be determined.}
+        lag_ms: {type: integer, format: int64, description: The age of the oldest of those records.}
+    GroupPage:
+      type: object
+      required: [items, total, unavailable_partitions]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/Group"}}
+        next: {type: string, description: Pass it as after. Absent on the last page.}
+        total: {type: integer, format: int64}
+        unavailable_partitions: {type: array, items: {type: integer}, description: Partitions whose items are missing.}
+    GroupDetails:
+      type: object
+      required: [name, epoch, rebalancing, members, offsets]
+      properties:
+        name: {type: string}
+        epoch: {type: integer}
+        rebalancing: {type: integer, description: Partitions that are moving between members.}
+        lag: {type: integer, format: int64}
+        lag_ms: {type: integer, format: int64}
+        members: {type: array, items: {$ref: "#/components/schemas/Member"}}
+        offsets: {type: array, items: {$ref: "#/components/schemas/GroupOffset"}}
+    Member:
+      type: object
+      required: [id, instance, client_id, host, topics, partitions]
+      properties:
+        id: {type: string}
+        instance: {type: string}
+        client_id: {type: string}
+        host: {type: string}
+        topics: {type: array, items: {type: string}}
+        partitions: {type: integer}
+    GroupOffset:
+      type: object
+      required: [topic, partition]
+      properties:
+        topic: {type: string}
+        partition: {type: integer}
+        committed: {type: integer, format: int64}
+        end_offset: {type: integer, format: int64}
+        lag: {type: integer, format: int64}
+        lag_ms: {type: integer, format: int64}
+        member: {type: string}
+    OffsetReset:
+      type: object
+      description: "Either dry_run with a target, or only approved."
+      properties:
+        dry_run: {type: boolean}
+        topic: {type: string, description: The default is every partition for which the group has an offset.}
+        partitions: {type: array, items: {type: integer}}
+        to: {type: string, enum: [earliest, latest, timestamp, offset, shift]}
+        value: {type: integer, format: int64, description: "Epoch milliseconds, an offset, or a signed number of records. The result is clamped to the retained offsets."}
+        approved: {$ref: "#/components/schemas/OffsetPlan"}
+    OffsetChange:
+      type: object
+      required: [topic, topic_id, partition, from, to]
+      properties:
+        topic: {type: string}
+        topic_id: {type: string}
+        partition: {type: integer}
+        from: {type: integer, format: int64, description: "-1 means no committed offset."}
+        to: {type: integer, format: int64}
+    OffsetPlan:
+      type: object
+      required: [changes]
+      properties:
+        changes: {type: array, items: {$ref: "#/components/schemas/OffsetChange"}}
+    OffsetResetResult:
+      type: object
+      required: [applied, plan, undo]
+      properties:
+        applied: {type: boolean}
+        plan: {$ref: "#/components/schemas/OffsetPlan"}
+        undo: {$ref: "#/components/schemas/OffsetPlan", description: Send it as approved to restore the previous offsets.}
+    QueueSettings:
+      type: object
+      description: Responses have every field. A request changes only the fields that it has.
+      properties:
+        lease_ms: {type: integer, format: int64}
+        max_attempts: {type: integer}
+        retry_first_ms: {type: integer, format: int64}
+        retry_max_ms: {type: integer, format: int64}
+        retry_ms: {type: array, items: {type: integer, format: int64}}
+        hold_ms: {type: integer, format: int64}
+        running_max: {type: integer}
+        rate: {type: string, description: "Such as 100/s, or empty for no limit."}
+        key_running_max: {type: integer}
+        key_rate: {type: string}
+        paused: {type: boolean}
+    NewQueue:
+      type: object
+      properties:
+        jobs: {type: boolean, description: "Creates a job queue, whose topic has the same name."}
+        topic: {type: string, description: The default is the queue's name. A missing topic is created.}
+        partitions: {type: integer, description: For a new topic.}
+        from_beginning: {type: boolean, description: Also delivers the records that the topic already holds.}
+        by_key: {type: boolean}
+        priorities: {type: boolean}
+        dead_letter_topic: {type: string}
+        settings: {$ref: "#/components/schemas/QueueSettings"}
+    Depth:
+      type: object
+      required: [ready, leased, retrying, delayed, dead, cancelled, acknowledged, oldest_ms]
+      properties:
+        ready: {type: integer, format: int64}
+        leased: {type: integer, format: int64}
+        retrying: {type: integer, format: int64}
+        delayed: {type: integer, format: int64}
+        dead: {type: integer, format: int64}
+        cancelled: {type: integer, format: int64}
+        acknowledged: {type: integer, format: int64}
+        oldest_ms: {type: integer, format: int64}
+    Queue:
+      type: object
+      required: [name, id, topic, partitions, jobs, by_key, priorities, dead_letter_topic, settings, depth, unavailable_partitions]
+      properties:
+        name: {type: string}
+        id: {type: string}
+        topic: {type: string}
+        partitions: {type: integer}
+        jobs: {type: boolean}
+        by_key: {type: boolean}
+        priorities: {type: boolean}
+        dead_letter_topic: {type: string}
+        settings: {$ref: "#/components/schemas/QueueSettings"}
+        depth: {$ref: "#/components/schemas/Depth", description: Summed over the available partitions.}
+        unavailable_partitions: {type: array, items: {type: integer}}
+    QueuePage:
+      type: object
+      required: [items, total]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/Queue"}}
+        next: {type: string, description: Pass it as after. Absent on the last page.}
+        total: {type: integer, format: int64}
+    Worker:
+      type: object
+      required: [name, leased, waiting, tags, types]
+      properties:
+        name: {type: string}
+        leased: {type: integer, format: int64}
+        waiting: {type: boolean}
+        idle_ms: {type: integer, format: int64}
+        tags: {type: array, items: {type: string}}
+        types: {type: array, items: {type: string}}
+    WorkerPage:
+      type: object
+      required: [items, unavailable_partitions]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/Worker"}}
+        next: {type: string, description: Pass it as after. Absent on the last page.}
+        unavailable_partitions: {type: array, items: {type: integer}, description: Partitions whose items are missing.}
+    DeadLetter:
+      type: object
+      required: [id, attempts, cause, history, record]
+      properties:
+        id: {type: string, description: PARTITION-OFFSET in the dead-letter topic.}
+        job_id: {type: string}
+        attempts: {type: integer}
+        cause: {type: string}
+        history: {type: string}
+        record: {$ref: "#/components/schemas/Record", description: The original record. Lists omit its value and headers.}
+    DeadLetterPage:
+      type: object
+      required: [items, unavailable_partitions]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/DeadLetter"}}
+        next: {type: string, description: Pass it as after. Absent on the last page.}
+        unavailable_partitions: {type: array, items: {type: integer}, description: Partitions whose items are missing.}
+    Filter:
+      type: object
+      description: An item must match every field. An empty filter matches all items.
+      properties:
+        ids: {type: array, items: {type: string}, description: Dead letters only.}
+        cause: {type: string, description: "Dead letters only. Text in the last cause, ignoring case."}
+        job_id: {type: string}
+        key: {type: string}
+        state: {$ref: "#/components/schemas/JobState", description: Jobs only.}
+        type: {type: string, description: Jobs only.}
+        q: {type: string, description: "Jobs only. Text in the id, key or type, ignoring case."}
+    BulkPlan:
+      type: object
+      required: [action, queue_id, filter, count, end_offsets]
+      properties:
+        action: {type: string, enum: [redrive, discard, cancel, run-now, purge]}
+        queue_id: {type: string}
+        filter: {$ref: "#/components/schemas/Filter"}
+        count: {type: integer, format: int64}
+        end_offsets: {type: array, items: {type: integer, format: int64}, description: Items that arrive after these offsets are not changed. Empty for a purge.}
+    BulkChange:
+      type: object
+      description: Exactly one of dry_run and approved is required.
+      properties:
+        filter: {$ref: "#/components/schemas/Filter"}
+        dry_run: {type: boolean}
+        approved: {$ref: "#/components/schemas/BulkPlan", description: The unchanged response of the dry run.}
+        rate: {type: integer, description: The maximum number of items per second.}
+    Operation:
+      type: object
+      required: [id, action, target, state, total, done, started_ms]
+      properties:
+        id: {type: string}
+        action: {type: string}
+        target: {type: string}
+        state: {type: string, enum: [running, completed, failed, cancelled]}
+        total: {type: integer, format: int64}
+        done: {type: integer, format: int64}
+        started_ms: {type: integer, format: int64}
+        error: {$ref: "#/components/schemas/Problem"}
+    OperationList:
+      type: object
+      required: [items]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/Operation"}}
+    NewJob:
+      type: object
+      properties:
+        id: {type: string, description: "The default is the Idempotency-Key header, or else a random id."}
+        type: {type: string}
+        key: {type: string}
+        payload: {description: "A string is stored as its text, and any other JSON value exactly as written."}
+        payload_base64: {type: string}
+        priority: {type: integer}
+        delay_ms: {type: integer, format: int64}
+        timeout_ms: {type: integer, format: int64}
+        max_attempts: {type: integer}
+        tags: {type: array, items: {type: string}}
+        replace: {type: boolean, description: Replaces a cancelled job with the same key and id.}
+    Enqueued:
+      type: object
+      required: [id, created]
+      properties:
+        id: {type: string}
+        created: {type: boolean, description: False if the queue already knew the key and id.}
+    Attempt:
+      type: object
+      required: [ended_ms, worker, text]
+      properties:
+        ended_ms: {type: integer, format: int64}
+        worker: {type: string}
+        text: {type: string, description: "The cause of the failure, or the result."}
+    Job:
+      type: object
+      required: [id, key, type, priority, partition, offset, state, attempts, history]
+      properties:
+        id: {type: string}
+        key: {type: string}
+        type: {type: string}
+        priority: {type: integer}
+        partition: {type: integer}
+        offset: {type: integer, format: int64}
+        state: {$ref: "#/components/schemas/JobState"}
+        attempts: {type: integer}
+        worker: {type: string}
+        due_ms: {type: integer, format: int64}
+        retry_at_ms: {type: integer, format: int64}
+        progress: {type: string}
+        result: {type: string}
+        dead_letter: {type: string}
+        history: {type: array, items: {$ref: "#/components/schemas/Attempt"}}
+        payload: {$ref: "#/components/schemas/Bytes", description: Absent in lists.}
+    JobPage:
+      type: object
+      required: [items, unavailable_partitions]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/Job"}}
+        next: {type: string, description: Pass it as after. Absent on the last page.}
+        unavailable_partitions: {type: array, items: {type: integer}, description: Partitions whose items are missing.}
+    LeaseRequest:
+      type: object
+      required: [worker]
+      properties:
+        worker: {type: string, description: Unique among the queue's workers.}
+        max: {type: integer, description: 1 to 100. The default is 1.}
+        wait_ms: {type: integer, format: int64, description: "0 to 60,000. The default is 0."}
+        tags: {type: array, items: {type: string}}
+        types: {type: array, items: {type: string}}
+    Lease:
+      type: object
+      required: [lease, lease_ms, attempt, isolation, record]
+      properties:
+        lease: {type: string, description: "Identifies the lease in later requests, to any broker."}
+        lease_ms: {type: integer, format: int64}
+        attempt: {type: integer, description: Starts at 1.}
+        isolation: {type: string, enum: [none, suspect, exclusive], description: "A suspect may have crashed an earlier worker. Run one suspect at a time, and an exclusive one alone."}
+        job_id: {type: string}
+        type: {type: string}
+        timeout_ms: {type: integer, format: int64}
+        record: {$ref: "#/components/schemas/Record", description: Its value is the job's payload.}
+    LeaseList:
+      type: object
+      required: [items]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/Lease"}}
+    Completion:
+      type: object
+      properties:
+        result: {description: "At most 4,000 characters. A string is stored as its text, and any other JSON value exactly as written."}
+    Failure:
+      type: object
+      required: [cause]
+      properties:
+        cause: {type: string}
+        retry: {type: boolean, description: "If false, the record becomes a dead letter immediately."}
+        delay_ms: {type: integer, format: int64, description: Overrides the queue's backoff.}
+    Extension:
+      type: object
+      properties:
+        lease_ms: {type: integer, format: int64}
+        progress: {type: string}
+    Release:
+      type: object
+      properties:
+        delay_ms: {type: integer, format: int64}
+    Schedule:
+      type: object
+      description: A delayed record or a recurring one.
+      required: [partition, offset, due_ms]
+      properties:
+        partition: {type: integer}
+        offset: {type: integer, format: int64}
+        due_ms: {type: integer, format: int64}
+        name: {type: string}
+        cron: {type: string}
+        zone: {type: string}
+        every_ms: {type: integer, format: int64}
+        job_id: {type: string}
+        job_type: {type: string}
+        key: {$ref: "#/components/schemas/Bytes"}
+        value: {$ref: "#/components/schemas/Bytes", description: Only the beginning of a long value.}
+    SchedulePage:
+      type: object
+      required: [items, total, unavailable_partitions]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/Schedule"}}
+        next: {type: string, description: Pass it as after. Absent on the last page.}
+        total: {type: integer, format: int64}
+        unavailable_partitions: {type: array, items: {type: integer}, description: Partitions whose items are missing.}
+    ScheduledTopic:
+      type: object
+      required: [name, waiting]
+      properties:
+        name: {type: string}
+        waiting: {type: integer, format: int64}
+    ScheduledTopicPage:
+      type: object
+      required: [items, total, unavailable_brokers]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/ScheduledTopic"}}
+        next: {type: string, description: Pass it as after. Absent on the last page.}
+        total: {type: integer, format: int64}
+        unavailable_brokers: {type: array, items: {type: integer}}
+    NewSchedule:
+      type: object
+      description: "Requires one of cron and every_ms, and one of record and job."
+      properties:
+        cron: {type: string}
+        zone: {type: string}
+        every_ms: {type: integer, format: int64}
+        record: {$ref: "#/components/schemas/NewRecord"}
+        job: {$ref: "#/components/schemas/NewJob"}
+    SavedSchedule:
+      type: object
+      required: [offset, due_ms, replaced]
+      properties:
+        offset: {type: integer, format: int64}
+        due_ms: {type: integer, format: int64}
+        replaced: {type: boolean}
+    Setting:
+      type: object
+      required: [key, value, origin, startup_value, needs_restart]
+      properties:
+        key: {type: string}
+        value: {type: string}
+        origin: {type: string, description: "default, a file and line, an environment variable, a flag, or set-config for a change that lasts until the broker restarts."}
+        startup_value: {type: string}
+        needs_restart: {type: boolean}
+    BrokerSettings:
+      type: object
+      required: [broker, settings]
+      properties:
+        broker: {type: integer}
+        settings: {type: array, items: {$ref: "#/components/schemas/Setting"}}
+        error: {$ref: "#/components/schemas/Problem"}
+    BrokerSettingsList:
+      type: object
+      required: [items]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/BrokerSettings"}}
+    SettingsChange:
+      type: object
+      properties:
+        set: {type: object, additionalProperties: {type: string}}
+        reset: {type: array, items: {type: string}}
+        dry_run: {type: boolean}
+    Move:
+      type: object
+      required: [topic, partition, origin, replicas, target, state, detail, bytes_copied, bytes_total, started_ms]
+      properties:
+        topic: {type: string}
+        partition: {type: integer}
+        origin: {type: array, items: {type: integer}}
+        replicas: {type: array, items: {type: integer}}
+        target: {type: array, items: {type: integer}}
+        state: {type: string, enum: [queued, copying, removing, blocked]}
+        detail: {type: string}
+        bytes_copied: {type: integer, format: int64}
+        bytes_total: {type: integer, format: int64}
+        started_ms: {type: integer, format: int64}
+    MovePage:
+      type: object
+      required: [items, total]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/Move"}}
+        next: {type: string, description: Pass it as after. Absent on the last page.}
+        total: {type: integer, format: int64}
+    MoveTarget:
+      type: object
+      required: [topic, partition, replicas]
+      properties:
+        topic: {type: string}
+        partition: {type: integer}
+        replicas: {type: array, items: {type: integer}}
+    MoveTargetList:
+      type: object
+      required: [items]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/MoveTarget"}, description: The partitions whose target changed.}
+    ReplicaAssignment:
+      type: object
+      required: [replicas]
+      properties:
+        replicas: {type: array, items: {type: integer}, description: The preferred leader first.}
+    ReplicaCount:
+      type: object
+      required: [count]
+      properties:
+        count: {type: integer}

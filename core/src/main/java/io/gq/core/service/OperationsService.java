@@ -1,0 +1,49 @@
+package io.gq.core.service;
+
+import io.gq.core.NodeId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** The status of this broker and of replicas, and leader transfers. Thread-safe; no method blocks, and all are safe to retry. */
+public interface OperationsService {
+
+    Duration SAMPLE_INTERVAL = Duration.ofSeconds(5);
+
+    /**
+     * @param growthBytesPerS the growth of the stored bytes over the period of {@link #rates}
+     * @param lastScrubMs 0 if no scrub has completed since the start
+     */
+    record Status(long startedMs, long diskFreeBytes, long storedBytes, double growthBytesPerS, long lastScrubMs) {}
+
+    /** Rates per second. {@code timeMs} is a multiple of {@link #SAMPLE_INTERVAL}, so that brokers' samples can be added. */
+    record Rates(
+            long timeMs,
+            double produceBytes,
+            double produceBatches,
+            double fetchBytes,
+            double queueDeliveries,
+            double rejected) {}
+
+    /** The committed offsets and the size of a local replica. */
+    record Log(int partition, long startOffset, long endOffset, long bytes) {}
+
+    Status status(Principal principal);
+
+    /** This broker's rates of the last 15 minutes, oldest first. */
+    List<Rates> rates(Principal principal);
+
+    /** The topic's replicas that this broker serves. Needs no quorum; empty for an unknown topic. */
+    List<Log> logs(Principal principal, String topic);
+
+    /** The number of delayed records and schedules in the partitions that this broker leads, by topic. */
+    Map<String, Long> delayedRecords(Principal principal);
+
+    /** Queries every replica of a partition. Brokers that are known to be down are reported without waiting for them. */
+    CompletableFuture<List<ReplicaState>> replicas(Principal principal, String topic, int partition);
+
+    /** @param to null for the preferred leader */
+    CompletableFuture<Void> transferLeader(Principal principal, String topic, int partition, @Nullable NodeId to);
+}

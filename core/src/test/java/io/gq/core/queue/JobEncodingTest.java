@@ -1,0 +1,52 @@
+package io.gq.core.queue;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gq.core.record.Murmur2;
+import io.gq.core.record.RecordHeader;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalInt;
+import org.junit.jupiter.api.Test;
+
+class JobEncodingTest {
+
+    @Test
+    void shouldWriteTheReleasedHeaders() {
+        JobEncoding job = new JobEncoding(
+                "a",
+                "k",
+                "mail",
+                Duration.ofSeconds(2),
+                Duration.ofSeconds(3),
+                4,
+                OptionalInt.of(5),
+                List.of("gpu", "eu"),
+                true);
+
+        assertThat(job.headers())
+                .map(RecordHeader::toString)
+                .containsExactly(
+                        "gq-id=a",
+                        "gq-job-type=mail",
+                        "gq-job-timeout-ms=2000",
+                        "gq-deliver-after=3000",
+                        "gq-priority=4",
+                        "gq-tags=eu,gpu",
+                        "gq-replace=true",
+                        "gq-attempts-max=5");
+        assertThat(job.recordKey()).isEqualTo(UTF_8.encode("k"));
+        assertThat(JobEncoding.timeoutOf(job.headers())).hasSeconds(2);
+    }
+
+    @Test
+    void shouldOmitDefaultsAndPartitionByTheId() {
+        JobEncoding job = new JobEncoding(
+                "foobar", null, "", Duration.ZERO, Duration.ZERO, 0, OptionalInt.empty(), List.of(), false);
+
+        assertThat(job.headers()).map(RecordHeader::toString).containsExactly("gq-id=foobar");
+        assertThat(JobEncoding.timeoutOf(job.headers())).isZero();
+        assertThat(Murmur2.partition(job.recordKey(), 1000)).isEqualTo(166);
+    }
+}
