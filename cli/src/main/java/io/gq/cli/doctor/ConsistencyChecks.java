@@ -41,9 +41,8 @@ final class ConsistencyChecks {
                     "Run gq-admin finalize-upgrade once you no longer need to roll back."));
         }
         if (unknown != null) {
-            findings.add(Finding.skipped(
-                    "Not checked: the version of " + Finding.brokers(unknown) + ".",
-                    "Run doctor again when all brokers are up, with 0.2.0 or newer."));
+            findings.add(
+                    Finding.skipped("Not checked: the version of " + Finding.brokers(unknown) + ".", Survey.RUN_AGAIN));
         }
         return findings;
     }

@@ -6,6 +6,8 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** The findings of all checks, by the check's name. */
@@ -29,18 +31,26 @@ record DoctorReport(Map<String, List<Finding>> checks) {
         return failed ? ExitCodes.UNHEALTHY : ExitCodes.OK;
     }
 
+    /** Skipped checks share their advice at the end, so that they do not bury the problems. */
     String text() {
         StringBuilder text = new StringBuilder();
+        Set<String> forSkipped = new TreeSet<>();
         checks.forEach((name, findings) -> {
             if (findings.isEmpty()) {
                 text.append(line(name, "ok", ""));
             }
             for (Finding finding : findings) {
                 text.append(line(name, finding.severity().label(), finding.problem()));
-                text.append(line("", "", "-> " + finding.action()));
+                if (finding.severity() == Finding.Severity.SKIPPED) {
+                    forSkipped.add(finding.action());
+                } else {
+                    text.append(line("", "", "-> " + finding.action()));
+                }
             }
         });
-        return text.toString();
+        return forSkipped.isEmpty()
+                ? text.toString()
+                : text + "\nSome checks were skipped. " + String.join(" ", forSkipped) + "\n";
     }
 
     Map<String, Object> json() {

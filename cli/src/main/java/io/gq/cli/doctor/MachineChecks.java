@@ -1,12 +1,10 @@
 package io.gq.cli.doctor;
 
-import io.gq.client.admin.BrokerDescription;
 import io.gq.client.admin.BrokerInspection;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 
 /** Checks the clocks, disks and file limits of the brokers' machines. */
@@ -68,8 +66,7 @@ final class MachineChecks {
 
     static List<Finding> disks(Survey survey) {
         List<Finding> findings = new ArrayList<>();
-        Map<Integer, BrokerInspection> inspected = survey.inspected();
-        inspected.forEach((node, report) -> {
+        survey.inspected().forEach((node, report) -> {
             BrokerInspection.Disk disk = report.disk();
             String subject = "The disk of broker " + node;
             String space = "%d of %d MB are free, and the reserve is %d MB."
@@ -89,11 +86,8 @@ final class MachineChecks {
                         "Put data_dir on an ext4 or XFS volume that honours fsync."));
             }
         });
-        for (BrokerDescription broker : survey.brokers()) {
-            if (broker.diskFull() && !inspected.containsKey(broker.node())) {
-                findings.add(Finding.error("The disk of broker " + broker.node() + " is full.", FREE_SPACE));
-            }
-        }
+        survey.fullDisks()
+                .forEach(node -> findings.add(Finding.error("The disk of broker " + node + " is full.", FREE_SPACE)));
         findings.addAll(survey.missingReports("the free space"));
         return findings;
     }

@@ -7,6 +7,7 @@ import io.gq.client.admin.BrokerDescription;
 import io.gq.client.admin.BrokerInspection;
 import io.gq.client.admin.BrokerSettings;
 import io.gq.client.admin.ClusterDescription;
+import io.gq.client.admin.PartitionDescription;
 import io.gq.client.admin.TopicDescription;
 import io.gq.core.ErrorCode;
 import java.util.ArrayList;
@@ -27,13 +28,17 @@ import java.util.function.Supplier;
  *
  * @param reports by the address that was contacted
  * @param failures the addresses that returned no report
+ * @param fullDisks brokers without a report whose disks are known to be full
  */
 record Survey(
         Optional<ClusterDescription> cluster,
         Optional<List<TopicDescription>> topics,
         Map<String, BrokerInspection> reports,
         Map<String, GqException> failures,
-        List<BrokerSettings> settings) {
+        List<BrokerSettings> settings,
+        Set<Integer> fullDisks) {
+
+    static final String RUN_AGAIN = "Run doctor again when all brokers respond.";
 
     static Survey collect(Admin admin, List<BrokerAddress> bootstrap) {
         Optional<ClusterDescription> cluster = attempt(admin::describeCluster);
@@ -64,7 +69,30 @@ record Survey(
         List<BrokerSettings> settings = nodes.isEmpty()
                 ? List.of()
                 : attempt(() -> admin.describeConfig(nodes)).orElse(List.of());
-        return new Survey(cluster, cluster.flatMap(known -> attempt(admin::listTopics)), reports, failures, settings);
+        Optional<List<TopicDescription>> topics = cluster.flatMap(known -> attempt(admin::listTopics));
+        Set<Integer> fullDisks = new TreeSet<>();
+        for (BrokerDescription broker : cluster.map(ClusterDescription::brokers).orElse(List.of())) {
+            if (broker.alive()
+                    && !nodes.contains(broker.node())
+                    && (broker.diskFull() || replicaReportsFullDisk(admin, topics.orElse(List.of()), broker.node()))) {
+                fullDisks.add(broker.node());
+            }
+        }
+        return new Survey(cluster, topics, reports, failures, settings, fullDisks);
+    }
+
+    /** Before 0.3.0, a full disk shows only in the status of a replica. */
+    private static boolean replicaReportsFullDisk(Admin admin, List<TopicDescription> topics, int node) {
+        for (TopicDescription topic : topics) {
+            for (PartitionDescription partition : topic.partitions()) {
+                if (partition.replicas().contains(node)) {
+                    return attempt(() -> admin.describeTopic(topic.name(), List.of(partition.partition()))).stream()
+                            .flatMap(details -> details.replicas().stream())
+                            .anyMatch(replica -> replica.node() == node && replica.diskFull());
+                }
+            }
+        }
+        return false;
     }
 
     /** The checks report what is missing. A lack of permission says nothing about the cluster's health. */
@@ -128,11 +156,9 @@ record Survey(
 
     private String howToInspect(BrokerDescription broker) {
         if (failedWith(broker, ErrorCode.UNSUPPORTED_VERSION)) {
-            return "Upgrade to 0.3.0 or newer, or check by hand.";
+            return "Upgrade brokers older than 0.3.0, or check them by hand.";
         }
-        return failedWith(broker, ErrorCode.UNAUTHORIZED)
-                ? "Run doctor with an operator's permissions."
-                : "Run doctor again when all brokers respond.";
+        return failedWith(broker, ErrorCode.UNAUTHORIZED) ? "Run doctor with an operator's permissions." : RUN_AGAIN;
     }
 
     static List<Finding> missingMetadata() {

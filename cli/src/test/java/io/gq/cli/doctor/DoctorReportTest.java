@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,7 @@ class DoctorReportTest {
     private final List<Node> nodes = List.of(new Node(1), new Node(2), new Node(3));
     private final Node third = nodes.get(2);
     private List<Integer> replicas = List.of(1, 2, 3);
+    private Set<Integer> fullDisks = Set.of();
     private int leader = 1;
     private int controller = 1;
     private int level = 3;
@@ -120,6 +122,9 @@ class DoctorReportTest {
         assertFinds("clocks", "skipped", "the clock of broker 3");
         assertThat(report().exitCode(false)).isZero();
         assertThat(report().exitCode(true)).isEqualTo(10);
+        assertThat(report().text()).containsOnlyOnce("Upgrade brokers older than 0.3.0");
+        fullDisks = Set.of(3);
+        assertFinds("disks", "error", "broker 3 is full");
     }
 
     @Test
@@ -131,8 +136,8 @@ class DoctorReportTest {
     @Test
     void shouldPassNoCheckWhenNoBrokerResponds() {
         GqException refused = new GqException(ErrorCode.BROKER_UNAVAILABLE, "connection refused");
-        DoctorReport report = DoctorReport.of(
-                new Survey(Optional.empty(), Optional.empty(), Map.of(), Map.of("b1:9092", refused), List.of()));
+        DoctorReport report = DoctorReport.of(new Survey(
+                Optional.empty(), Optional.empty(), Map.of(), Map.of("b1:9092", refused), List.of(), Set.of()));
         assertThat(report.text())
                 .contains("Cannot use b1:9092: connection refused")
                 .doesNotContain(" ok\n");
@@ -178,7 +183,7 @@ class DoctorReportTest {
         TopicDescription topic = new TopicDescription(
                 "logs", new UUID(0, 1), List.of(new PartitionDescription(0, leader, 1, replicas, "")), Map.of());
         return DoctorReport.of(
-                new Survey(Optional.of(cluster), Optional.of(List.of(topic)), reports, failures, settings));
+                new Survey(Optional.of(cluster), Optional.of(List.of(topic)), reports, failures, settings, fullDisks));
     }
 
     private static final class Node {
