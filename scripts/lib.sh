@@ -112,6 +112,16 @@ pid_of() {
   echo "$pid"
 }
 
+# members: prints the nodes from 1 to $NODES on one line, without those whose data directory was removed from the cluster.
+members() {
+  local node incarnation list=""
+  for node in $(seq 1 "$NODES"); do
+    incarnation=$(sed -n 's/^incarnation=//p' "$DIR/broker$node/gq.meta" 2> /dev/null || true)
+    grep -qsw "$node-${incarnation:-none}" "$DIR"/broker[1-9]/gq.roster || list="$list${list:+ }$node"
+  done
+  echo "$list"
+}
+
 # attach: to the cluster at $DIR; sets NODES and OFFSET, makes DIR absolute, exports GQ_BOOTSTRAP.
 attach() {
   local node
@@ -119,7 +129,7 @@ attach() {
   DIR=$(absolute "$DIR")
   read -r NODES OFFSET < "$DIR/run/cluster"
   GQ_BOOTSTRAP=""
-  for node in $(seq 1 "$NODES"); do
+  for node in $(members); do
     GQ_BOOTSTRAP="$GQ_BOOTSTRAP${GQ_BOOTSTRAP:+,}127.0.0.1:$(grpc_port "$node")"
   done
   export GQ_BOOTSTRAP
@@ -128,7 +138,7 @@ attach() {
 # all_running: of the attached cluster, or it fails.
 all_running() {
   local node
-  for node in $(seq 1 "$NODES"); do
+  for node in $(members); do
     pid_of "$node" > /dev/null || fail "broker$node is not running; start all $NODES brokers with start-cluster.sh"
   done
 }

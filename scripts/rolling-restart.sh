@@ -47,7 +47,7 @@ await_ok() {
 # A broker can be ready while a partition has no leader, so catch-up is checked after every partition has one.
 caught_up() {
   local node
-  for node in $(seq 1 "$NODES"); do
+  for node in $(members); do
     if degraded "$node" | grep .; then return 1; fi
     ready "$node" || return 1
   done
@@ -55,7 +55,7 @@ caught_up() {
 
 await_ok "cluster healthy before the first restart" "$GQ_ROOT/bin/gq-admin" describe-cluster
 await_ok "replicas caught up before the first restart" caught_up
-for node in $(seq 1 "$NODES"); do
+for node in $(members); do
   begin=$SECONDS
   stop_nodes "$TIMEOUT" "$node"
   stopped=$((SECONDS - begin))

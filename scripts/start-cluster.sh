@@ -8,6 +8,7 @@ usage() {
 usage: start-cluster.sh [--nodes N] [--dir DIR] [--clean] [--port-offset P] [--timeout S]
 
 Starts a cluster on this machine and waits until every broker is ready. Brokers that are already running are left alone.
+A higher --nodes adds brokers to an existing cluster, and restarts its broker if it had only one. Removed brokers are skipped.
 
   --nodes N         Number of brokers, 1 to 9 (default: 3).
   --dir DIR         Directory for data, logs and PID files (default: data/ next to bin/, or ~/.local/state/gq if that is read-only).
@@ -46,7 +47,9 @@ running=""
 for node in $(known_nodes); do
   if pid_of "$node" > /dev/null; then running="$running $node"; fi
 done
-if [ -n "$running" ] && [ -r "$DIR/run/cluster" ] && [ "$(cat "$DIR/run/cluster")" != "$NODES $OFFSET" ]; then
+had_nodes=$NODES had_offset=$OFFSET
+if [ -r "$DIR/run/cluster" ]; then read -r had_nodes had_offset < "$DIR/run/cluster"; fi
+if [ -n "$running" ] && { [ "$NODES" -lt "${running##* }" ] || [ "$OFFSET" -ne "$had_offset" ]; }; then
   fail "brokers$running are running in $DIR with a different node count or port offset ($(cat "$DIR/run/cluster"), not $NODES $OFFSET); run stop-cluster.sh first"
 fi
 
@@ -63,6 +66,16 @@ fi
 
 build_missing
 [ -n "$running" ] || archive_broker
+
+# Only a cluster at feature level 3 has a roster. Its brokers are started with join, so that none of them can found another one.
+join="" nodes=$(members)
+[ -n "$nodes" ] || fail "brokers 1 to $NODES were removed from the cluster in $DIR; raise --nodes"
+rosters=("$DIR"/broker[1-9]/gq.roster)
+if [ "$NODES" -gt 1 ] && [ -e "${rosters[0]}" ]; then
+  for node in $nodes; do join="$join${join:+,}127.0.0.1:$(grpc_port "$node")"; done
+elif [ -n "$running" ] && [ "$NODES" -gt "$had_nodes" ]; then
+  fail "adding brokers to a running cluster needs feature level 3; run gq-admin finalize-upgrade first"
+fi
 
 pids=()
 controllers="" voters=$((NODES < 3 ? NODES : 3))
@@ -85,10 +98,10 @@ start_node() {
       --set "listeners.raft_replicated.bind=127.0.0.1:$(replicated_port "$node")"
       --set "listeners.controller.bind=127.0.0.1:$(controller_port "$node")"
       --set "listeners.http.bind=127.0.0.1:$(http_port "$node")"
-      --set "topics.replicas=$voters"
     )
   fi
   flags+=(--set listeners.kafka.api=kafka --set "listeners.kafka.bind=127.0.0.1:$(kafka_port "$node")")
+  if [ -n "$join" ]; then flags+=(--set "join=$join"); fi
   # its own session where that is possible: a Ctrl-C meant for this script does not reach the broker
   local detach=()
   if command -v setsid > /dev/null; then detach=(setsid); fi
@@ -99,24 +112,30 @@ start_node() {
   pids[node]=$pid
 }
 
-for node in $(seq 1 "$NODES"); do
+for node in $nodes; do
   if pid_of "$node" > /dev/null; then continue; fi
   for port in "$(grpc_port "$node")" "$(kafka_port "$node")" "$(raft_port "$node")" "$(replicated_port "$node")" "$(controller_port "$node")" "$(http_port "$node")"; do
     port_free "$port" || fail "port $port of broker$node is in use by another process; choose other ports with --port-offset"
   done
 done
 
+if [ -n "$join" ] && [ "$had_nodes" -eq 1 ] && [ -n "$running" ]; then
+  say "restarting broker1 with join; afterwards, gq-admin rebalance --min-replicas $voters replicates the existing topics"
+  stop_nodes 45 1
+fi
+
 begin=$SECONDS
 echo "$NODES $OFFSET" > "$DIR/run/cluster"
 mine=""
-for node in $(seq 1 "$NODES"); do
+for node in $nodes; do
   if pid=$(pid_of "$node"); then
     say "broker$node is already running (pid $pid)"
     pids[node]=$pid
     continue
   fi
   start_node "$node"
-  mine="$mine $node"
+  # A broker that was only restarted keeps running if a new one fails to start.
+  case "$running " in *" $node "*) ;; *) mine="$mine $node" ;; esac
 done
 
 tell_waiting() {
@@ -133,7 +152,7 @@ give_up() {
 }
 
 # Brokers share the machine with this script: it asks little, and forks less.
-unready=$(seq -s ' ' 1 "$NODES") told=$SECONDS
+unready=$nodes told=$SECONDS
 while :; do
   waiting=""
   for node in $unready; do
@@ -145,8 +164,8 @@ while :; do
   done
   if [ -z "$waiting" ]; then
     # one that was ready early may no longer be
-    [ "$unready" != "$(seq -s ' ' 1 "$NODES")" ] || break
-    unready=$(seq -s ' ' 1 "$NODES")
+    [ "$unready" != "$nodes" ] || break
+    unready=$nodes
     continue
   fi
   unready=$waiting
@@ -169,7 +188,7 @@ kafka_address() {
 }
 
 bootstrap=""
-for node in $(seq 1 "$NODES"); do
+for node in $nodes; do
   bootstrap="$bootstrap${bootstrap:+,}127.0.0.1:$(grpc_port "$node")"
   printf 'broker%s  gRPC 127.0.0.1:%s  Kafka %s  HTTP http://127.0.0.1:%s/health/ready  log %s\n' \
     "$node" "$(grpc_port "$node")" "$(kafka_address "$node")" "$(http_port "$node")" "$DIR/logs/broker$node.log"
@@ -178,7 +197,7 @@ printf 'console  http://127.0.0.1:%s/console/\n' "$(http_port 1)"
 archive_classes "$bootstrap"
 printf 'ready after %s s; bootstrap %s\n' "$((SECONDS - begin))" "$bootstrap"
 if [ "$OFFSET" -ne 0 ]; then echo "export GQ_BOOTSTRAP=$bootstrap # for gq and gq-admin"; fi
-problems=$(for node in $(seq 1 "$NODES"); do degraded "$node"; done | sort -u)
+problems=$(for node in $nodes; do degraded "$node"; done | sort -u)
 if [ -n "$problems" ]; then
   say "The cluster is degraded: some partitions are unavailable."
   say "$problems"

@@ -4,7 +4,7 @@ metadata:
   name: gq
 spec:
   serviceName: gq
-  replicas: 3
+  replicas: 3 # can be raised at any time; see docs/scaling.md before lowering it
   ordinals: {start: 1} # gq-1 is node 1
   podManagementPolicy: Parallel # no pod becomes ready until a majority is running
   selector: {matchLabels: {app.kubernetes.io/name: gq}}
@@ -29,9 +29,12 @@ spec:
           env:
             - {name: GQ_NODE_ID, valueFrom: {fieldRef: {fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']"}}}
             - {name: NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
+            # Pods 1 to 3 found the cluster, and further pods join through them.
             # Use full names: .gq is a public top-level domain, so a short name could resolve outside the cluster.
             - name: GQ_CONTROLLERS
               value: "1@gq-1.gq.$(NAMESPACE).svc.cluster.local:9092,2@gq-2.gq.$(NAMESPACE).svc.cluster.local:9092,3@gq-3.gq.$(NAMESPACE).svc.cluster.local:9092"
+            - {name: GQ_SCALING_REBALANCE_ON_JOIN, value: "true"}
+            - {name: GQ_SCALING_REREPLICATE_AFTER, value: 30m}
             # Anyone on the cluster network can read and write. See docs/tls.md to enable TLS.
             - {name: GQ_INSECURE, value: "true"}
             - {name: GQ_LISTENERS_KAFKA_API, value: kafka}
