@@ -24,9 +24,12 @@ rack: ""
 data_dir: data/broker1
 # Directory for the log file, broker.log. If empty, the broker logs to standard output.
 log_dir: ""
-# The one, three or five brokers that vote on cluster metadata, each as ID@HOST:PORT with its gRPC port. Use the same
-# list on every broker. All of them must be running when the cluster first starts.
+# The one, three or five brokers that found the cluster and are the first to vote on its metadata, each as ID@HOST:PORT
+# with its gRPC port. Use the same list on all of them. All must be running when the cluster first starts.
 controllers: ["1@127.0.0.1:9092"]
+# One or more brokers of an existing cluster to join, each as HOST:PORT with its gRPC port. A broker with this setting
+# ignores controllers and never founds a cluster. Once it has joined, these addresses need not stay reachable.
+join: []
 
 # --- Connections ----------------------------------------------------------------------------------------------------------
 
@@ -292,6 +295,13 @@ balance:
   interval: 1s
   # Maximum number of concurrent leadership transfers per broker.
   moves_max: 2
+
+# Automatic replica moves. The values on the controller's leader apply, so use the same ones on every broker.
+scaling:
+  # Starts a rebalance when a broker is available that the last rebalance did not include, such as a new one.
+  rebalance_on_join: false
+  # How long a broker may be down before its replicas and its controller vote move to other brokers. 0s means never.
+  rereplicate_after: 0s
 
 # State that each partition keeps about idempotent producers in order to recognize retried batches.
 producers:

@@ -12,6 +12,7 @@
   <description>Benchmarks of the pieces a record passes through</description>
   <dependencies>
     <dependency><groupId>io.gq</groupId><artifactId>gq-partition</artifactId></dependency>
+    <dependency><groupId>io.gq</groupId><artifactId>gq-controller</artifactId></dependency>
     <dependency><groupId>io.gq</groupId><artifactId>gq-testing</artifactId></dependency>
     <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>

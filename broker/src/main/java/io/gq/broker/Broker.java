@@ -110,8 +110,8 @@ public final class Broker implements AutoCloseable {
         ControllerProposals proposals =
                 new ControllerProposals(runtime.clock(), runtime.random(), TopicDefaultsInForce.of(config));
         NodeHost host = disk.openGroups(state, proposals, cluster::snapshots, cluster.clients(), events());
-        NodeServices services =
-                new NodeServices(runtime, state, disk, load, cluster.clients(), proposals, authorizer, stopping::get);
+        NodeServices services = new NodeServices(
+                runtime, state, disk, load, cluster.clients(), cluster.roster(), proposals, authorizer, stopping::get);
 
         NodeKafka.frontDoor(runtime, authorizer, services.services()).ifPresent(doors::open);
 

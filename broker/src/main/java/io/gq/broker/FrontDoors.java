@@ -8,6 +8,7 @@ import io.gq.broker.grpc.GroupsEndpoint;
 import io.gq.broker.grpc.GrpcFrontDoor;
 import io.gq.broker.grpc.MovesEndpoint;
 import io.gq.broker.grpc.QueuesEndpoint;
+import io.gq.broker.grpc.ScalingEndpoint;
 import io.gq.broker.grpc.SchedulesEndpoint;
 import io.gq.broker.peer.ForwardingEndpoint;
 import io.gq.broker.peer.PeerEndpoint;
@@ -95,6 +96,7 @@ final class FrontDoors {
                         node.maintenance().configEndpoint(),
                         node.maintenance().diagnosticsEndpoint(),
                         new QueuesEndpoint(node.services().queues()),
+                        new ScalingEndpoint(node.services().scaling()),
                         new SchedulesEndpoint(node.services().schedules()),
                         forwarding,
                         peers),

@@ -5,10 +5,12 @@ import io.gq.broker.data.DataDirectory;
 import io.gq.broker.grpc.TlsContexts;
 import io.gq.broker.host.ClusterMember;
 import io.gq.broker.host.Failover;
+import io.gq.broker.host.KnownRoster;
 import io.gq.broker.host.NodeHost;
 import io.gq.broker.host.OlderCopy;
 import io.gq.broker.metrics.MeshMeters;
 import io.gq.broker.metrics.ScrubMeters;
+import io.gq.broker.peer.ClusterSearch;
 import io.gq.broker.peer.Founding;
 import io.gq.broker.peer.FoundingRule;
 import io.gq.broker.peer.MeshChannels;
@@ -16,13 +18,17 @@ import io.gq.broker.peer.PeerClients;
 import io.gq.broker.peer.PeerEndpoint;
 import io.gq.broker.peer.PeerSnapshots;
 import io.gq.controller.ControllerProposals;
+import io.gq.controller.membership.RosterControl;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.NodeId;
+import io.gq.core.PeerId;
 import io.gq.proto.v1.Endpoint;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -46,10 +52,11 @@ final class Joining {
     private final Supplier<Map<String, Endpoint>> listeners;
     private final PeerClients clients;
     private final OlderCopy copy;
+    private final KnownRoster roster;
     private final Founding founding;
     private final PeerEndpoint endpoint;
     private @Nullable MeshChannels meshChannels;
-    private volatile @Nullable BrokerException foreign;
+    private volatile @Nullable BrokerException fatal;
 
     /** @param listeners where this node is reached, by listener name */
     Joining(
@@ -66,6 +73,7 @@ final class Joining {
         this.listeners = listeners;
         clients = new PeerClients(
                 state.peers(), runtime.nanoClock(), runtime.threads().calls(), peerTls());
+        roster = new KnownRoster(runtime.config(), directory, state.images(), state.peers());
         copy = new OlderCopy(
                 directory,
                 runtime.random(),
@@ -77,17 +85,26 @@ final class Joining {
         founding = new Founding(
                 directory.peer(),
                 addresses.controllers(),
+                new ClusterSearch(directory.peer(), addresses.seeds(), clients),
                 listeners,
                 clients,
                 state.peers(),
                 runtime.ids(),
-                m -> directory.found(m.clusterId(), m.founders(), m.featureLevel()),
+                m -> {
+                    // First, so that a broker that crashes now can find its cluster without the configured addresses.
+                    addresses.store(directory);
+                    directory.found(m.clusterId(), m.founders(), m.featureLevel());
+                },
                 directory::featureLevel,
                 directory
                         .clusterId()
                         .map(id -> new Founding.Membership(id, directory.founders(), directory.featureLevel())));
         endpoint = new PeerEndpoint(
                 directory.peer(), founding, copy.exchange(), runtime.threads().calls());
+    }
+
+    KnownRoster roster() {
+        return roster;
     }
 
     PeerClients clients() {
@@ -121,6 +138,10 @@ final class Joining {
             ControllerProposals proposals,
             BooleanSupplier stopping)
             throws InterruptedException {
+        PeerId self = storage.directory().peer();
+        if (roster.removed().contains(self)) {
+            throw RosterControl.removed(self);
+        }
         copy.ask();
         Founding.Membership membership = founding.await();
         boolean checked = checkCluster(membership);
@@ -141,9 +162,11 @@ final class Joining {
                 services.controller(),
                 joined.replicas(),
                 services.queuePeer(),
+                load::report,
                 state.images(),
                 directory::raiseFeatureLevel));
         state.images().onImage(image -> directory.raiseFeatureLevel(image.featureLevel()));
+        joined.heartbeats().onRemoved(() -> fail(RosterControl.removed(self)));
         joined.start();
         addresses.remember(directory);
         if (!checked) {
@@ -174,6 +197,7 @@ final class Joining {
                 clients,
                 state.leaders(),
                 state.images(),
+                roster,
                 state.hosted(),
                 state.catchUp(),
                 host,
@@ -200,7 +224,11 @@ final class Joining {
      * @return whether every controller has answered
      */
     private boolean checkCluster(Founding.Membership membership) throws InterruptedException {
-        Map<NodeId, FoundingRule.Answer> answers = founding.probeControllers();
+        Map<NodeId, FoundingRule.Answer> answers = new HashMap<>(founding.probeControllers());
+        answers.putAll(founding.probeSeeds());
+        // The machine of a removed broker may serve another cluster by now.
+        List<NodeId> removed = roster.removed().stream().map(PeerId::node).toList();
+        removed.forEach(answers::remove);
         answers.forEach((controller, answer) -> answer.clusterId()
                 .filter(id -> !id.equals(membership.clusterId()))
                 .ifPresent(id -> {
@@ -211,7 +239,13 @@ final class Joining {
                 }));
         Set<NodeId> others = new HashSet<>(addresses.controllers().keySet());
         others.remove(runtime.node());
-        return answers.keySet().containsAll(others);
+        removed.forEach(others::remove);
+        return answers.keySet().containsAll(others) && (addresses.seeds().isEmpty() || !answers.isEmpty());
+    }
+
+    private void fail(BrokerException cause) {
+        fatal = cause;
+        copy.stop();
     }
 
     private void checkLater(Founding.Membership membership, BooleanSupplier stopping, Duration wait) {
@@ -221,8 +255,7 @@ final class Joining {
                     checkLater(membership, stopping, wait.multipliedBy(2));
                 }
             } catch (BrokerException e) {
-                foreign = e;
-                copy.stop();
+                fail(e);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
@@ -239,12 +272,12 @@ final class Joining {
     /**
      * Returns when the node is to be closed: its data directory is an older copy, or {@link #stop} was called.
      *
-     * @throws BrokerException CLUSTER_MISMATCH as {@link #join}, where a controller answered late
+     * @throws BrokerException CLUSTER_MISMATCH as {@link #join}, if a controller responded late; BROKER_REMOVED
      */
     void awaitEnd() throws InterruptedException {
         copy.awaitEnd();
-        if (foreign != null) {
-            throw foreign;
+        if (fatal != null) {
+            throw fatal;
         }
     }
 

@@ -35,8 +35,7 @@ final class LoneBroker {
                 "raft.controller_election_timeout_max=150ms",
                 "listeners.kafka.api=kafka",
                 "listeners.kafka.bind=" + HOST + "0",
-                "kafka.auto_create_topics=true",
-                "topics.replicas=1"));
+                "kafka.auto_create_topics=true"));
         settings.addAll(more);
         return ConfigLoader.load(
                 new BrokerFlags(

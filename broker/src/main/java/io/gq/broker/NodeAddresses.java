@@ -12,6 +12,7 @@ import io.gq.core.time.Scheduler;
 import io.gq.proto.v1.Endpoint;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -79,6 +80,11 @@ final class NodeAddresses {
         return endpoints;
     }
 
+    /** The addresses of the {@code join} setting. */
+    List<Endpoint> seeds() {
+        return config.join().stream().map(NodeAddresses::endpoint).toList();
+    }
+
     /** Where gRPC of every broker is that is known. */
     Map<NodeId, Endpoint> brokers() {
         Map<NodeId, Endpoint> endpoints = controllers();
@@ -113,7 +119,7 @@ final class NodeAddresses {
         });
     }
 
-    private void store(DataDirectory directory) {
+    void store(DataDirectory directory) {
         Map<NodeId, Map<String, HostPort>> known = new HashMap<>();
         peers.addresses().forEach((peer, listeners) -> {
             Map<String, HostPort> addresses = new HashMap<>();

@@ -4,6 +4,7 @@ import io.gq.broker.data.DiskGuard;
 import io.gq.broker.metrics.ByteRate;
 import io.gq.controller.placement.BrokerLoad;
 import io.gq.core.NodeId;
+import io.gq.proto.v1.BrokerReport;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -69,5 +70,15 @@ final class NodeLoad {
                                 heard.load().getDiskFull())));
         loads.put(runtime.node(), new BrokerLoad(storedBytes(), produceRate.bytesPerS(), disk.full()));
         return loads;
+    }
+
+    BrokerReport report() {
+        BrokerReport.Builder report =
+                BrokerReport.newBuilder().setFoundsAlone(runtime.config().foundsAlone());
+        state.hosted()
+                .all()
+                .forEach(replica -> report.putReplicaBytes(
+                        replica.id().toString(), replica.view().bytes()));
+        return report.build();
     }
 }

@@ -6,10 +6,10 @@ import io.gq.broker.admin.PartitionVerification;
 import io.gq.broker.admin.ReplicaAdmin;
 import io.gq.broker.admin.UpgradeFinalization;
 import io.gq.broker.config.BrokerConfig;
-import io.gq.broker.config.ControllerAddress;
 import io.gq.broker.config.LiveConfig;
 import io.gq.broker.groups.ShardedGroupService;
 import io.gq.broker.host.ControllerHost;
+import io.gq.broker.host.KnownRoster;
 import io.gq.broker.letters.ClusterLetterTopic;
 import io.gq.broker.metadata.BrokerVersions;
 import io.gq.broker.metadata.LeaderTable;
@@ -23,6 +23,7 @@ import io.gq.broker.peer.QueuePeer;
 import io.gq.broker.peer.QueuePeerClient;
 import io.gq.broker.peer.ReplicaClient;
 import io.gq.broker.queues.LeaderQueueService;
+import io.gq.broker.scaling.BrokerReports;
 import io.gq.broker.security.Authorizer;
 import io.gq.broker.security.AuthorizingServices;
 import io.gq.broker.service.ControllerMoveService;
@@ -42,7 +43,6 @@ import io.gq.controller.ControllerProposals;
 import io.gq.controller.image.TopicImage;
 import io.gq.controller.move.MoveScheduler;
 import io.gq.core.Feature;
-import io.gq.core.NodeId;
 import io.gq.core.TopicId;
 import io.gq.core.service.ByteBudget;
 import io.gq.core.service.ClusterService;
@@ -53,6 +53,7 @@ import io.gq.core.service.PartitionBudgets;
 import io.gq.core.service.ProcessBudgets;
 import io.gq.core.service.ProduceService;
 import io.gq.core.service.ProducerIdService;
+import io.gq.core.service.ScalingService;
 import io.gq.core.service.ScheduleService;
 import io.gq.core.service.Services;
 import io.gq.core.service.StorageService;
@@ -74,7 +75,7 @@ final class NodeServices {
     private final NodeMaintenance maintenance;
     private final ControllerProposals proposals;
     private final BooleanSupplier stopping;
-    private final List<NodeId> controllers;
+    private final KnownRoster roster;
 
     private final Router router;
     private final BrokerVersions versions;
@@ -92,6 +93,7 @@ final class NodeServices {
             NodeStorage storage,
             NodeLoad load,
             PeerClients clients,
+            KnownRoster roster,
             ControllerProposals proposals,
             Authorizer authorizer,
             BooleanSupplier stopping) {
@@ -103,7 +105,7 @@ final class NodeServices {
         this.maintenance = new NodeMaintenance(runtime, state, storage, clients, authorizer);
         this.proposals = proposals;
         this.stopping = stopping;
-        controllers = config.controllers().stream().map(ControllerAddress::node).toList();
+        this.roster = roster;
         router = new Router(runtime.node(), state.images(), state.hosted(), state.leaders(), state::heardLately);
         versions = new BrokerVersions(runtime.node(), Broker.VERSION, state.peers(), state::heardLately);
         descriptions = new Descriptions(
@@ -111,7 +113,7 @@ final class NodeServices {
         controller = new ControllerClient(
                 runtime.node(),
                 state.member()::controllerReplica,
-                controllers,
+                roster::voters,
                 clients,
                 runtime.scheduler(),
                 runtime.nanoClock());
@@ -138,6 +140,7 @@ final class NodeServices {
                         storageService(),
                         topics,
                         cluster(),
+                        scaling(clients),
                         producerIds(),
                         groups,
                         queues.groupProtocols(groups, queueService),
@@ -188,7 +191,7 @@ final class NodeServices {
                 new PartitionVerification(router, replicas, runtime.random()),
                 new UpgradeFinalization(
                         runtime.node(),
-                        controllers,
+                        roster::voters,
                         state.images(),
                         changes,
                         proposals,
@@ -198,7 +201,7 @@ final class NodeServices {
     }
 
     private PartitionRecovery.Replicated controllerGroup() {
-        return new PartitionRecovery.Replicated(ControllerHost.groupOf(storage.clusterId()), 0, controllers);
+        return new PartitionRecovery.Replicated(ControllerHost.groupOf(storage.clusterId()), 0, roster.voters());
     }
 
     private ProduceService produce() {
@@ -240,7 +243,7 @@ final class NodeServices {
     private ClusterService cluster() {
         return new ImageClusterService(
                 this::node,
-                controllers,
+                roster::voters,
                 state.images(),
                 state.leaders(),
                 descriptions,
@@ -249,6 +252,12 @@ final class NodeServices {
                 () -> Optional.ofNullable(state.member().mesh())
                         .map(Mesh::describe)
                         .orElse(List.of()));
+    }
+
+    private ScalingService scaling(PeerClients clients) {
+        BrokerReports reports = new BrokerReports(clients, state::heardLately, load::diskFull);
+        return new NodeScaling(runtime, state, roster, reports)
+                .start(proposals, controller, replicas, changes, stopping);
     }
 
     private ClusterService.Node node() {
@@ -276,7 +285,7 @@ final class NodeServices {
                 runtime.random(),
                 new GroupMeters(runtime.metrics()),
                 config.groups().shards(),
-                controllers.size(),
+                config.controllers().size(),
                 config.cluster().requestTimeout()));
         GroupMeters.register(runtime.metrics(), groups::lags);
         groups.start();

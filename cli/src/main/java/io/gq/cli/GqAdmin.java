@@ -26,6 +26,11 @@ import io.gq.cli.queue.ListQueuesCommand;
 import io.gq.cli.queue.PauseQueueCommand;
 import io.gq.cli.queue.PurgeQueueCommand;
 import io.gq.cli.queue.ResumeQueueCommand;
+import io.gq.cli.scaling.DrainCommand;
+import io.gq.cli.scaling.ListBrokersCommand;
+import io.gq.cli.scaling.RebalanceCommand;
+import io.gq.cli.scaling.RemoveBrokerCommand;
+import io.gq.cli.scaling.UndrainCommand;
 import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.Commands;
 import io.gq.cli.support.Terminal;
@@ -74,6 +79,11 @@ public final class GqAdmin {
                 .addSubcommand(new DeleteTopicCommand(terminal))
                 .addSubcommand(new AddPartitionsCommand(terminal))
                 .addSubcommand(new DescribeClusterCommand(terminal))
+                .addSubcommand(new ListBrokersCommand(terminal))
+                .addSubcommand(new DrainCommand(terminal))
+                .addSubcommand(new UndrainCommand(terminal))
+                .addSubcommand(new RemoveBrokerCommand(terminal))
+                .addSubcommand(new RebalanceCommand(terminal))
                 .addSubcommand(new DescribeConfigCommand(terminal))
                 .addSubcommand(new SetConfigCommand(terminal))
                 .addSubcommand(new TransferLeaderCommand(terminal))

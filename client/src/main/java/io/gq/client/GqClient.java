@@ -1,6 +1,7 @@
 package io.gq.client;
 
 import io.gq.client.admin.Admin;
+import io.gq.client.admin.Scaling;
 import io.gq.client.consumer.Consumer;
 import io.gq.client.group.Groups;
 import io.gq.client.internal.ClientRuntime;
@@ -63,6 +64,11 @@ public final class GqClient implements AutoCloseable {
     /** Returns the API for managing topics and the cluster. */
     public Admin admin() {
         return new Admin(runtime);
+    }
+
+    /** Returns the API for draining, removing and rebalancing brokers. */
+    public Scaling scaling() {
+        return new Scaling(runtime);
     }
 
     /** Returns the API for inspecting consumer groups and resetting their offsets. */

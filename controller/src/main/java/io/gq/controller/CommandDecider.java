@@ -5,6 +5,7 @@ import io.gq.controller.image.Decision;
 import io.gq.controller.image.Wire;
 import io.gq.controller.membership.BrokerRegistry;
 import io.gq.controller.membership.FeatureLevels;
+import io.gq.controller.membership.RosterControl;
 import io.gq.controller.move.MoveControl;
 import io.gq.controller.producer.ProducerIdBlocks;
 import io.gq.controller.topic.QueueControl;
@@ -47,6 +48,7 @@ final class CommandDecider {
             case FINISH_MOVE_STEP -> MoveControl.finish(image, command.getFinishMoveStep(), timestampMs);
             case CONFIRM_REPLICA_DELETION ->
                 MoveControl.confirmDeletion(image, command.getConfirmReplicaDeletion(), timestampMs);
+            case CHANGE_ROSTER -> RosterControl.change(image, command.getChangeRoster(), timestampMs);
             case COMMAND_NOT_SET ->
                 Decision.refused(image, ErrorCode.INVALID_REQUEST, "the controller command is empty");
         };

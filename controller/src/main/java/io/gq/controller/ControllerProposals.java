@@ -30,6 +30,7 @@ import io.gq.proto.v1.AlterGroupSettingsCommand;
 import io.gq.proto.v1.AlterQueueCommand;
 import io.gq.proto.v1.AlterTopicCommand;
 import io.gq.proto.v1.BrokerRun;
+import io.gq.proto.v1.ChangeRoster;
 import io.gq.proto.v1.ConfirmDeletion;
 import io.gq.proto.v1.ControllerCommand;
 import io.gq.proto.v1.CreateTopicCommand;
@@ -110,6 +111,13 @@ public final class ControllerProposals {
                                 .setFeatureLevel(Feature.LEVEL_KNOWN)));
     }
 
+    /** @param change built by {@link io.gq.controller.membership.RosterChanges} */
+    public Proposal changeRoster(ClusterImage image, ChangeRoster change) {
+        return propose(
+                image,
+                command(image).setNeedsFeatureLevel(Feature.SCALING.level()).setChangeRoster(change));
+    }
+
     /** @param change as {@link BrokerSessions#tick} says */
     public Proposal setBrokerState(ClusterImage image, SetBrokerState change) {
         return propose(image, command(image).setSetBrokerState(change));
@@ -134,7 +142,7 @@ public final class ControllerProposals {
                     "partitions: " + partitions + " (expected: 1 to " + config.partitionsPerTopicMax() + ")");
         }
         int replicas = topic.replicas() == 0
-                ? Math.max(1, Math.min(config.replicasDefault(), image.brokers().size()))
+                ? Math.max(1, Math.min(config.replicasDefault(), image.activeCount()))
                 : topic.replicas();
         List<PartitionAssignment> assignments = assign(image, loads, topic.name(), 0, partitions, replicas);
         return propose(
@@ -380,14 +388,17 @@ public final class ControllerProposals {
                 .map(broker -> broker.node().toString())
                 .collect(Collectors.joining(", "));
         return "replicas: " + replicas + " (expected: 1 to " + alive + ", the number of brokers alive"
-                + (down.isEmpty() ? "" : "; down: " + down) + ")";
+                + (down.isEmpty() ? "" : "; down: " + down)
+                + (image.roster().draining().isEmpty()
+                        ? ""
+                        : "; draining: " + image.roster().draining()) + ")";
     }
 
     /** The brokers that are alive, or those that are down, with their replica counts. */
     private static List<Candidate> candidates(ClusterImage image, Map<NodeId, BrokerLoad> loads, boolean alive) {
         PlacementCounts counts = PlacementCounts.of(image);
         return image.brokers().stream()
-                .filter(broker -> broker.alive() == alive)
+                .filter(broker -> broker.alive() == alive && image.isActive(broker.node()))
                 .map(broker -> new Candidate(
                         broker.node(),
                         broker.rack(),

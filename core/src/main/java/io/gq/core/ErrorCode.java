@@ -104,6 +104,11 @@ public enum ErrorCode {
             Kind.FATAL,
             "acknowledge or purge the queued records and cancel the delayed ones, or delete fewer records"),
 
+    // 2220: adding and removing brokers.
+    SCALING_REJECTED(2220, Kind.FATAL, "see gq-admin list-brokers"),
+    BROKER_REMOVED(2221, Kind.FATAL, "to add this machine again, start it with join and an empty data_dir"),
+    BROKER_DRAINING(2222, Kind.RETRIABLE, "retry; the replicas are then placed on other brokers"),
+
     // 1900: defects of ours.
     INTERNAL(1900, Kind.UNKNOWN_OUTCOME, "check the broker's log and report the error as a bug");
 

@@ -29,6 +29,8 @@ public enum Feature {
     KAFKA_TOPIC_SETTINGS(3),
     /** Replica moves: their commands in the controller's log, and the assignment that a partition records in its own. */
     REPLICA_MOVES(3),
+    /** Joining, draining, removing and rebalancing brokers: the roster in the controller's log. */
+    SCALING(3),
     /** Queue, job and delay tables that are read from the state store, and the commands and queue operations that depend on them. */
     STORED_TABLES(3);
 

@@ -18,6 +18,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -230,7 +231,12 @@ final class MembershipChanges {
                             + present.get().getId() + " is removed");
         }
         return change((voters, learners) -> {
-            learners.removeIf(learner -> is(learner, peer));
+            if (learners.stream().anyMatch(learner -> is(learner, peer))) {
+                // A leader elected during the change would fail, because Ratis would give it two appenders for the
+                // peer.
+                throw new BrokerException(
+                        ErrorCode.NOT_READY, "learner " + peer + " must be removed before it is added as a voter");
+            }
             if (present.isEmpty()) {
                 voters.add(kind.raftPeer(peer));
             }
@@ -239,7 +245,7 @@ final class MembershipChanges {
 
     CompletableFuture<RaftClientReply> admitLearner(PeerId peer) throws IOException {
         return change((voters, learners) -> {
-            if (learners.stream().noneMatch(learner -> is(learner, peer))) {
+            if (Stream.concat(voters.stream(), learners.stream()).noneMatch(member -> is(member, peer))) {
                 learners.add(kind.raftPeer(peer));
             }
         });

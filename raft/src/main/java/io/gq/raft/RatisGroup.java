@@ -250,9 +250,12 @@ public final class RatisGroup implements ReplicatedGroup {
             hosted.checkStands();
             hosted.gate().checkOpen();
             RaftServer.Division division = hosted.division();
+            if (!view.votes(division)) {
+                return false;
+            }
             LogPosition last = view.lastPosition(division);
             if (last.term() < division.getInfo().getCurrentTerm()) {
-                return view.votes(division) && Candidacy.stand(division); // Ratis' own call would refuse
+                return Candidacy.stand(division); // Ratis' own call would refuse
             }
             RaftPeerId requestor = Optional.ofNullable(division.getInfo().getLeaderId())
                     .or(() -> division.getRaftConf().getCurrentPeers().stream()
@@ -297,6 +300,11 @@ public final class RatisGroup implements ReplicatedGroup {
     /** The old half of this replica's configuration if it is joint; otherwise empty. */
     public List<PeerId> previousVoters() {
         return view.previousVoters();
+    }
+
+    /** Whether {@link #members} is a committed configuration and not half of a joint one. */
+    public boolean hasCommittedMembers() {
+        return view.hasCommittedMembers();
     }
 
     /**

@@ -47,23 +47,25 @@ final class ReplicaView {
         if (hosted.ended()) {
             return closed();
         }
-        DivisionInfo info;
+        RaftServer.Division division;
         try {
-            info = hosted.division().getInfo();
+            division = hosted.division();
         } catch (IOException e) {
             return closed();
         }
+        DivisionInfo info = division.getInfo();
         if (!info.isAlive()) {
             return closed();
         }
-        return new Leadership(role(info), info.getCurrentTerm(), leader(info), info.isLeaderReady());
+        return new Leadership(role(division), info.getCurrentTerm(), leader(info), info.isLeaderReady());
     }
 
     private static Leadership closed() {
         return new Leadership(Leadership.Role.CLOSED, 0, Optional.empty(), false);
     }
 
-    private static Leadership.Role role(DivisionInfo info) {
+    private Leadership.Role role(RaftServer.Division division) {
+        DivisionInfo info = division.getInfo();
         if (info.isLeader()) {
             return Leadership.Role.LEADER;
         }
@@ -72,7 +74,9 @@ final class ReplicaView {
         }
         // A replica that nobody has promoted yet waits in this state.
         boolean staged = info.getLifeCycleState() == LifeCycle.State.STARTING;
-        return staged || info.isListener() ? Leadership.Role.LEARNER : Leadership.Role.FOLLOWER;
+        return staged || division.getRaftConf().getPeer(self, RaftPeerRole.LISTENER) != null
+                ? Leadership.Role.LEARNER
+                : Leadership.Role.FOLLOWER;
     }
 
     private Optional<NodeId> leader(DivisionInfo info) {
@@ -112,7 +116,7 @@ final class ReplicaView {
             hosted.gate().checkOpen(); // while the group starts Ratis calls it a follower, and has no log yet
             RaftServer.Division division = hosted.division();
             DivisionInfo info = division.getInfo();
-            if (!info.isAlive() || role(info) != Leadership.Role.FOLLOWER) {
+            if (!info.isAlive() || role(division) != Leadership.Role.FOLLOWER) {
                 return Optional.empty();
             }
             Set<NodeId> voters = new HashSet<>();
@@ -155,6 +159,17 @@ final class ReplicaView {
             return peers(hosted.division().getRaftConf().getPreviousPeers());
         } catch (IOException e) {
             return List.of(); // closed
+        }
+    }
+
+    boolean hasCommittedMembers() {
+        try {
+            RaftServer.Division division = hosted.division();
+            RaftConfiguration configuration = division.getRaftConf();
+            return configuration.getPreviousPeers().isEmpty()
+                    && configuration.getLogEntryIndex() <= division.getRaftLog().getLastCommittedIndex();
+        } catch (IOException e) {
+            throw Replies.exception(e);
         }
     }
 

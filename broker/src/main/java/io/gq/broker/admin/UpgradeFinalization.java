@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 
 /**
  * Raises the cluster's feature level to the highest that any broker knows, once all know it. Works on any broker, and may be repeated.
@@ -40,7 +41,7 @@ public final class UpgradeFinalization {
     private static final Duration MARK_TIMEOUT = Duration.ofSeconds(5);
 
     private final NodeId self;
-    private final List<NodeId> controllers;
+    private final Supplier<List<NodeId>> controllers;
     private final ImageHolder images;
     private final MetadataChanges changes;
     private final ControllerProposals proposals;
@@ -54,7 +55,7 @@ public final class UpgradeFinalization {
      */
     public UpgradeFinalization(
             NodeId self,
-            List<NodeId> controllers,
+            Supplier<List<NodeId>> controllers,
             ImageHolder images,
             MetadataChanges changes,
             ControllerProposals proposals,
@@ -62,7 +63,7 @@ public final class UpgradeFinalization {
             ReplicaClient others,
             IntConsumer acceptLevel) {
         this.self = self;
-        this.controllers = List.copyOf(controllers);
+        this.controllers = controllers;
         this.images = images;
         this.changes = changes;
         this.proposals = proposals;
@@ -75,7 +76,7 @@ public final class UpgradeFinalization {
     public CompletableFuture<FinalizeUpgradeResponse> run(FinalizeUpgradeRequest request) {
         ClusterImage image = images.ready();
         Map<NodeId, Optional<Known>> brokers = new TreeMap<>();
-        controllers.forEach(node -> brokers.put(node, versions.of(node)));
+        controllers.get().forEach(node -> brokers.put(node, versions.of(node)));
         image.brokers().forEach(broker -> brokers.put(broker.node(), versions.of(broker.node())));
         int level = brokers.values().stream()
                 .mapToInt(known -> known.map(Known::featureLevel).orElse(Feature.LEVEL_FIRST))

@@ -18,7 +18,8 @@ import java.util.Set;
  * @param clusterName a label on metrics and log lines; may be empty
  * @param rack where the node stands, so that replicas are spread; may be empty
  * @param logDir where the broker's log file goes; standard output where absent
- * @param controllers the nodes that vote in the controller group
+ * @param controllers the brokers that found the cluster and are its first voters; empty if {@code join} is set
+ * @param join gRPC addresses of an existing cluster
  * @param insecure allows plaintext listeners that other machines can reach, all of them; a listener has the same for itself
  * @param peerIdentities common names of the certificates of the cluster's brokers; only they may call what brokers call
  * @param maxMessageSize the largest record batch taken, with its header
@@ -31,6 +32,7 @@ public record BrokerConfig(
         Path dataDir,
         Optional<Path> logDir,
         List<ControllerAddress> controllers,
+        List<HostPort> join,
         boolean insecure,
         List<String> peerIdentities,
         ByteSize maxMessageSize,
@@ -46,6 +48,7 @@ public record BrokerConfig(
         ClusterConfig cluster,
         MeshConfig mesh,
         BalanceConfig balance,
+        ScalingConfig scaling,
         ProducersConfig producers,
         GroupsConfig groups,
         KafkaSettings kafka,
@@ -55,11 +58,12 @@ public record BrokerConfig(
         ShutdownConfig shutdown) {
 
     public BrokerConfig {
-        controllers = List.copyOf(controllers);
+        join = List.copyOf(join);
+        controllers = join.isEmpty() ? List.copyOf(controllers) : List.of();
         peerIdentities = List.copyOf(peerIdentities);
         listeners = List.copyOf(listeners);
         Checks checks = new Checks("");
-        checks.that(!controllers.isEmpty(), "controllers", controllers, "at least one");
+        checks.that(!controllers.isEmpty() || !join.isEmpty(), "controllers", controllers, "at least one");
         checks.that(
                 controllers.stream().map(ControllerAddress::node).distinct().count() == controllers.size(),
                 "controllers",
@@ -75,6 +79,11 @@ public record BrokerConfig(
     /** The defaults of every option. */
     public static BrokerConfig defaults() {
         return Options.bind(new Settings(Map.of()));
+    }
+
+    /** Whether this broker, given an empty disk, would found a cluster without asking any other. */
+    public boolean foundsAlone() {
+        return controllers.size() == 1 && controllers.get(0).node().equals(nodeId);
     }
 
     /** The listener of that name; one of the five standard names is always there. */

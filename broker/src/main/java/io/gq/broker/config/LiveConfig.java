@@ -42,6 +42,8 @@ public final class LiveConfig {
             "produce.connection_bytes_max",
             "produce.partition_bytes_max",
             "produce.process_bytes_max",
+            "scaling.rebalance_on_join",
+            "scaling.rereplicate_after",
             "scrub.bytes_per_second",
             "scrub.interval",
             "storage.disk_reserve_bytes",

@@ -31,6 +31,7 @@ final class Options {
                 s.value("data_dir", "data/broker1", Options::path, "a directory"),
                 s.optionalText("log_dir").map(Path::of),
                 s.list("controllers", "1@127.0.0.1:9092", ControllerAddress::parse, ControllerAddress.EXPECTED),
+                s.list("join", "", HostPort::parse, "a list of <host>:<gRPC port>, e.g. 127.0.0.1:9092"),
                 s.flag("insecure", false),
                 s.list("peer_identities", "", Function.identity(), "a list of certificate names"),
                 s.size("max_message_size", "1MB"),
@@ -110,6 +111,8 @@ final class Options {
                         s.duration("balance.delay", "10s"),
                         s.duration("balance.interval", "1s"),
                         s.integer("balance.moves_max", 2))),
+                s.section(() -> new ScalingConfig(
+                        s.flag("scaling.rebalance_on_join", false), s.duration("scaling.rereplicate_after", "0s"))),
                 s.section(() -> new ProducersConfig(
                         s.integer("producers.count_max", 10_000),
                         s.duration("producers.expiry", "7d"),

@@ -74,7 +74,7 @@ final class CoordinatorTopicMaker {
                             + ", but the cluster is at level " + images.level()
                             + ". Upgrade every broker, then run gq-admin finalize-upgrade.");
         }
-        int registered = image.brokers().size();
+        int registered = image.activeCount();
         int replicas = Math.min(REPLICAS_MAX, Math.max(controllers, registered));
         if (registered < replicas) {
             return new BrokerException(

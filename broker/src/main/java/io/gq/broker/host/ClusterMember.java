@@ -87,6 +87,7 @@ public final class ClusterMember {
             PeerClients clients,
             LeaderTable leaders,
             ImageHolder images,
+            KnownRoster roster,
             HostedPartitions hosted,
             CatchUp catchUp,
             NodeHost host,
@@ -101,7 +102,7 @@ public final class ClusterMember {
             BooleanSupplier stopping) {}
 
     private final Environment env;
-    private final List<NodeId> controllers;
+
     private final ControllerHost controllerHost;
     private final PartitionReconciler reconciler;
     private final FirstElections firstElections;
@@ -124,8 +125,7 @@ public final class ClusterMember {
     public ClusterMember(Environment env, Founding.Membership membership) {
         String clusterId = membership.clusterId();
         this.env = env;
-        this.controllers =
-                env.config().controllers().stream().map(c -> c.node()).toList();
+
         ReplicaRejoin rejoin = new ReplicaRejoin(env.self(), env.replicas(), env.hosting());
         controllerHost = new ControllerHost(
                 env.self(),
@@ -145,8 +145,8 @@ public final class ClusterMember {
                 firstElections,
                 this::beatSoon,
                 this::damaged);
-        moveThrottle =
-                new CopyThrottle(() -> env.live().current().moves().bytesPerSecond().bytes(), env.nanoClock());
+        moveThrottle = new CopyThrottle(
+                () -> env.live().current().moves().bytesPerSecond().bytes(), env.nanoClock());
         PartitionMembership partitionMembers = new PartitionMembership(
                 env.self().node(),
                 env.images(),
@@ -281,7 +281,7 @@ public final class ClusterMember {
                 env.host().rafts(),
                 env.hosted(),
                 env.catchUp(),
-                Set.copyOf(controllers),
+                env.roster(),
                 partitionMembers,
                 new DistrustedReplicas(env.self(), distrustedLanes()),
                 new ReplicaVerifier(env.self().node(), repair::damaged, env.scheduler(), env.scrubbing()),
@@ -500,6 +500,7 @@ public final class ClusterMember {
                 env.peers().learn(broker.node(), Wire.endpoints(broker.listeners()));
             }
         }
+        env.roster().onImage(image);
         if (!image.clusterId().isEmpty()) {
             registration.start();
         }
@@ -573,7 +574,7 @@ public final class ClusterMember {
     /** Who could be there: also one that has not joined yet. */
     private Set<NodeId> others() {
         Set<NodeId> others = otherBrokers();
-        others.addAll(controllers);
+        others.addAll(env.roster().voters());
         others.addAll(env.peers().addresses().keySet());
         others.remove(env.self().node());
         return others;

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * This node's replica of the controller group. A founder creates it with the other founders; every other storage joins it as a new
- * member: configured controllers to vote, all others to listen. Safe for use by many threads.
+ * member: the roster's voters to vote, all others to listen. Safe for use by many threads.
  */
 public final class ControllerHost {
 

@@ -26,7 +26,6 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +40,7 @@ public final class NodeReplicas implements Replicas {
     private final List<RaftHost> rafts;
     private final HostedPartitions hosted;
     private final CatchUp catchUp;
-    private final Set<NodeId> controllerVoters;
+    private final KnownRoster roster;
     private final PartitionMembership partitions;
     private final DistrustedReplicas distrusted;
     private final ReplicaVerifier verifier;
@@ -49,7 +48,7 @@ public final class NodeReplicas implements Replicas {
 
     /**
      * @param rafts all Raft servers of the node
-     * @param controllerVoters nodes that vote in the controller group; the others listen
+     * @param roster decides which nodes vote in the controller group; the others are learners
      */
     NodeReplicas(
             PeerId self,
@@ -57,7 +56,7 @@ public final class NodeReplicas implements Replicas {
             List<RaftHost> rafts,
             HostedPartitions hosted,
             CatchUp catchUp,
-            Set<NodeId> controllerVoters,
+            KnownRoster roster,
             PartitionMembership partitions,
             DistrustedReplicas distrusted,
             ReplicaVerifier verifier,
@@ -67,7 +66,7 @@ public final class NodeReplicas implements Replicas {
         this.rafts = List.copyOf(rafts);
         this.hosted = hosted;
         this.catchUp = catchUp;
-        this.controllerVoters = Set.copyOf(controllerVoters);
+        this.roster = roster;
         this.partitions = partitions;
         this.distrusted = distrusted;
         this.verifier = verifier;
@@ -88,7 +87,7 @@ public final class NodeReplicas implements Replicas {
         if (!group.equals(controller.group())) {
             return partitions.admit(replica, member, timeout);
         }
-        boolean votes = controllerVoters.contains(member.node());
+        boolean votes = roster.admitsAsVoter(member);
         return votes ? replica.admit(member, timeout) : replica.admitLearner(member, timeout);
     }
 

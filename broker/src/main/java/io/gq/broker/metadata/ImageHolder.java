@@ -59,6 +59,11 @@ public final class ImageHolder implements Features {
         return ready();
     }
 
+    /** Whether {@link #current} returns an image. */
+    public boolean isCurrent() {
+        return current;
+    }
+
     /** From now on the image holds all that was there when this node started. */
     public void becomeCurrent() {
         current = true;

@@ -1,11 +1,14 @@
 package io.gq.broker.metadata;
 
+import io.gq.controller.membership.RosterControl;
 import io.gq.core.Feature;
 import io.gq.core.NodeId;
+import io.gq.core.PeerId;
 import io.gq.core.time.ClockAgreement;
 import io.gq.proto.v1.BrokerLoad;
 import io.gq.proto.v1.Endpoint;
 import io.gq.proto.v1.HeartbeatRequest;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -43,9 +46,38 @@ public final class PeerTable {
     private final ConcurrentHashMap<NodeId, Map<String, Endpoint>> addresses = new ConcurrentHashMap<>();
     private final CopyOnWriteArrayList<Consumer<Address>> addressListeners = new CopyOnWriteArrayList<>();
 
-    /** Takes one heartbeat. */
-    public PeerState heard(HeartbeatRequest beat, long nowNanos) {
+    private volatile List<PeerId> removed = List.of();
+
+    /**
+     * Forgets the brokers that were removed, unless a new data directory is already joining under the same node id.
+     *
+     * @param absent the node ids of {@code peers} that have not registered again
+     */
+    public synchronized void removed(List<PeerId> peers, List<NodeId> absent) {
+        removed = peers;
+        for (NodeId node : absent) {
+            if (state(node)
+                    .map(state -> removal(node, state.incarnation()).isPresent())
+                    .orElse(true)) {
+                states.remove(node);
+                clocks.remove(node);
+                addresses.remove(node);
+            }
+        }
+    }
+
+    private Optional<PeerId> removal(NodeId node, String incarnation) {
+        return removed.stream()
+                .filter(peer -> peer.node().equals(node) && peer.incarnation().equals(incarnation))
+                .findFirst();
+    }
+
+    /** Records a heartbeat, or throws BROKER_REMOVED. */
+    public synchronized PeerState heard(HeartbeatRequest beat, long nowNanos) {
         NodeId node = new NodeId(beat.getNodeId());
+        removal(node, beat.getIncarnation()).ifPresent(peer -> {
+            throw RosterControl.removed(peer);
+        });
         PeerState state = new PeerState(
                 node,
                 beat.getIncarnation(),

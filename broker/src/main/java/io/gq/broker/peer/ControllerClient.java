@@ -35,7 +35,7 @@ public final class ControllerClient {
 
     private final NodeId self;
     private final Supplier<Optional<? extends ReplicatedGroup>> local;
-    private final List<NodeId> candidates;
+    private final Supplier<List<NodeId>> candidates;
     private final PeerClients clients;
     private final Scheduler scheduler;
     private final LongSupplier nanoClock;
@@ -43,18 +43,18 @@ public final class ControllerClient {
 
     /**
      * @param local this node's replica of the controller group, once it is open
-     * @param candidates the configured controllers, asked in turn while no leader is known
+     * @param candidates the voters, asked in turn while no leader is known
      */
     public ControllerClient(
             NodeId self,
             Supplier<Optional<? extends ReplicatedGroup>> local,
-            List<NodeId> candidates,
+            Supplier<List<NodeId>> candidates,
             PeerClients clients,
             Scheduler scheduler,
             LongSupplier nanoClock) {
         this.self = self;
         this.local = local;
-        this.candidates = List.copyOf(candidates);
+        this.candidates = candidates;
         this.clients = clients;
         this.scheduler = scheduler;
         this.nanoClock = nanoClock;
@@ -109,7 +109,8 @@ public final class ControllerClient {
             boolean again = trouble.code() == ErrorCode.UNKNOWN_BROKER
                     || trouble.code().kind() == ErrorCode.Kind.RETRIABLE
                     || trouble.code().kind() == ErrorCode.Kind.UNKNOWN_OUTCOME;
-            if (!again) {
+            // Only a new placement can avoid a draining broker, so that retry is the caller's.
+            if (!again || trouble.code() == ErrorCode.BROKER_DRAINING) {
                 done.completeExceptionally(trouble);
             } else if (deadline - nanoClock.getAsLong() <= RETRY_DELAY.toNanos()) {
                 done.completeExceptionally(expired(trouble));
@@ -137,15 +138,16 @@ public final class ControllerClient {
     }
 
     private NodeId nextCandidate() {
-        return candidates.get(Math.floorMod(rotation.getAndIncrement(), candidates.size()));
+        List<NodeId> voters = candidates.get();
+        return voters.get(Math.floorMod(rotation.getAndIncrement(), voters.size()));
     }
 
     private BrokerException expired(BrokerException last) {
         if (last.code() == ErrorCode.LEADER_NOT_AVAILABLE || last.code() == ErrorCode.BROKER_UNAVAILABLE) {
             return new BrokerException(
                     ErrorCode.NO_QUORUM,
-                    "the controller had no leader before the deadline; a majority of the controllers " + candidates
-                            + " must be running. Last error: " + last.getMessage(),
+                    "the controller had no leader before the deadline; a majority of the controllers "
+                            + candidates.get() + " must be running. Last error: " + last.getMessage(),
                     last);
         }
         return last;

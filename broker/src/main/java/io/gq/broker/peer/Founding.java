@@ -6,6 +6,7 @@ import io.gq.core.ErrorCode;
 import io.gq.core.Feature;
 import io.gq.core.NodeId;
 import io.gq.core.PeerId;
+import io.gq.proto.v1.BrokerListeners;
 import io.gq.proto.v1.Endpoint;
 import io.gq.proto.v1.FoundRequest;
 import io.gq.proto.v1.FoundResponse;
@@ -16,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -59,6 +61,7 @@ public final class Founding {
 
     private final PeerId self;
     private final Map<NodeId, Endpoint> controllers;
+    private final ClusterSearch search;
     private final Supplier<Map<String, Endpoint>> listeners;
     private final PeerClients clients;
     private final PeerTable peers;
@@ -76,6 +79,7 @@ public final class Founding {
     public Founding(
             PeerId self,
             Map<NodeId, Endpoint> controllers,
+            ClusterSearch search,
             Supplier<Map<String, Endpoint>> listeners,
             PeerClients clients,
             PeerTable peers,
@@ -85,6 +89,7 @@ public final class Founding {
             Optional<Membership> known) {
         this.self = self;
         this.controllers = Map.copyOf(controllers);
+        this.search = search;
         this.listeners = listeners;
         this.clients = clients;
         this.peers = peers;
@@ -106,6 +111,10 @@ public final class Founding {
      */
     public Membership await() throws InterruptedException {
         for (int round = 0; !membership.isDone(); round++) {
+            if (search.isConfigured()) {
+                joinOrPause(round);
+                continue;
+            }
             FoundingRule.Step step = FoundingRule.decide(self, controllers.keySet(), probeControllers());
             if (step instanceof FoundingRule.Step.Adopt adopt) {
                 LOG.info("joining cluster clusterId={} founder={}", adopt.clusterId(), adopt.founder());
@@ -129,6 +138,52 @@ public final class Founding {
         Membership now = membership.join();
         tellOthers(now);
         return now;
+    }
+
+    private void joinOrPause(int round) throws InterruptedException {
+        ProbeResponse member = search.find().orElse(null);
+        if (member == null) {
+            if (round % POLLS_PER_REPORT == 0) {
+                LOG.info("waiting for a cluster to join join={} lastFailure={}", search, search.lastFailure());
+            }
+            pause();
+            return;
+        }
+        learn(member);
+        FoundingRule.Answer answer = answer(new NodeId(member.getNodeId()), member);
+        belong(new Membership(member.getClusterId(), answer.founders(), answer.featureLevel()));
+    }
+
+    /** Asks the brokers at the {@code join} addresses for their cluster, and learns addresses from them. */
+    public Map<NodeId, FoundingRule.Answer> probeSeeds() {
+        Map<NodeId, FoundingRule.Answer> answers = new HashMap<>();
+        for (ProbeResponse response : search.members()) {
+            NodeId node = new NodeId(response.getNodeId());
+            learn(response);
+            answers.put(node, answer(node, response));
+        }
+        return answers;
+    }
+
+    /** What a broker reports about others may be outdated, so it only fills gaps. */
+    private void learn(ProbeResponse response) {
+        if (isForeign(response.getClusterId())) {
+            return;
+        }
+        peers.learn(new NodeId(response.getNodeId()), response.getListenersMap());
+        Set<NodeId> known = peers.addresses().keySet();
+        response.getBrokersMap().forEach((node, broker) -> {
+            if (!known.contains(new NodeId(node))) {
+                peers.learn(new NodeId(node), broker.getListenersMap());
+            }
+        });
+    }
+
+    private boolean isForeign(String clusterId) {
+        return !clusterId.isEmpty()
+                && membership()
+                        .filter(own -> !own.clusterId().equals(clusterId))
+                        .isPresent();
     }
 
     /** Learns the other nodes' addresses from the configured controllers; one round, failures are left out. */
@@ -157,7 +212,10 @@ public final class Founding {
                             node);
                     continue;
                 }
-                peers.learn(node, response.getListenersMap());
+                if (response.getJoinsOnly() && response.getClusterId().isEmpty()) {
+                    continue; // its settings say that the cluster exists, so its empty disk is no consent to found one
+                }
+                learn(response);
                 answers.put(node, answer(node, response));
             } catch (ExecutionException e) {
                 LOG.debug("no answer from controller node={} cause={}", ask.getKey(), String.valueOf(e.getCause()));
@@ -177,6 +235,13 @@ public final class Founding {
                 .ifPresent(m -> response.setClusterId(m.clusterId())
                         .addAllFounders(voters(m.founders()))
                         .setFeatureLevel(level.getAsInt()));
+        if (!isForeign(request.getClusterId())) {
+            peers.addresses()
+                    .forEach((node, known) -> response.putBrokers(
+                            node.value(),
+                            BrokerListeners.newBuilder().putAllListeners(known).build()));
+        }
+        response.setJoinsOnly(search.isConfigured());
         return response.build();
     }
 

@@ -2,6 +2,7 @@ package io.gq.broker.peer;
 
 import io.gq.broker.metadata.LeaderTable;
 import io.gq.broker.metadata.PeerTable;
+import io.gq.core.ErrorCode;
 import io.gq.core.GroupId;
 import io.gq.core.NodeId;
 import io.gq.core.time.Scheduler;
@@ -70,6 +71,7 @@ public final class Heartbeats {
     private long beats; // guarded by this
     private volatile long beatAtNanos;
     private volatile int groupsNamed;
+    private volatile Runnable onRemoved = () -> {};
     private Scheduler.Cancellable ticking = () -> {};
 
     private record LastBeat(long run, long beat) {}
@@ -106,6 +108,11 @@ public final class Heartbeats {
         this.interval = interval;
         this.silence = silence;
         this.beatAtNanos = nanoClock.getAsLong() - APART.toNanos();
+    }
+
+    /** Sets what to do when another broker responds that this one was removed from the cluster. */
+    public void onRemoved(Runnable action) {
+        onRemoved = action;
     }
 
     public void start() {
@@ -196,6 +203,9 @@ public final class Heartbeats {
     }
 
     private void refused(NodeId other, HeartbeatResponse response) {
+        if (response.getError().getName().equals(ErrorCode.BROKER_REMOVED.name())) {
+            onRemoved.run();
+        }
         LOG.warn(
                 "heartbeat rejected node={} error={} message={}",
                 other,

@@ -196,6 +196,8 @@ public final class Mesh implements MeshLink.Owner {
                             millis(view.gapMaxNanos()),
                             view.deaths())));
         }
+        Set<NodeId> members = env.others().get();
+        peers.removeIf(peer -> !members.contains(peer.node()));
         return peers;
     }
 

@@ -26,6 +26,8 @@ import io.gq.proto.v1.AppendFiringsRequest;
 import io.gq.proto.v1.AppendFiringsResponse;
 import io.gq.proto.v1.AppendLettersRequest;
 import io.gq.proto.v1.AppendLettersResponse;
+import io.gq.proto.v1.BrokerReport;
+import io.gq.proto.v1.BrokerReportRequest;
 import io.gq.proto.v1.CommittedGroupOffsetsResponse;
 import io.gq.proto.v1.ControllerCommand;
 import io.gq.proto.v1.ControllerProposal;
@@ -94,6 +96,7 @@ public final class PeerEndpoint extends PeerGrpc.PeerImplBase {
             ControllerClient controller,
             Replicas replicas,
             QueuePeer queues,
+            Supplier<BrokerReport> report,
             Features features,
             IntConsumer acceptLevel) {}
 
@@ -130,6 +133,14 @@ public final class PeerEndpoint extends PeerGrpc.PeerImplBase {
     @Override
     public void compareAges(Ages request, StreamObserver<Ages> out) {
         executor.execute(() -> unary(out, () -> CompletableFuture.completedFuture(ages.answer(request))));
+    }
+
+    @Override
+    public void report(BrokerReportRequest request, StreamObserver<BrokerReport> out) {
+        executor.execute(() -> unary(
+                out,
+                () -> CompletableFuture.completedFuture(
+                        member(request.getClusterId()).report().get())));
     }
 
     @Override

@@ -31,6 +31,7 @@ public final class AuthorizingServices {
                 new AuthorizedStorage(permissions, services.storage()),
                 new AuthorizedTopics(permissions, services.topics()),
                 new AuthorizedCluster(permissions, services.cluster()),
+                new AuthorizedScaling(authorizer, services.scaling()),
                 principal -> {
                     authorizer.check(principal, Operation.PRODUCE, Resource.ANY_TOPIC);
                     return services.producerIds().allocate(principal);

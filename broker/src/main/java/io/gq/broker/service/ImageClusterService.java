@@ -26,7 +26,7 @@ import java.util.function.Supplier;
 public final class ImageClusterService implements ClusterService {
 
     private final Supplier<Node> node;
-    private final List<NodeId> controllerVoters;
+    private final Supplier<List<NodeId>> controllerVoters;
     private final ImageHolder images;
     private final LeaderTable leaders;
     private final Descriptions descriptions;
@@ -40,7 +40,7 @@ public final class ImageClusterService implements ClusterService {
      */
     public ImageClusterService(
             Supplier<Node> node,
-            List<NodeId> controllerVoters,
+            Supplier<List<NodeId>> controllerVoters,
             ImageHolder images,
             LeaderTable leaders,
             Descriptions descriptions,
@@ -48,7 +48,7 @@ public final class ImageClusterService implements ClusterService {
             Supplier<Optional<NodeId>> controllerLeader,
             Supplier<List<ClusterDescription.MeshPeer>> mesh) {
         this.node = node;
-        this.controllerVoters = List.copyOf(controllerVoters);
+        this.controllerVoters = controllerVoters;
         this.images = images;
         this.leaders = leaders;
         this.descriptions = descriptions;
@@ -97,7 +97,7 @@ public final class ImageClusterService implements ClusterService {
                 named(image, List.of()).size(),
                 partitions,
                 leaderless,
-                controllerVoters,
+                controllerVoters.get(),
                 node.get().node(),
                 mesh.get());
     }

@@ -61,6 +61,7 @@ final class FrontDoorFixture implements AutoCloseable {
                                 null, // gRPC has no storage calls
                                 new FakeTopics(),
                                 services,
+                                null, // this fixture has no scaling endpoint
                                 services,
                                 groups,
                                 new GroupProtocols(null, null, null),

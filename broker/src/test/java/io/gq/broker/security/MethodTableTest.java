@@ -11,6 +11,7 @@ import io.gq.proto.v1.GroupsGrpc;
 import io.gq.proto.v1.MovesGrpc;
 import io.gq.proto.v1.PeerGrpc;
 import io.gq.proto.v1.QueuesGrpc;
+import io.gq.proto.v1.ScalingGrpc;
 import io.gq.proto.v1.SchedulesGrpc;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServiceDescriptor;
@@ -34,6 +35,7 @@ class MethodTableTest {
                         DiagnosticsGrpc.getServiceDescriptor(),
                         MovesGrpc.getServiceDescriptor(),
                         QueuesGrpc.getServiceDescriptor(),
+                        ScalingGrpc.getServiceDescriptor(),
                         SchedulesGrpc.getServiceDescriptor(),
                         PeerGrpc.getServiceDescriptor(),
                         ForwardingGrpc.getServiceDescriptor(),

@@ -2,6 +2,7 @@ package io.gq.cli.queue;
 
 import io.gq.cli.support.ClientCommand;
 import io.gq.cli.support.CommandHelp;
+import io.gq.cli.support.Confirmation;
 import io.gq.cli.support.ExitCodes;
 import io.gq.cli.support.Subject;
 import io.gq.cli.support.Terminal;

@@ -3,7 +3,10 @@ package io.gq.client.internal;
 import io.gq.client.BrokerAddress;
 import io.gq.client.GqException;
 import io.gq.core.ErrorCode;
+import io.gq.core.TopicPartition;
 import io.gq.core.time.Scheduler;
+import io.gq.proto.v1.MetadataRequest;
+import io.gq.proto.v1.MetadataResponse;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,11 +27,18 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AnyBroker {
 
+    /** Names a topic that cannot exist, because an empty list would return all topics. */
+    public static final MetadataRequest BROKERS_ONLY = MetadataRequest.newBuilder()
+            .addTopics(TopicPartition.CONTROLLER.topic())
+            .build();
+
     private final Connections connections;
     private final Supplier<ClusterView> view;
     private final List<BrokerAddress> bootstrap;
     private final Retries retries;
     private final AtomicInteger next;
+    private volatile List<BrokerAddress> fallback = List.of();
+    private long fallbackVersion;
 
     /** What a retry loop needs. */
     public record Retries(Scheduler scheduler, LongSupplier nanoTime, Supplier<Backoff> backoffs) {}
@@ -82,6 +92,17 @@ public final class AnyBroker {
         this.retries = retries;
     }
 
+    /** Keeps the response's brokers as a last resort, for a client that uses no topic and so knows only its bootstrap addresses. */
+    public synchronized void remember(MetadataResponse response) {
+        if (response.getImageVersion() < fallbackVersion) {
+            return; // a broker that restarts replays old images, whose brokers may all be gone
+        }
+        fallbackVersion = response.getImageVersion();
+        fallback = response.getBrokersList().stream()
+                .flatMap(broker -> ClusterView.address(broker.getEndpoint()).stream())
+                .toList();
+    }
+
     /** Every address known, each once, another first each time; those that just failed come last. */
     public List<BrokerAddress> candidates() {
         ClusterView now = view.get();
@@ -100,6 +121,9 @@ public final class AnyBroker {
             Collections.rotate(good, -Math.floorMod(next.getAndIncrement(), good.size()));
         }
         bootstrap.stream().filter(a -> !known.contains(a)).forEach(doubtful::add);
+        fallback.stream()
+                .filter(a -> !known.contains(a) && !bootstrap.contains(a))
+                .forEach(a -> (now.brokers().isEmpty() && connections.promising(a) ? good : doubtful).add(a));
         good.addAll(doubtful);
         return good;
     }

@@ -111,7 +111,7 @@ public record ClusterView(
     }
 
     /** Empty where the broker tells none, or one that nobody can connect to. */
-    private static Optional<BrokerAddress> address(Endpoint endpoint) {
+    static Optional<BrokerAddress> address(Endpoint endpoint) {
         boolean usable = endpoint.getPort() > 0 && HostName.usable(endpoint.getHost());
         return usable ? Optional.of(new BrokerAddress(endpoint.getHost(), endpoint.getPort())) : Optional.empty();
     }

@@ -117,6 +117,11 @@ public final class Connections implements AutoCloseable {
         return Optional.of(new GqException(first.code(), all, first));
     }
 
+    /** Whether any broker has ever responded. */
+    synchronized boolean hasReached() {
+        return reached;
+    }
+
     /** True where a connection to the address stands or nothing is known against it. */
     public synchronized boolean promising(BrokerAddress address) {
         Slot slot = slots.get(address);

@@ -130,6 +130,12 @@ public final class MetadataCache {
                     && nanoTime.getAsLong() - lastSuccess
                             > config.metadataMaxAge().toNanos()) {
                 requestRefresh();
+            } else if (tracked.isEmpty() && connections.hasReached()) {
+                AnyBroker.Limits limits =
+                        new AnyBroker.Limits(config.metadataMaxAge().dividedBy(4), config.requestTimeout());
+                CompletableFuture<?> unused = brokers.call(
+                                BrokerGrpc.getMetadataMethod(), AnyBroker.BROKERS_ONLY, response -> null, limits)
+                        .thenAccept(reply -> brokers.remember(reply.value()));
             }
         });
     }

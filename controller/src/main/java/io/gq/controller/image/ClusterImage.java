@@ -4,6 +4,7 @@ import io.gq.core.Feature;
 import io.gq.core.GroupId;
 import io.gq.core.GroupSettings;
 import io.gq.core.NodeId;
+import io.gq.core.PeerId;
 import io.gq.core.TopicId;
 import java.util.Comparator;
 import java.util.List;
@@ -50,13 +51,50 @@ public final class ClusterImage {
         return parts.lastTimestampMs;
     }
 
-    /** Every broker that ever registered, by node id. */
+    /** Every broker that has registered and was not removed, by node id. */
     public List<BrokerImage> brokers() {
         return parts.brokers.values();
     }
 
     public Optional<BrokerImage> broker(NodeId node) {
         return Optional.ofNullable(parts.brokers.get(node));
+    }
+
+    public Roster roster() {
+        return parts.roster;
+    }
+
+    /** Whether the broker is registered and not draining. It may be down. */
+    public boolean isActive(NodeId node) {
+        return parts.brokers.contains(node) && !parts.roster.draining().contains(node);
+    }
+
+    public boolean isAlive(NodeId node) {
+        return broker(node).filter(BrokerImage::alive).isPresent();
+    }
+
+    /** The number of brokers that are not draining. */
+    public int activeCount() {
+        return parts.brokers.size() - parts.roster.draining().size();
+    }
+
+    /** The brokers that are alive and not draining, by node id. */
+    public List<NodeId> availableNodes() {
+        return brokers().stream()
+                .filter(BrokerImage::alive)
+                .map(BrokerImage::node)
+                .filter(this::isActive)
+                .toList();
+    }
+
+    /** The node ids that were removed and have not registered again. */
+    public List<NodeId> removedNodes() {
+        return parts.roster.removed().stream()
+                .map(PeerId::node)
+                .filter(node -> !parts.brokers.contains(node))
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     /** All topics, by name. */
@@ -172,6 +210,7 @@ public final class ClusterImage {
         int featureLevel = Feature.LEVEL_FIRST;
         long nextProducerId;
         long lastTimestampMs;
+        Roster roster = Roster.EMPTY;
         PersistentMap<NodeId, BrokerImage> brokers = PersistentMap.empty(Comparator.naturalOrder());
         PersistentMap<String, TopicImage> topics = PersistentMap.empty(Comparator.naturalOrder());
         PersistentMap<TopicId, String> names = PersistentMap.empty(Comparator.comparing(TopicId::value));
@@ -188,6 +227,7 @@ public final class ClusterImage {
             copy.nextProducerId = nextProducerId;
             copy.lastTimestampMs = lastTimestampMs;
             copy.brokers = brokers;
+            copy.roster = roster;
             copy.topics = topics;
             copy.names = names;
             copy.deleted = deleted;

@@ -62,6 +62,9 @@ public final class ClusterImageCodec {
                 .setFeatureLevel(image.featureLevel())
                 .setNextProducerId(image.nextProducerId())
                 .setLastTimestampMs(image.lastTimestampMs());
+        if (!image.roster().equals(Roster.EMPTY)) {
+            builder.setRoster(image.roster().toRecord());
+        }
         image.brokers().forEach(broker -> builder.addBrokers(toRecord(broker)));
         image.topics().forEach(topic -> builder.addTopics(toRecord(topic)));
         image.configuredGroups()
@@ -85,6 +88,7 @@ public final class ClusterImageCodec {
         parts.clusterId = stored.getClusterId();
         parts.featureLevel = stored.getFeatureLevel();
         parts.nextProducerId = stored.getNextProducerId();
+        parts.roster = Roster.fromRecord(stored.getRoster());
         parts.lastTimestampMs = stored.getLastTimestampMs();
         ClusterImageDelta delta = new ClusterImageDelta(parts);
         try {

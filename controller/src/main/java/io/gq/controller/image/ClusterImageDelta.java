@@ -55,6 +55,18 @@ public final class ClusterImageDelta {
         return this;
     }
 
+    public ClusterImageDelta roster(Roster roster) {
+        parts.roster = roster;
+        return this;
+    }
+
+    /** Drops a broker that has no replicas, and every deletion that waits for it. */
+    public ClusterImageDelta removeBroker(NodeId node) {
+        parts.brokers = parts.brokers.without(node);
+        parts.deleted.values().forEach(deleted -> confirmDeletion(deleted.id(), node));
+        return forgetRetiredReplicas(node);
+    }
+
     /** Adds the topic or replaces the one with its id. Groups are never taken from a topic. */
     public ClusterImageDelta topic(TopicImage topic) {
         TopicImage sameName = parts.topics.get(topic.name());
@@ -84,7 +96,7 @@ public final class ClusterImageDelta {
         return this;
     }
 
-    /** Stops waiting for a broker to delete its former replicas. Safe only if its node id is never used again. */
+    /** Stops waiting for a broker to delete its former replicas. Safe only if its data directory can never return. */
     public ClusterImageDelta forgetRetiredReplicas(NodeId node) {
         return partitions(parts.topics.values().stream()
                 .flatMap(topic -> topic.partitions().stream())

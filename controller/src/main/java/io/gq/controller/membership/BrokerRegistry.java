@@ -43,6 +43,12 @@ public final class BrokerRegistry {
         if (tooOld.isPresent()) {
             return Decision.refused(image, ErrorCode.UNSUPPORTED_VERSION, tooOld.get());
         }
+        if (image.roster().removed().contains(broker.peer())) {
+            return Decision.refused(
+                    image,
+                    ErrorCode.BROKER_REMOVED,
+                    RosterControl.removed(broker.peer()).getMessage());
+        }
         Optional<BrokerImage> known = image.broker(broker.node());
         if (known.isPresent()
                 && known.get().peer().equals(broker.peer())

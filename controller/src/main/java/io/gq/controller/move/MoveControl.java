@@ -81,7 +81,7 @@ public final class MoveControl {
 
     /** Whether a broker may be given a replica that it does not have. */
     public static boolean acceptsReplicas(ClusterImage image, NodeId node) {
-        return image.broker(node).isPresent();
+        return image.isActive(node);
     }
 
     private static PartitionImage retarget(ClusterImage image, SetReplicaTargets.Target command, long nowMs) {

@@ -211,6 +211,11 @@ public final class TopicControl {
                         ErrorCode.INVALID_REQUEST, "group id " + partition.group() + " has already been used");
             }
             for (PeerId founder : partition.founders()) {
+                if (image.roster().draining().contains(founder.node())) {
+                    return new Refusal(
+                            ErrorCode.BROKER_DRAINING,
+                            "Broker " + founder.node() + " has started draining and takes no new replicas.");
+                }
                 Optional<BrokerImage> broker = image.broker(founder.node());
                 if (broker.isEmpty()) {
                     return new Refusal(

@@ -7,6 +7,7 @@ public record Services(
         StorageService storage,
         TopicService topics,
         ClusterService cluster,
+        ScalingService scaling,
         ProducerIdService producerIds,
         GroupService groups,
         GroupProtocols groupProtocols,

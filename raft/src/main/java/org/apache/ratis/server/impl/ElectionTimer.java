@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.util.TimeDuration;
 import org.apache.ratis.util.Timestamp;
@@ -100,7 +101,7 @@ final class ElectionTimer extends FollowerState {
 
     private boolean follows() {
         DivisionInfo info = server.getInfo();
-        return running && info.isAlive() && (info.isFollower() || info.isListener());
+        return running && info.isAlive() && info.isFollower();
     }
 
     private boolean isSilent(TimeDuration timeout) {
@@ -110,7 +111,12 @@ final class ElectionTimer extends FollowerState {
     private void stand(TimeDuration timeout) {
         try {
             synchronized (server) {
-                if (isSilent(timeout)
+                if (server.getRaftConf().containsInConf(server.getId(), RaftPeerRole.LISTENER)) {
+                    // Ratis would close a learner that campaigns.
+                    if (running && isSilent(timeout)) {
+                        server.getState().setLeader(null, "election timeout of a learner");
+                    }
+                } else if (isSilent(timeout)
                         && running
                         && server.getInfo().isFollower()
                         && !lostMajorityHeartbeatsRecently()

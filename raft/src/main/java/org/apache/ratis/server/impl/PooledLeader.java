@@ -127,6 +127,7 @@ final class PooledLeader extends LeaderStateImpl {
     @Override
     PendingRequest startSetConfiguration(SetConfigurationRequest request, List<RaftPeer> voters) {
         rounds = new CatchUpRounds(server.getRaftLog().getLastCommittedIndex());
+        getLogAppenders().map(LogAppender::getFollower).forEach(this::endStagingOfLearner);
         return super.startSetConfiguration(request, voters);
     }
 
@@ -151,9 +152,21 @@ final class PooledLeader extends LeaderStateImpl {
         if (isCopying(follower)) {
             return;
         }
+        endStagingOfLearner(follower);
         super.onFollowerSuccessAppendEntries(follower);
         if (isFollowerBootstrapping(follower)) {
             turn.wake();
+        }
+    }
+
+    /**
+     * Ratis ends the staging of voters only. A learner that is down would then fail every later admission, and each failure would stop the
+     * replication to all learners.
+     */
+    private void endStagingOfLearner(FollowerInfo follower) {
+        if (isFollowerBootstrapping(follower)
+                && server.getRaftConf().containsInConf(follower.getId(), RaftPeerRole.LISTENER)) {
+            ((FollowerInfoImpl) follower).catchUp();
         }
     }
 

@@ -5,6 +5,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.util.Preconditions;
 
@@ -26,6 +27,15 @@ final class PooledRole extends RoleInfo {
 
     LogPosition dismissal() {
         return dismissal;
+    }
+
+    /**
+     * A learner runs as a follower that never campaigns (see {@link ElectionTimer}). In Ratis' own listener role it would refuse to vote
+     * until it has received the last entry of its promotion, which may take a leader that cannot be elected without its vote.
+     */
+    @Override
+    void transitionRole(RaftPeerRole role) {
+        super.transitionRole(role == RaftPeerRole.LISTENER ? RaftPeerRole.FOLLOWER : role);
     }
 
     @Override

@@ -11,7 +11,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -33,11 +36,14 @@ public final class ClusterFixture implements AutoCloseable {
     private final Path dir;
     private final List<BrokerProcess> brokers;
     private final Thread lastResort;
+    private final Builder template;
+    private final Set<Integer> forgotten = ConcurrentHashMap.newKeySet();
 
-    private ClusterFixture(String name, Path dir, List<BrokerProcess> brokers) {
-        this.name = name;
+    private ClusterFixture(Builder template, Path dir, List<BrokerProcess> founding) {
+        this.template = template;
+        this.name = template.name;
         this.dir = dir;
-        this.brokers = List.copyOf(brokers);
+        this.brokers = new CopyOnWriteArrayList<>(founding);
         this.lastResort = new Thread(() -> brokers.forEach(BrokerProcess::close));
         Runtime.getRuntime().addShutdownHook(lastResort);
     }
@@ -134,7 +140,7 @@ public final class ClusterFixture implements AutoCloseable {
             if (kafka) {
                 brokers.forEach(broker -> broker.listenForKafka(Ports.free()));
             }
-            return new ClusterFixture(name, dir, brokers);
+            return new ClusterFixture(this, dir, brokers);
         }
 
         /** Makes the cluster, starts all brokers and waits until they are ready. */
@@ -160,7 +166,27 @@ public final class ClusterFixture implements AutoCloseable {
     }
 
     public List<BrokerProcess> brokers() {
-        return brokers;
+        return brokers.stream()
+                .filter(broker -> !forgotten.contains(broker.node()))
+                .toList();
+    }
+
+    /** Creates a broker with the next node id that joins through the present ones. It is not started. */
+    public BrokerProcess add() {
+        int node = brokers.size() + 1;
+        Map<String, String> settings = new TreeMap<>(template.settings);
+        settings.remove("controllers");
+        settings.put("join", bootstrap());
+        BrokerProcess added = new BrokerProcess(
+                node, template.host.apply(node), dir.resolve("node-" + node), template.ports.apply(node), settings);
+        brokers.add(added);
+        return added;
+    }
+
+    /** Ends a broker that has left the cluster, and omits it from {@link #brokers} from now on. */
+    public void forget(int node) {
+        forgotten.add(node);
+        node(node).close();
     }
 
     /** The broker of node n, from 1 on. */
@@ -170,7 +196,7 @@ public final class ClusterFixture implements AutoCloseable {
 
     /** Addresses of all brokers, as {@code host:port,host:port}. */
     public String bootstrap() {
-        return brokers.stream().map(BrokerProcess::address).collect(Collectors.joining(","));
+        return brokers().stream().map(BrokerProcess::address).collect(Collectors.joining(","));
     }
 
     /** The value of {@code bootstrap.servers} for a cluster with Kafka listeners. */
@@ -180,18 +206,18 @@ public final class ClusterFixture implements AutoCloseable {
 
     /** Starts what does not run and waits until all are ready. */
     public void startAll() {
-        brokers.stream().filter(broker -> !broker.alive()).forEach(BrokerProcess::start);
+        brokers().stream().filter(broker -> !broker.alive()).forEach(BrokerProcess::start);
         awaitReady();
     }
 
     /** Waits until every broker says it is ready. */
     public void awaitReady() {
-        brokers.forEach(BrokerProcess::awaitReady);
+        brokers().forEach(BrokerProcess::awaitReady);
         await("all brokers ready at once")
                 .atMost(HEALTHY_TIMEOUT)
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(200))
-                .until(() -> brokers.stream().allMatch(BrokerProcess::ready));
+                .until(() -> brokers().stream().allMatch(BrokerProcess::ready));
     }
 
     /** SIGKILL to all, within a few milliseconds. */

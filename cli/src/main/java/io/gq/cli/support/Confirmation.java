@@ -1,18 +1,16 @@
-package io.gq.cli.queue;
+package io.gq.cli.support;
 
-import io.gq.cli.support.Terminal;
-import io.gq.cli.support.UsageException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import picocli.CommandLine.Option;
 
 /** Asks before a destructive operation if the input is a terminal. */
-final class Confirmation {
+public final class Confirmation {
 
     @Option(names = "--yes", description = "Do not ask for confirmation on a terminal.")
     boolean yes;
 
-    void require(Terminal terminal, String question) {
+    public void require(Terminal terminal, String question) {
         try {
             if (!yes && terminal.answering() && !terminal.confirms(question)) {
                 throw new UsageException("Not confirmed; nothing was changed.");

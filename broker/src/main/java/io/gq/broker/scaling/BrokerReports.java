@@ -1,0 +1,65 @@
+package io.gq.broker.scaling;
+
+import io.gq.broker.peer.PeerClients;
+import io.gq.controller.image.BrokerImage;
+import io.gq.controller.image.ClusterImage;
+import io.gq.core.GroupId;
+import io.gq.core.NodeId;
+import io.gq.proto.v1.BrokerReport;
+import io.gq.proto.v1.BrokerReportRequest;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** Collects what planning needs from the brokers and the image does not hold. Thread-safe. */
+public final class BrokerReports {
+
+    private static final long TIMEOUT_MS = 5_000;
+
+    private final PeerClients clients;
+    private final Predicate<NodeId> reachable;
+    private final Predicate<NodeId> diskFull;
+
+    public BrokerReports(PeerClients clients, Predicate<NodeId> reachable, Predicate<NodeId> diskFull) {
+        this.clients = clients;
+        this.reachable = reachable;
+        this.diskFull = diskFull;
+    }
+
+    CompletableFuture<BrokerReport> of(ClusterImage image, NodeId node) {
+        BrokerReportRequest request =
+                BrokerReportRequest.newBuilder().setClusterId(image.clusterId()).build();
+        return clients.call(node, TIMEOUT_MS, (stub, out) -> stub.report(request, out));
+    }
+
+    /** The size of each partition's largest replica among the brokers that respond. */
+    CompletableFuture<Map<GroupId, Long>> sizes(ClusterImage image) {
+        Map<GroupId, Long> sizes = new ConcurrentHashMap<>();
+        return CompletableFuture.allOf(reachable(image).stream()
+                        .map(node -> of(image, node)
+                                .exceptionally(failure -> BrokerReport.getDefaultInstance())
+                                .thenAccept(report -> report.getReplicaBytesMap()
+                                        .forEach(
+                                                (group, bytes) -> sizes.merge(GroupId.parse(group), bytes, Math::max))))
+                        .toArray(CompletableFuture[]::new))
+                .thenApply(done -> sizes);
+    }
+
+    Set<NodeId> reachable(ClusterImage image) {
+        return brokers(image, reachable);
+    }
+
+    Set<NodeId> full(ClusterImage image) {
+        return brokers(image, diskFull);
+    }
+
+    private static Set<NodeId> brokers(ClusterImage image, Predicate<NodeId> condition) {
+        return image.brokers().stream()
+                .map(BrokerImage::node)
+                .filter(condition)
+                .collect(Collectors.toUnmodifiableSet());
+    }
+}

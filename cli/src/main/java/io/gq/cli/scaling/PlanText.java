@@ -1,0 +1,89 @@
+package io.gq.cli.scaling;
+
+import io.gq.cli.support.Table;
+import io.gq.client.admin.ScalingPlan;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+
+/** Formats a plan. */
+final class PlanText {
+
+    private PlanText() {}
+
+    static String summary(ScalingPlan plan) {
+        if (plan.moves().isEmpty()) {
+            return "No further moves are needed.";
+        }
+        long leaders = plan.moves().stream()
+                .filter(move -> !move.from().get(0).equals(move.to().get(0)))
+                .count();
+        return String.format(
+                Locale.ROOT,
+                "The plan copies %d replica(s), %.1f MB in total, and changes %d preferred leader(s).",
+                plan.moves().stream().mapToInt(ScalingPlan.Move::copies).sum(),
+                plan.moves().stream().mapToLong(ScalingPlan.Move::bytes).sum() / (double) (1 << 20),
+                leaders);
+    }
+
+    static String tables(ScalingPlan plan) {
+        Table moves = new Table("TOPIC", "PARTITION", "FROM", "TO", "BYTES");
+        plan.moves()
+                .forEach(move ->
+                        moves.row(move.topic(), move.partition(), nodes(move.from()), nodes(move.to()), move.bytes()));
+        Table brokers = new Table("NODE", "REPLICAS", "LEADERS", "BYTES");
+        for (ScalingPlan.Share share : plan.brokers()) {
+            brokers.row(
+                    share.node(),
+                    change(share, ScalingPlan.Load::replicas),
+                    change(share, ScalingPlan.Load::leaders),
+                    change(share, ScalingPlan.Load::bytes));
+        }
+        return (plan.moves().isEmpty() ? "" : moves.text() + "\n") + brokers.text() + "\n" + summary(plan) + "\n";
+    }
+
+    static Map<String, Object> json(ScalingPlan plan, String state) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("state", state);
+        json.put("moves", plan.moves().stream().map(PlanText::move).toList());
+        json.put("brokers", plan.brokers().stream().map(PlanText::share).toList());
+        return json;
+    }
+
+    private static Map<String, Object> move(ScalingPlan.Move move) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("topic", move.topic());
+        json.put("partition", move.partition());
+        json.put("from", move.from());
+        json.put("to", move.to());
+        json.put("bytes", move.bytes());
+        return json;
+    }
+
+    private static Map<String, Object> share(ScalingPlan.Share share) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("node", share.node());
+        json.put("before", load(share.before()));
+        json.put("after", load(share.after()));
+        return json;
+    }
+
+    private static Map<String, Object> load(ScalingPlan.Load load) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("replicas", load.replicas());
+        json.put("leaders", load.leaders());
+        json.put("bytes", load.bytes());
+        return json;
+    }
+
+    private static String change(ScalingPlan.Share share, ToLongFunction<ScalingPlan.Load> value) {
+        return value.applyAsLong(share.before()) + " -> " + value.applyAsLong(share.after());
+    }
+
+    private static String nodes(List<Integer> nodes) {
+        return nodes.stream().map(String::valueOf).collect(Collectors.joining(","));
+    }
+}

@@ -1,0 +1,5 @@
+/** Plans the replica moves of drains and rebalances. */
+@NullMarked
+package io.gq.controller.balance;
+
+import org.jspecify.annotations.NullMarked;
