@@ -44,7 +44,7 @@ final class NodeKafka {
                 runtime.scheduler(),
                 runtime.threads().serving(),
                 services,
-                () -> handlerConfig(runtime.config()),
+                () -> handlerConfig(runtime.live().current()),
                 new KafkaMeters(runtime.metrics()));
         int threads = Math.max(1, Math.min(IO_THREADS_MAX, Runtime.getRuntime().availableProcessors() / 2));
         return Optional.of(new KafkaFrontDoor(env, RuntimeThreads.named("gq-kafka"), threads, listeners));

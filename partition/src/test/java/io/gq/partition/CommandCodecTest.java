@@ -69,6 +69,16 @@ class CommandCodecTest {
             + "0000000000000003" + "00000001" + "00000000000003e8" + "0000000000000004" + "0000000000000005";
 
     @Test
+    void shouldKeepTheBytesOfAGuardedTrim() throws Exception {
+        PartitionCommand trim = new PartitionCommand.Trim(1, 2, 3, true);
+        ByteBuffer golden = ByteBuffer.wrap(
+                HexFormat.of().parseHex("010d" + "0000000000000001" + "0000000000000002" + "0000000000000003"));
+
+        assertThat(CommandCodec.encode(trim)).isEqualTo(golden);
+        assertThat(CommandCodec.decode(golden)).isEqualTo(trim);
+    }
+
+    @Test
     void shouldKeepTheBytesOfVersionOneForEver() throws Exception {
         assertThat(hex(CommandCodec.encode(DELAYS))).isEqualTo(DELAYS_HEX);
         assertThat(hex(CommandCodec.encode(CANCEL))).isEqualTo(CANCEL_HEX);

@@ -138,6 +138,17 @@ class DelayIndexTest {
     }
 
     @Test
+    void shouldNotDeleteADelayedRecordUntilItIsDelivered() {
+        partition.send(delayed("later", 500));
+        RetentionProposer retention = new RetentionProposer(group.machine, group, partition.clock, 0);
+
+        assertThat(retention.deleteRecords(1).join().error()).isEqualTo(ErrorCode.RECORDS_IN_USE);
+        partition.pass(600);
+        assertThat(retention.deleteRecords(1).join().error()).isNull();
+        assertThat(partition.values()).containsExactly("later");
+    }
+
+    @Test
     void shouldPaceTheRelocationOfALargeBacklog() {
         partition.send(delayed("x".repeat(250_000), 60_000));
         for (int second = 0; second < 10; second++) {

@@ -7,6 +7,7 @@ import static io.gq.partition.DirectQueue.offsets;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.gq.core.ErrorCode;
 import io.gq.core.QueueLimits;
 import io.gq.core.Rate;
 import io.gq.core.queue.Job;
@@ -134,6 +135,22 @@ class QueueSelectionTest {
         assertThat(direct.lease("worker", 100)).isEmpty();
         jobs.pass(Duration.ofSeconds(2));
         assertThat(offsets(direct.lease("worker", 100))).containsExactly(0L);
+    }
+
+    @Test
+    void shouldDeleteRecordsOnlyUpToTheFirstUnsettledOne() throws IOException {
+        jobs.enqueue(job("a"));
+        jobs.enqueue(job("b"));
+        jobs.runNext(Settlement.Kind.ACKNOWLEDGE, "");
+        RetentionProposer retention = new RetentionProposer(direct.group.machine, direct.group, direct.clock, 0);
+
+        assertThat(retention.deleteRecords(2).join().error()).isEqualTo(ErrorCode.RECORDS_IN_USE);
+        assertThat(direct.group.machine.logStartOffset()).isZero();
+        assertThat(retention.deleteRecords(1).join().error()).isNull();
+        direct.restart();
+
+        assertThat(direct.group.machine.logStartOffset()).isOne();
+        assertThat(offsets(direct.lease("worker", 100))).containsExactly(1L);
     }
 
     @Test

@@ -35,6 +35,7 @@ public final class LiveConfig {
             "fetch.partition_bytes_max",
             "fetch.process_bytes_max",
             "fetch.response_bytes_max",
+            "kafka.auto_create_topics",
             "logging.level",
             "logging.loggers",
             "moves.bytes_per_second",

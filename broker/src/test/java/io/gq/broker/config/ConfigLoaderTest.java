@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -268,6 +269,23 @@ class ConfigLoaderTest {
         assertThat(config.listener("raft").bind()).isEqualTo(new HostPort("localhost", 8801));
         assertThat(config.listener("http").bind()).isEqualTo(new HostPort("127.0.0.1", 8081));
         assertThat(config.grpcListeners().stream().map(Listener::name)).containsExactly("grpc", "local");
+    }
+
+    @Test
+    void shouldServeKafkaOnlyOnListenersThatSetTheirApi() {
+        Map<String, String> environment = new HashMap<>(Map.of(
+                "GQ_CONTAINER_HOST", "broker1", "GQ_INSECURE", "true", "GQ_LISTENERS_KAFKA_BIND", "0.0.0.0:19092"));
+        ConfigLoader.Loaded released = ConfigLoader.load(flags(), environment);
+        assertThat(released.config().listeners()).noneMatch(Listener::kafka);
+        assertThat(released.warnings()).singleElement().asString().contains("listeners.kafka.api");
+
+        environment.put("GQ_LISTENERS_KAFKA_API", "kafka");
+        BrokerConfig config = ConfigLoader.load(flags(), environment).config();
+        assertThat(config.grpcListeners()).extracting(Listener::name).containsExactly("grpc");
+        assertThat(config.listener("kafka").advertised()).hasToString("broker1:19092");
+
+        environment.put("GQ_LISTENERS_GRPC_API", "kafka");
+        assertThatThrownBy(() -> ConfigLoader.load(flags(), environment)).hasMessageContaining("listeners.grpc.api");
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.gq.broker.data.DataFilesFuzzTest;
 import io.gq.client.consumer.ChunkFuzzTest;
 import io.gq.controller.ControllerFuzzTest;
 import io.gq.core.record.RecordBatchFuzzTest;
+import io.gq.kafka.net.KafkaFrameFuzzTest;
 import io.gq.partition.CommandCodecFuzzTest;
 import io.gq.partition.SnapshotFuzzTest;
 import io.gq.partition.log.LogRecoveryFuzzTest;
@@ -31,17 +32,18 @@ class SeedCorpusTest {
     private static final Path RESOURCES = Path.of("src/test/resources");
     private static final int TARGET_BYTES_MAX = 16 << 10;
 
-    private static final Map<Class<?>, Map<String, byte[]>> SEEDS = Map.of(
-            RecordBatchFuzzTest.class, RecordBatchFuzzTest.seeds(),
-            CommandCodecFuzzTest.class, CommandCodecFuzzTest.seeds(),
-            SnapshotFuzzTest.class, SnapshotFuzzTest.seeds(),
-            LogRecoveryFuzzTest.class, LogRecoveryFuzzTest.seeds(),
-            ControllerFuzzTest.class, ControllerFuzzTest.seeds(),
-            RaftFilesFuzzTest.class, RaftFilesFuzzTest.seeds(),
-            FrameFuzzTest.class, FrameFuzzTest.seeds(),
-            ConfigFuzzTest.class, ConfigFuzzTest.seeds(),
-            DataFilesFuzzTest.class, DataFilesFuzzTest.seeds(),
-            ChunkFuzzTest.class, ChunkFuzzTest.seeds());
+    private static final Map<Class<?>, Map<String, byte[]>> SEEDS = Map.ofEntries(
+            Map.entry(KafkaFrameFuzzTest.class, KafkaFrameFuzzTest.seeds()),
+            Map.entry(RecordBatchFuzzTest.class, RecordBatchFuzzTest.seeds()),
+            Map.entry(CommandCodecFuzzTest.class, CommandCodecFuzzTest.seeds()),
+            Map.entry(SnapshotFuzzTest.class, SnapshotFuzzTest.seeds()),
+            Map.entry(LogRecoveryFuzzTest.class, LogRecoveryFuzzTest.seeds()),
+            Map.entry(ControllerFuzzTest.class, ControllerFuzzTest.seeds()),
+            Map.entry(RaftFilesFuzzTest.class, RaftFilesFuzzTest.seeds()),
+            Map.entry(FrameFuzzTest.class, FrameFuzzTest.seeds()),
+            Map.entry(ConfigFuzzTest.class, ConfigFuzzTest.seeds()),
+            Map.entry(DataFilesFuzzTest.class, DataFilesFuzzTest.seeds()),
+            Map.entry(ChunkFuzzTest.class, ChunkFuzzTest.seeds()));
 
     /** Bytes of compressed seeds depend on the library's version: they are kept as they are. */
     @Test

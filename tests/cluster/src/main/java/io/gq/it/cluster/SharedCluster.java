@@ -20,7 +20,7 @@ public @interface SharedCluster {
     /** Its name: {@link #CALM} or {@link #FAULTY}. */
     String value();
 
-    /** No test injects faults into it. Its brokers have Kafka listeners. */
+    /** Nobody hurts it. */
     String CALM = "calm";
 
     /** Its brokers are killed, wiped and damaged. */

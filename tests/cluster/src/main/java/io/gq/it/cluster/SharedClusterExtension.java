@@ -56,8 +56,7 @@ final class SharedClusterExtension implements BeforeEachCallback, ParameterResol
             ClusterFixture present = cluster;
             if (present == null || !present.name().equals(name)) {
                 close();
-                ClusterFixture.Builder builder = ClusterFixture.named(name);
-                present = (name.equals(SharedCluster.CALM) ? builder.kafka() : builder).start();
+                present = ClusterFixture.named(name).start();
                 cluster = present;
             }
             return present;

@@ -1,0 +1,143 @@
+package io.gq.it.kafka;
+
+import static io.gq.it.kafka.KafkaTestBroker.get;
+import static io.gq.it.kafka.RecordRequests.batch;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.gq.it.cluster.BrokerProcess;
+import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.RawKafkaClient;
+import io.gq.it.cluster.Topics;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Future;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+
+/** Kafka clients on three brokers. The last test kills two of them. */
+@Tag("cluster")
+@Order(1)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class KafkaClusterTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    private static ClusterFixture cluster;
+    private static Admin admin;
+
+    @BeforeAll
+    static void start() {
+        cluster = ClusterFixture.named("kafka").kafka().start();
+        admin = Admin.create(Map.of("bootstrap.servers", cluster.kafkaBootstrap()));
+    }
+
+    @AfterAll
+    static void stop() {
+        admin.close();
+        cluster.close();
+    }
+
+    @Test
+    void shouldRedirectProducersAndConsumersToTheLeader() {
+        Uuid id = get(admin.createTopics(List.of(new NewTopic("placed", Map.of(0, List.of(2)))))
+                .topicId("placed"));
+        RecordRequests topic = new RecordRequests("placed", id);
+        try (RawKafkaClient other = new RawKafkaClient(cluster.node(3).kafkaAddress())) {
+            await().atMost(PATIENCE).untilAsserted(() -> {
+                var produced = other.call(topic.produce(0, batch(1).build()), 13, ProduceResponseData.class);
+                assertThat(RecordRequests.only(produced).errorCode()).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER.code());
+                assertThat(RecordRequests.only(produced).currentLeader().leaderId())
+                        .isEqualTo(2);
+                assertThat(cluster.node(2).kafkaAddress())
+                        .endsWith(":" + produced.nodeEndpoints().find(2).port());
+            });
+            var fetched = other.call(topic.fetch(0), 16, FetchResponseData.class);
+            assertThat(fetched.responses()
+                            .get(0)
+                            .partitions()
+                            .get(0)
+                            .currentLeader()
+                            .leaderId())
+                    .isEqualTo(2);
+            assertThat(cluster.node(2).kafkaAddress())
+                    .endsWith(":" + fetched.nodeEndpoints().find(2).port());
+        }
+    }
+
+    @Test
+    void shouldCreateNoTopicByDefaultAndCountRequests() {
+        BrokerProcess broker = cluster.node(1);
+        try (RawKafkaClient client = new RawKafkaClient(broker.kafkaAddress())) {
+            var request = new MetadataRequestData()
+                    .setTopics(List.of(new MetadataRequestTopic().setName("absent")))
+                    .setAllowAutoTopicCreation(true);
+            assertThat(client.call(request, 12, MetadataResponseData.class)
+                            .topics()
+                            .find("absent")
+                            .errorCode())
+                    .isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
+            assertThat(broker.metric("gq_kafka_connections").orElseThrow()).isPositive();
+            assertThat(broker.metric("gq_kafka_request_seconds_count{api=\"Metadata\"")
+                            .orElseThrow())
+                    .isPositive();
+            client.sendBytes(new byte[4]);
+            assertThat(client.awaitClosed()).isTrue();
+            assertThat(broker.metric("gq_kafka_invalid_requests_total")).hasValue(1.0);
+        }
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void shouldContinueAfterAFailoverButReportNoEndOffsetWithoutAQuorum() {
+        Topics topics = new Topics(cluster);
+        topics.create("orders", 1, 3);
+        List<String> values =
+                IntStream.range(0, 3000).mapToObj(Integer::toString).toList();
+        try (var producer = TextClients.producer(cluster.kafkaBootstrap(), Map.of("batch.size", 200));
+                var consumer = TextClients.consumer(cluster.kafkaBootstrap(), "orders", Map.of())) {
+            get(producer.send(TextClients.record("orders", "first")));
+            assertThat(TextClients.readTo(consumer, 1)).hasSize(1);
+            BrokerProcess leader = topics.leader("orders", 0);
+            List<Future<RecordMetadata>> sent = new ArrayList<>();
+            for (String value : values) {
+                sent.add(producer.send(TextClients.record("orders", value)));
+                if (sent.size() == values.size() / 2) {
+                    leader.kill();
+                }
+            }
+            sent.forEach(KafkaTestBroker::get);
+            assertThat(TextClients.readTo(consumer, 1L + values.size()))
+                    .extracting(ConsumerRecord::value)
+                    .isEqualTo(values);
+        }
+
+        BrokerProcess successor = topics.leader("orders", 0);
+        RecordRequests orders = new RecordRequests("orders", Uuid.ZERO_UUID);
+        try (RawKafkaClient client = new RawKafkaClient(successor.kafkaAddress())) {
+            assertThat(orders.listOffset(client, 7, -1).offset()).isEqualTo(1L + values.size());
+            cluster.brokers().stream()
+                    .filter(broker -> broker.alive() && !broker.equals(successor))
+                    .forEach(BrokerProcess::kill);
+            assertThat(orders.listOffset(client, 7, -1).errorCode()).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER.code());
+        }
+    }
+}

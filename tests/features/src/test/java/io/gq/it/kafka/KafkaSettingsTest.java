@@ -1,0 +1,87 @@
+package io.gq.it.kafka;
+
+import static io.gq.it.kafka.KafkaTestBroker.admin;
+import static io.gq.it.kafka.KafkaTestBroker.get;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.gq.client.GqClient;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.AlterConfigsOptions;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class KafkaSettingsTest {
+    @Test
+    void shouldReportSettingsAsTheyWereSetAndApplyThemToTheTopic() {
+        Map<String, String> settings = Map.of(
+                "retention.ms",
+                "86400000",
+                "message.timestamp.type",
+                "LogAppendTime",
+                "compression.type",
+                "uncompressed",
+                "min.insync.replicas",
+                "2",
+                "cleanup.policy",
+                "delete");
+        String topic = KafkaTestBroker.topic(1, settings);
+        ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+        Map<ConfigResource, Collection<AlterConfigOp>> reset = Map.of(
+                resource,
+                settings.keySet().stream()
+                        .map(name -> new AlterConfigOp(new ConfigEntry(name, null), AlterConfigOp.OpType.DELETE))
+                        .toList());
+
+        get(admin().incrementalAlterConfigs(reset, new AlterConfigsOptions().validateOnly(true))
+                .all());
+        assertThat(overrides(resource)).isEqualTo(settings);
+        try (GqClient gq = GqClient.connect(KafkaTestBroker.grpcAddress())) {
+            assertThat(gq.admin().describeTopic(topic).config())
+                    .containsAllEntriesOf(
+                            Map.of("retention_ms", "86400000", "timestamp_type", "append", "compression_type", "none"));
+        }
+        get(admin().incrementalAlterConfigs(reset).all());
+        assertThat(overrides(resource)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "cleanup.policy, compact, compaction", "retention.ms, soon, a number", "retention.sm, 1, Unknown topic setting",
+        "min.insync.replicas, 0, >= 1", "max.message.bytes, 10485760, max_message_size",
+                "compression.type, none, uncompressed"
+    })
+    void shouldRejectASettingThatItCannotApply(String name, String value, String reason) {
+        assertThatThrownBy(() -> KafkaTestBroker.topic(1, Map.of(name, value)))
+                .isInstanceOf(InvalidConfigurationException.class)
+                .hasMessageContaining(reason);
+    }
+
+    @Test
+    void shouldDescribeButNotChangeBrokerSettings() {
+        ConfigResource broker = new ConfigResource(ConfigResource.Type.BROKER, "1");
+        assertThat(get(admin().describeConfigs(List.of(broker)).all())
+                        .get(broker)
+                        .get("auto.create.topics.enable")
+                        .value())
+                .isEqualTo("true");
+        AlterConfigOp change = new AlterConfigOp(new ConfigEntry("num.partitions", "2"), AlterConfigOp.OpType.SET);
+        assertThatThrownBy(() -> get(admin().incrementalAlterConfigs(Map.of(broker, List.of(change)))
+                        .all()))
+                .isInstanceOf(InvalidConfigurationException.class);
+    }
+
+    private static Map<String, String> overrides(ConfigResource resource) {
+        return get(admin().describeConfigs(List.of(resource)).all()).get(resource).entries().stream()
+                .filter(entry -> !entry.isDefault())
+                .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value));
+    }
+}
