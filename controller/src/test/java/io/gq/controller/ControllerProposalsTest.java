@@ -37,6 +37,21 @@ class ControllerProposalsTest {
     private final TestCluster cluster = TestCluster.of(4);
 
     @Test
+    void shouldStoreKafkaOnlySettingsFromTheirFeatureLevel() {
+        NewTopic topic = new NewTopic("orders", 1, 1, Map.of("kafka.min.insync.replicas", "2"));
+        TestCluster released = TestCluster.of(1);
+        assertThatThrownBy(() -> released.proposals.createTopic(released.image, Map.of(), topic))
+                .hasMessageContaining("finalize-upgrade");
+
+        TestCluster current = new TestCluster(1);
+        current.take(current.proposals.foundCluster(
+                current.image, TestCluster.CLUSTER_ID, Feature.KAFKA_TOPIC_SETTINGS.level()));
+        current.register(1, 1);
+        current.take(current.proposals.createTopic(current.image, Map.of(), topic));
+        assertThat(current.topic("orders").config()).isEqualTo(topic.config());
+    }
+
+    @Test
     void shouldMakeACommandThatDoesWhatThePreviewShows() throws InvalidProtocolBufferException {
         Proposal proposal = cluster.proposals.createTopic(
                 cluster.image, Map.of(), new NewTopic("orders", 3, 2, Map.of("retention_ms", "1h")));

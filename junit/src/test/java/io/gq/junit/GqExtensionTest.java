@@ -17,6 +17,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -37,6 +40,20 @@ class GqExtensionTest {
 
             admin.createTopic(NewTopic.of(TOPIC, 2, 1));
             producer.send(ProducerRecord.ofText(TOPIC, "one")).join();
+
+            assertThat(read(client)).extracting(ConsumedRecord::valueText).containsExactly("one");
+        }
+    }
+
+    @Test
+    void shouldServeKafkaClients(GqBroker broker) throws Exception {
+        try (GqClient client = GqClient.connect(broker.bootstrap());
+                var producer = new KafkaProducer<>(
+                        Map.of("bootstrap.servers", broker.kafkaBootstrap()),
+                        new StringSerializer(),
+                        new StringSerializer())) {
+            producer.send(new org.apache.kafka.clients.producer.ProducerRecord<>(TOPIC, "one"))
+                    .get();
 
             assertThat(read(client)).extracting(ConsumedRecord::valueText).containsExactly("one");
         }

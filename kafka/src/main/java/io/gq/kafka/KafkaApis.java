@@ -1,6 +1,7 @@
 package io.gq.kafka;
 
 import io.gq.kafka.admin.ConfigApis;
+import io.gq.kafka.admin.ReassignmentApis;
 import io.gq.kafka.admin.StorageApis;
 import io.gq.kafka.admin.TopicApis;
 import io.gq.kafka.api.ApiRegistry;
@@ -29,6 +30,7 @@ final class KafkaApis {
         StorageApis.register(apis, env);
         GroupApis.register(apis, env);
         ShareApis.register(apis, env);
+        ReassignmentApis.register(apis, env);
         return apis;
     }
 }

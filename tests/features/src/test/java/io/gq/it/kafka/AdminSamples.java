@@ -10,6 +10,10 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterConfigsResponseData;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignablePartition;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignableTopic;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
 import org.apache.kafka.common.message.CreatePartitionsResponseData;
@@ -36,6 +40,8 @@ import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData.TopicR
 import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
+import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
+import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -70,6 +76,8 @@ final class AdminSamples {
         samples.put(ApiKeys.INCREMENTAL_ALTER_CONFIGS, admin::alterIncrementally);
         samples.put(ApiKeys.DELETE_RECORDS, admin::deleteRecords);
         samples.put(ApiKeys.DESCRIBE_LOG_DIRS, admin::describeLogDirs);
+        samples.put(ApiKeys.ALTER_PARTITION_REASSIGNMENTS, admin::reassign);
+        samples.put(ApiKeys.LIST_PARTITION_REASSIGNMENTS, AdminSamples::listReassignments);
     }
 
     private String createTopics(RawKafkaClient client, int version) {
@@ -215,6 +223,35 @@ final class AdminSamples {
                 .partitions();
         assertThat(results.find(0).lowWatermark()).isEqualTo(version + 1L);
         assertThat(results.find(1).errorCode()).isEqualTo(Errors.OFFSET_OUT_OF_RANGE.code());
+    }
+
+    private void reassign(RawKafkaClient client, int version) {
+        var request = new AlterPartitionReassignmentsRequestData()
+                .setTopics(List.of(new ReassignableTopic()
+                        .setName(topic)
+                        .setPartitions(List.of(
+                                new ReassignablePartition().setReplicas(List.of(1)),
+                                new ReassignablePartition().setPartitionIndex(1).setReplicas(List.of(9)),
+                                new ReassignablePartition().setPartitionIndex(1),
+                                new ReassignablePartition().setPartitionIndex(99)))));
+        assertThat(client.call(request, version, AlterPartitionReassignmentsResponseData.class)
+                        .responses()
+                        .get(0)
+                        .partitions())
+                .extracting(partition -> Errors.forCode(partition.errorCode()))
+                .containsExactly(
+                        Errors.NONE,
+                        Errors.INVALID_REPLICA_ASSIGNMENT,
+                        Errors.NO_REASSIGNMENT_IN_PROGRESS,
+                        Errors.UNKNOWN_TOPIC_OR_PARTITION);
+    }
+
+    private static void listReassignments(RawKafkaClient client, int version) {
+        assertThat(client.call(
+                        new ListPartitionReassignmentsRequestData(),
+                        version,
+                        ListPartitionReassignmentsResponseData.class))
+                .isEqualTo(new ListPartitionReassignmentsResponseData().setErrorMessage(null));
     }
 
     private void describeLogDirs(RawKafkaClient client, int version) {

@@ -13,12 +13,17 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
@@ -46,7 +51,10 @@ class KafkaClusterTest {
 
     @BeforeAll
     static void start() {
-        cluster = ClusterFixture.named("kafka").kafka().start();
+        cluster = ClusterFixture.named("kafka")
+                .kafka()
+                .set("moves.bytes_per_second", "64KB")
+                .start();
         admin = Admin.create(Map.of("bootstrap.servers", cluster.kafkaBootstrap()));
     }
 
@@ -81,6 +89,38 @@ class KafkaClusterTest {
             assertThat(cluster.node(2).kafkaAddress())
                     .endsWith(":" + fetched.nodeEndpoints().find(2).port());
         }
+    }
+
+    @Test
+    void shouldReassignListAndCancel() {
+        get(admin.createTopics(List.of(new NewTopic("moved", Map.of(0, List.of(1), 1, List.of(2)))))
+                .all());
+        TopicPartition slow = new TopicPartition("moved", 0);
+        TopicPartition empty = new TopicPartition("moved", 1);
+        try (var producer = TextClients.producer(cluster.kafkaBootstrap(), Map.of())) {
+            for (int i = 0; i < 10; i++) { // minutes of copying at the cluster's rate limit
+                get(producer.send(TextClients.record("moved", "x".repeat(900_000))));
+            }
+        }
+        var toThird = Optional.of(new NewPartitionReassignment(List.of(3)));
+        get(admin.alterPartitionReassignments(Map.of(slow, toThird, empty, toThird))
+                .all());
+
+        var listed = get(admin.listPartitionReassignments(Set.of(slow)).reassignments());
+        assertThat(listed).containsOnlyKeys(slow);
+        assertThat(listed.get(slow).addingReplicas()).containsExactly(3);
+        assertThat(listed.get(slow).removingReplicas()).containsExactly(1);
+        get(admin.alterPartitionReassignments(Map.of(slow, Optional.empty())).all());
+
+        await().atMost(PATIENCE).untilAsserted(() -> {
+            assertThat(get(admin.listPartitionReassignments().reassignments())).isEmpty();
+            assertThat(get(admin.describeTopics(List.of("moved")).allTopicNames())
+                            .get("moved")
+                            .partitions())
+                    .flatExtracting(partition -> partition.replicas())
+                    .extracting(Node::id)
+                    .containsExactly(1, 3);
+        });
     }
 
     @Test

@@ -140,13 +140,8 @@ class KafkaRecordsTest {
 
     @Test
     void shouldApplyPrioritiesAndJobIdsAndProtectUnsettledRecords() {
-        String topic = KafkaTestBroker.topic(1);
-        gq.queues()
-                .create(NewQueue.builder(topic)
-                        .topic(topic)
-                        .jobs(true)
-                        .priorities(true)
-                        .build());
+        String topic = KafkaTestBroker.unusedName();
+        gq.queues().createWithTopic(NewQueue.builder(topic).jobs(true).priorities(true).build(), 1);
         try (var producer = TextClients.producer(address(), Map.of("linger.ms", 60_000));
                 var worker = gq.queueConsumer(topic).build()) {
             var sent = Stream.of(

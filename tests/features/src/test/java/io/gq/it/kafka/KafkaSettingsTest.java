@@ -45,7 +45,7 @@ class KafkaSettingsTest {
                 .all());
         assertThat(overrides(resource)).isEqualTo(settings);
         try (GqClient gq = GqClient.connect(KafkaTestBroker.grpcAddress())) {
-            assertThat(gq.admin().describeTopic(topic).config())
+            assertThat(gq.admin().describeTopic(topic).topic().config())
                     .containsAllEntriesOf(
                             Map.of("retention_ms", "86400000", "timestamp_type", "append", "compression_type", "none"));
         }

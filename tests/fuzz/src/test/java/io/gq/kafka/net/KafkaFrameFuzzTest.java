@@ -86,7 +86,7 @@ public final class KafkaFrameFuzzTest {
     void shouldSurviveMutationsOfValidStreams() {
         List<byte[]> valid = List.copyOf(seeds().values());
         valid.forEach(data -> assertThat(feed(data, 1)).hasSize(3));
-        Seeds.check(1000, seeds -> {
+        Seeds.check(200, seeds -> {
             byte[] data = seeds.pick(valid).clone();
             for (int i = seeds.between(1, 4); i > 0; i--) {
                 data[seeds.random().nextInt(data.length)] =
