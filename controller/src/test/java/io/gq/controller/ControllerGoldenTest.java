@@ -15,6 +15,7 @@ import io.gq.core.TopicId;
 import io.gq.core.replication.LogPosition;
 import io.gq.proto.v1.AddPartitionsCommand;
 import io.gq.proto.v1.AllocateProducerIds;
+import io.gq.proto.v1.AlterGroupSettingsCommand;
 import io.gq.proto.v1.AlterQueueCommand;
 import io.gq.proto.v1.AlterTopicCommand;
 import io.gq.proto.v1.BeginMoveSteps;
@@ -230,6 +231,15 @@ class ControllerGoldenTest {
                 at(12_000)
                         .setNeedsFeatureLevel(2)
                         .setDeleteQueue(DeleteQueueCommand.newBuilder().setName("billing"))
+                        .build());
+        commands.put(
+                "ALTER_GROUP_SETTINGS",
+                at(14_000)
+                        .setNeedsFeatureLevel(3)
+                        .setAlterGroupSettings(AlterGroupSettingsCommand.newBuilder()
+                                .setGroup("g")
+                                .putSet("a", "1")
+                                .addUnset("b"))
                         .build());
         QueueRecord queue = QueueRecord.newBuilder()
                 .setName("billing")

@@ -10,9 +10,13 @@ import io.gq.client.consumer.CommittedOffset;
 import io.gq.it.cluster.RawKafkaClient;
 import io.gq.it.kafka.GroupClients.Member;
 import io.gq.it.kafka.GroupClients.Protocol;
+import io.gq.testing.Seeds;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.random.RandomGenerator;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.MemberToRemove;
@@ -108,6 +112,29 @@ class KafkaConsumerGroupsTest {
                 .all()
                 .get();
         clients.produceAndRead(4);
+    }
+
+    @Test
+    @Tag("long")
+    void shouldReadEachRecordOnceWhenRebalancesOverlap() throws Exception {
+        RandomGenerator random = Seeds.of(848).random();
+        try (GroupClients churning = GroupClients.onNewTopic(12)) {
+            churning.configure(admin, Map.of("consumer.heartbeat.interval.ms", "100"));
+            List<Member> members = new ArrayList<>();
+            for (int step = 0; step < 60 || members.size() != 3; step++) {
+                if (members.size() < 1 + random.nextInt(6)) {
+                    members.add(churning.join(Protocol.CONSUMER));
+                } else {
+                    members.remove(random.nextInt(members.size())).close();
+                }
+                churning.produce(12);
+                AtomicInteger polls = new AtomicInteger(random.nextInt(5));
+                churning.pollUntil(() -> polls.decrementAndGet() < 0);
+            }
+
+            churning.awaitBalanced();
+            churning.produceAndRead(12);
+        }
     }
 
     @Test
