@@ -82,7 +82,7 @@ class AuthorizedGroupProtocolsTest {
         assertDenied(() -> shares.resetOffsets(ALICE, group, id, Map.of()));
     }
 
-    private static void assertDenied(Callable<?> call) {
+    private static <T> void assertDenied(Callable<T> call) {
         assertThatThrownBy(call::call)
                 .isInstanceOfSatisfying(
                         BrokerException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNAUTHORIZED));
