@@ -113,7 +113,8 @@ public final class Broker implements AutoCloseable {
         NodeServices services = new NodeServices(
                 runtime, state, disk, load, cluster.clients(), cluster.roster(), proposals, authorizer, stopping::get);
 
-        NodeKafka.frontDoor(runtime, authorizer, services.services()).ifPresent(doors::open);
+        NodeKafka.frontDoor(runtime, state.member(), authorizer, services.services())
+                .ifPresent(doors::open);
 
         NodeApi api = new NodeApi(runtime, state, disk.guard(), services, authorizer);
         doors.serveApi(api);

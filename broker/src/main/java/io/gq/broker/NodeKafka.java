@@ -4,6 +4,8 @@ import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.config.Listener;
 import io.gq.broker.config.ListenerTls;
 import io.gq.broker.config.ServerConfig;
+import io.gq.broker.host.ClusterMember;
+import io.gq.broker.host.LocalMember;
 import io.gq.broker.metrics.KafkaMeters;
 import io.gq.broker.security.Authenticator;
 import io.gq.broker.security.Authorizer;
@@ -22,6 +24,7 @@ import io.gq.kafka.net.KafkaListener;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 /** Builds the Kafka front door from a broker's settings. */
 final class NodeKafka {
@@ -30,7 +33,8 @@ final class NodeKafka {
     private NodeKafka() {}
 
     /** Returns empty if no listener serves Kafka clients. */
-    static Optional<FrontDoor> frontDoor(BrokerRuntime runtime, Authorizer authorizer, Services services) {
+    static Optional<FrontDoor> frontDoor(
+            BrokerRuntime runtime, LocalMember member, Authorizer authorizer, Services services) {
         List<KafkaListener> listeners = runtime.config().listeners().stream()
                 .filter(Listener::kafka)
                 .map(listener -> listener(runtime.config(), authorizer, listener))
@@ -47,7 +51,9 @@ final class NodeKafka {
                 () -> handlerConfig(runtime.live().current()),
                 new KafkaMeters(runtime.metrics()));
         int threads = Math.max(1, Math.min(IO_THREADS_MAX, Runtime.getRuntime().availableProcessors() / 2));
-        return Optional.of(new KafkaFrontDoor(env, RuntimeThreads.named("gq-kafka"), threads, listeners));
+        BooleanSupplier registered =
+                () -> member.get().filter(ClusterMember::registered).isPresent();
+        return Optional.of(new KafkaFrontDoor(env, RuntimeThreads.named("gq-kafka"), threads, listeners, registered));
     }
 
     private static KafkaConfig handlerConfig(BrokerConfig config) {

@@ -39,6 +39,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,15 +56,23 @@ public final class KafkaFrontDoor implements FrontDoor {
 
     private final KafkaEnvironment env;
     private final List<KafkaListener> listeners;
+    private final BooleanSupplier metadataCurrent;
     private final EventLoopGroup loops;
     private final ChannelGroup servers;
     private final ChannelGroup connections;
     private final ConnectionEnvironment shared;
     private final Map<String, Address> advertised = new ConcurrentHashMap<>();
 
-    public KafkaFrontDoor(KafkaEnvironment env, ThreadFactory threads, int threadCount, List<KafkaListener> listeners) {
+    /** @param metadataCurrent whether the broker's metadata has caught up since it started */
+    public KafkaFrontDoor(
+            KafkaEnvironment env,
+            ThreadFactory threads,
+            int threadCount,
+            List<KafkaListener> listeners,
+            BooleanSupplier metadataCurrent) {
         this.env = env;
         this.listeners = List.copyOf(listeners);
+        this.metadataCurrent = metadataCurrent;
         shared = new ConnectionEnvironment(
                 env.nanoTime(),
                 env.workers(),
@@ -120,7 +129,7 @@ public final class KafkaFrontDoor implements FrontDoor {
                 listener.tls().isPresent() ? "TLS" : "PLAINTEXT");
     }
 
-    /** Kafka's protocol has no health check; a broker that is not ready responds with retriable errors. */
+    /** Kafka's protocol has no health check; a replica that is not ready causes retriable errors. */
     @Override
     public void serving(boolean serving) {}
 
@@ -159,6 +168,11 @@ public final class KafkaFrontDoor implements FrontDoor {
 
         @Override
         protected void initChannel(Channel channel) {
+            if (!metadataCurrent.getAsBoolean()) {
+                // librdkafka fails its buffered records if stale metadata lacks their topic.
+                channel.close();
+                return;
+            }
             ConnectionLimits limits = listener.limits();
             if (open.incrementAndGet() > limits.connectionsMax()) {
                 open.decrementAndGet();

@@ -16,6 +16,10 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
+import org.apache.kafka.common.message.AlterReplicaLogDirsResponseData;
+import org.apache.kafka.common.message.AlterReplicaLogDirsResponseData.AlterReplicaLogDirPartitionResult;
+import org.apache.kafka.common.message.AlterReplicaLogDirsResponseData.AlterReplicaLogDirTopicResult;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
@@ -27,8 +31,9 @@ import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsPartition;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsTopic;
+import org.apache.kafka.common.protocol.Errors;
 
-/** DeleteRecords and DescribeLogDirs. */
+/** DeleteRecords, DescribeLogDirs and AlterReplicaLogDirs. */
 public final class StorageApis {
     private static final long HIGH_WATERMARK = -1;
 
@@ -44,6 +49,7 @@ public final class StorageApis {
         StorageApis handlers = new StorageApis(env);
         apis.add(DeleteRecordsRequestData.class, 0, 2, KafkaErrors::ofPartition, handlers::deleteRecords);
         apis.add(DescribeLogDirsRequestData.class, 1, 5, KafkaErrors::ofCluster, handlers::describeLogDirs);
+        apis.add(AlterReplicaLogDirsRequestData.class, 1, 2, KafkaErrors::ofCluster, handlers::alterLogDirs);
     }
 
     private CompletableFuture<DeleteRecordsResponseData> deleteRecords(
@@ -97,6 +103,28 @@ public final class StorageApis {
                         .setTotalBytes(usage.totalBytes())
                         .setUsableBytes(usage.freeBytes())
                         .setTopics(List.copyOf(topics.values())))));
+    }
+
+    /** A broker has one directory, so there is nothing to move. The rollback plans of kafka-reassign-partitions name it nonetheless. */
+    private CompletableFuture<AlterReplicaLogDirsResponseData> alterLogDirs(
+            RequestContext context, AlterReplicaLogDirsRequestData request) {
+        String directory = storage.usage(context.principal()).directory();
+        AlterReplicaLogDirsResponseData response = new AlterReplicaLogDirsResponseData();
+        for (var target : request.dirs()) {
+            Errors error = target.path().equals(directory) ? Errors.NONE : Errors.LOG_DIR_NOT_FOUND;
+            for (var topic : target.topics()) {
+                var partitions = topic.partitions().stream()
+                        .map(index -> new AlterReplicaLogDirPartitionResult()
+                                .setPartitionIndex(index)
+                                .setErrorCode(error.code()))
+                        .toList();
+                response.results()
+                        .add(new AlterReplicaLogDirTopicResult()
+                                .setTopicName(topic.name())
+                                .setPartitions(partitions));
+            }
+        }
+        return completedFuture(response);
     }
 
     private static boolean isRequested(DescribeLogDirsRequestData request, TopicPartition replica) {

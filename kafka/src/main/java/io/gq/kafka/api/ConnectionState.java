@@ -10,20 +10,35 @@ import org.jspecify.annotations.Nullable;
 /** What handlers keep for the lifetime of one connection. Thread-safe. */
 public final class ConnectionState {
     private final Map<Class<?>, Object> attachments = new ConcurrentHashMap<>();
-    private volatile @Nullable ByteBudget exhausted;
+    private volatile @Nullable ByteBudget congested;
 
     /** Returns the connection's instance of a type, creating it on first use. */
     public <T> T attachment(Class<T> type, Supplier<T> create) {
         return type.cast(attachments.computeIfAbsent(type, unused -> create.get()));
     }
 
-    /** Holds back the connection's next Produce request while the budget has no room. */
-    public void pauseFor(ByteBudget budget) {
-        exhausted = budget;
+    /** Notes the budget of a partition that the connection has written to. */
+    public void wroteTo(ByteBudget partition) {
+        if (isHalfFull(partition)) {
+            congested = partition;
+        }
+    }
+
+    /**
+     * Returns whether Produce requests may overlap. They stop well before the partition rejects batches, because a rejection loses records
+     * with acks=0 and reorders them without idempotence.
+     */
+    public boolean mayPipeline() {
+        ByteBudget partition = congested;
+        return partition == null || !isHalfFull(partition);
+    }
+
+    private static boolean isHalfFull(ByteBudget budget) {
+        return budget.used() >= budget.limit() / 2;
     }
 
     /** Returns the budget that the next Produce request has to wait for. */
     public Optional<ByteBudget> pausedFor() {
-        return Optional.ofNullable(exhausted).filter(budget -> !budget.hasRoom());
+        return Optional.ofNullable(congested).filter(budget -> !budget.hasRoom());
     }
 }

@@ -1,6 +1,5 @@
 package io.gq.kafka.metadata;
 
-import io.gq.core.BrokerException;
 import io.gq.core.NodeId;
 import io.gq.core.TopicName;
 import io.gq.core.record.RecordBatch;
@@ -75,17 +74,11 @@ final class ClusterView {
 
     /** Clients would take an empty response for an empty cluster, whereas a closed connection sends them to another broker. */
     private static ClusterView load(ClusterService cluster, RequestContext context, List<String> topics) {
-        try {
-            ClusterView view = new ClusterView(cluster.metadata(context.principal(), context.listener(), topics));
-            if (view.brokers().anyMatch(Broker::alive)) {
-                return view;
-            }
-        } catch (BrokerException e) {
-            if (!e.code().retriable()) {
-                throw e;
-            }
+        ClusterView view = new ClusterView(cluster.metadata(context.principal(), context.listener(), topics));
+        if (view.brokers().noneMatch(Broker::alive)) {
+            throw new CloseConnectionException("no broker with this listener is known to be alive");
         }
-        throw new CloseConnectionException("the broker has not joined its cluster yet");
+        return view;
     }
 
     String clusterId() {

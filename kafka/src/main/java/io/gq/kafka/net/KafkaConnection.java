@@ -221,7 +221,8 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter {
         }
         Optional<ByteBudget> exhausted = frames.exhaustedBudget();
         if (produce) {
-            if (produceBytes >= env.produceBytesMax().getAsLong()) {
+            if (produceBytes >= env.produceBytesMax().getAsLong()
+                    || (!inFlight.isEmpty() && !handlerState.mayPipeline())) {
                 env.metrics().producePaused();
                 return false;
             }

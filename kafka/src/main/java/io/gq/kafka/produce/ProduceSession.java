@@ -6,7 +6,6 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.record.RecordBatch;
-import io.gq.core.service.ByteBudget;
 import io.gq.core.service.PartitionBudgets;
 import io.gq.core.service.ProduceService.Produced;
 import io.gq.core.service.Services;
@@ -118,10 +117,7 @@ final class ProduceSession {
                 services.produce().produce(context.principal(), topic, partition, batch, timeout);
         PartitionBudgets budgets = services.budgets().partitions();
         PartitionBudgets.Key key = new PartitionBudgets.Key(topic.name(), partition);
-        ByteBudget budget = budgets.charge(key, bytes);
-        if (!budget.hasRoom()) {
-            context.connection().pauseFor(budget);
-        }
+        context.connection().wroteTo(budgets.charge(key, bytes));
         return result.whenComplete((produced, failure) -> {
             budgets.release(key, bytes);
             if (failure == null) {

@@ -104,16 +104,20 @@ class KafkaConnectionTest {
     }
 
     @Test
-    void shouldPauseForAPartitionsBudget() {
-        ByteBudget partition = new ByteBudget(1);
-        partition.charge(1);
+    void shouldPauseForAFullPartitionAndNotPipelineToAHalfFullOne() {
+        ByteBudget partition = new ByteBudget(10);
+        partition.charge(10);
         send(channel, produce(10));
-        calls.get(0).context().connection().pauseFor(partition);
-        send(channel, produce(10));
+        calls.get(0).context().connection().wroteTo(partition);
+        complete(0);
+        send(channel, produce(10), produce(10), produce(10));
         assertThat(calls).hasSize(1);
-        partition.release(1);
+        partition.release(5);
         run();
         assertThat(calls).hasSize(2);
+        partition.release(1);
+        complete(1);
+        assertThat(calls).hasSize(4);
     }
 
     @Test

@@ -14,6 +14,10 @@ import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignablePartition;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignableTopic;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
+import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
+import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData.AlterReplicaLogDir;
+import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData.AlterReplicaLogDirTopic;
+import org.apache.kafka.common.message.AlterReplicaLogDirsResponseData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
 import org.apache.kafka.common.message.CreatePartitionsResponseData;
@@ -76,6 +80,7 @@ final class AdminSamples {
         samples.put(ApiKeys.INCREMENTAL_ALTER_CONFIGS, admin::alterIncrementally);
         samples.put(ApiKeys.DELETE_RECORDS, admin::deleteRecords);
         samples.put(ApiKeys.DESCRIBE_LOG_DIRS, admin::describeLogDirs);
+        samples.put(ApiKeys.ALTER_REPLICA_LOG_DIRS, admin::alterLogDirs);
         samples.put(ApiKeys.ALTER_PARTITION_REASSIGNMENTS, admin::reassign);
         samples.put(ApiKeys.LIST_PARTITION_REASSIGNMENTS, AdminSamples::listReassignments);
     }
@@ -254,7 +259,20 @@ final class AdminSamples {
                 .isEqualTo(new ListPartitionReassignmentsResponseData().setErrorMessage(null));
     }
 
-    private void describeLogDirs(RawKafkaClient client, int version) {
+    private void alterLogDirs(RawKafkaClient client, int version) {
+        var request = new AlterReplicaLogDirsRequestData();
+        for (String path : List.of(describeLogDirs(client, 1), "/elsewhere")) {
+            var target = new AlterReplicaLogDir().setPath(path);
+            target.topics().add(new AlterReplicaLogDirTopic().setName(topic).setPartitions(List.of(0)));
+            request.dirs().add(target);
+        }
+        assertThat(client.call(request, version, AlterReplicaLogDirsResponseData.class)
+                        .results())
+                .extracting(result -> Errors.forCode(result.partitions().get(0).errorCode()))
+                .containsExactly(Errors.NONE, Errors.LOG_DIR_NOT_FOUND);
+    }
+
+    private String describeLogDirs(RawKafkaClient client, int version) {
         var request = new DescribeLogDirsRequestData();
         request.topics().add(new DescribableLogDirTopic().setTopic(topic).setPartitions(List.of(0)));
         var directory = client.call(request, version, DescribeLogDirsResponseData.class)
@@ -265,5 +283,6 @@ final class AdminSamples {
         assertThat(directory.topics().get(0).partitions())
                 .singleElement()
                 .matches(partition -> partition.partitionSize() > 0);
+        return directory.logDir();
     }
 }

@@ -9,10 +9,12 @@ import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.RawKafkaClient;
 import io.gq.it.cluster.Topics;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Future;
@@ -39,7 +41,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/** Kafka clients on three brokers. The last test kills two of them. */
+/** Kafka clients on three brokers. The last two tests kill them. */
 @Tag("cluster")
 @Order(1)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -92,6 +94,7 @@ class KafkaClusterTest {
     }
 
     @Test
+    @Tag("long")
     void shouldReassignListAndCancel() {
         get(admin.createTopics(List.of(new NewTopic("moved", Map.of(0, List.of(1), 1, List.of(2)))))
                 .all());
@@ -146,7 +149,8 @@ class KafkaClusterTest {
     }
 
     @Test
-    @Order(Integer.MAX_VALUE)
+    @Tag("long")
+    @Order(Integer.MAX_VALUE - 1)
     void shouldContinueAfterAFailoverButReportNoEndOffsetWithoutAQuorum() {
         Topics topics = new Topics(cluster);
         topics.create("orders", 1, 3);
@@ -178,6 +182,20 @@ class KafkaClusterTest {
                     .filter(broker -> broker.alive() && !broker.equals(successor))
                     .forEach(BrokerProcess::kill);
             assertThat(orders.listOffset(client, 7, -1).errorCode()).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER.code());
+        }
+    }
+
+    @Test
+    @Tag("long")
+    @Order(Integer.MAX_VALUE)
+    void shouldServeNoClientAfterARestartUntilItsMetadataIsCurrent() {
+        cluster.killAll();
+        BrokerProcess alone = cluster.node(1);
+        alone.start();
+        try (RawKafkaClient client = await().atMost(PATIENCE)
+                .ignoreException(UncheckedIOException.class)
+                .until(() -> new RawKafkaClient(alone.kafkaAddress()), Objects::nonNull)) {
+            assertThat(client.awaitClosed()).isTrue();
         }
     }
 }

@@ -13,15 +13,22 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.SslAuthenticationException;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -39,8 +46,10 @@ class KafkaListenersTest {
     @BeforeAll
     static void start(@TempDir Path home) throws Exception {
         certificates = TestCertificates.make(home, "test");
-        List<String> settings = new ArrayList<>(
-                List.of("server.connections_max=" + CONNECTIONS_MAX, "listeners.tls.tls.client_auth=none"));
+        List<String> settings = new ArrayList<>(List.of(
+                "server.connections_max=" + CONNECTIONS_MAX,
+                "fetch.process_bytes_max=64KB",
+                "listeners.tls.tls.client_auth=none"));
         Map.of("tls", TLS, "mutual", MUTUAL)
                 .forEach((name, address) -> Stream.of(
                                 "api=kafka",
@@ -93,11 +102,39 @@ class KafkaListenersTest {
             assertThat(excess.awaitClosed()).isTrue();
         }
         admitted.forEach(RawKafkaClient::close);
-        await().ignoreException(UncheckedIOException.class)
-                .untilAsserted(() -> connect().close());
+        connect().close();
     }
 
+    @Test
+    void shouldReturnNoRecordsWhileUnreadResponsesExhaustTheFetchBudget() {
+        try (var producer = TextClients.producer(broker.kafkaBootstrap(), Map.of())) {
+            get(producer.send(TextClients.record("large", "x".repeat(900_000))));
+        }
+        FetchRequestData fetch = new RecordRequests("large", Uuid.ZERO_UUID).fetch(0);
+        try (RawKafkaClient reader = connect()) {
+            Supplier<Integer> fetchedBytes = () -> reader.call(fetch, 12, FetchResponseData.class)
+                    .responses()
+                    .get(0)
+                    .partitions()
+                    .get(0)
+                    .records()
+                    .sizeInBytes();
+            try (RawKafkaClient stalled = connect()) {
+                IntStream.range(0, 100).forEach(i -> stalled.send(fetch, 12));
+                await().until(() -> fetchedBytes.get() == 0);
+            }
+            await().until(() -> fetchedBytes.get() > 900_000);
+        }
+    }
+
+    /** Retries, because the broker may not have noticed yet that earlier connections are closed. */
     private static RawKafkaClient connect() {
+        return await().pollDelay(Duration.ZERO)
+                .ignoreException(UncheckedIOException.class)
+                .until(KafkaListenersTest::connectOnce, Objects::nonNull);
+    }
+
+    private static RawKafkaClient connectOnce() {
         RawKafkaClient client = new RawKafkaClient(broker.kafkaBootstrap());
         assertThat(client.call(new ApiVersionsRequestData(), 0, ApiVersionsResponseData.class)
                         .errorCode())
