@@ -184,13 +184,13 @@ final class ClassicGroups {
         CompletableFuture<Joined> answer = new CompletableFuture<>();
         CompletableFuture<?> unused = answer.thenRun(() -> ids.release(join.group(), join.member()));
         if (holder == null || holder.getMemberId().equals(join.member())) {
-            rounds.join(new JoinRound.Call(join.group(), member(join), false, answer));
+            rounds.join(new JoinRound.Call(join.group(), member(join), "", answer));
         } else if (join.member().isEmpty()) {
             GroupMember member = member(join);
             List<GroupMember> others = new ArrayList<>(group.members().values());
             others.remove(holder);
             Protocols.check(join.group(), member, others); // who would be refused drives nobody out
-            takePlace(holder, new JoinRound.Call(join.group(), member, true, answer));
+            takePlace(holder, new JoinRound.Call(join.group(), member, holder.getMemberId(), answer));
         } else {
             throw Refusals.fenced(join.group(), join.instance()).asException();
         }

@@ -3,7 +3,6 @@ package io.gq.coordinator;
 import io.gq.coordinator.assign.Assignor;
 import io.gq.core.service.GroupView;
 import io.gq.core.service.GroupView.State;
-import io.gq.core.service.GroupView.Type;
 import io.gq.core.service.KafkaGroupService;
 import io.gq.proto.v1.GroupMember;
 import java.nio.ByteBuffer;
@@ -22,10 +21,10 @@ final class GroupViews {
             // The protocol is not stored, but only server-side assignment leaves claims behind.
             return new GroupView(
                     group.name(),
-                    group.topics().isEmpty() ? Type.CLASSIC : Type.CONSUMER,
+                    group.topics().isEmpty() ? GroupView.Type.CLASSIC : GroupView.Type.CONSUMER,
                     State.EMPTY,
                     group.epoch() == 0 ? "" : GroupView.CONSUMER_PROTOCOL,
-                    "",
+                    group.topics().isEmpty() ? "" : Assignor.UNIFORM.label(),
                     group.epoch(),
                     List.of());
         }
@@ -39,7 +38,7 @@ final class GroupViews {
         return group.classic()
                 ? new GroupView(
                         group.name(),
-                        Type.CLASSIC,
+                        GroupView.Type.CLASSIC,
                         state,
                         first.getClassic().getProtocolType(),
                         state == State.STABLE ? group.generation().getProtocol() : "",
@@ -47,7 +46,7 @@ final class GroupViews {
                         members)
                 : new GroupView(
                         group.name(),
-                        Type.CONSUMER,
+                        GroupView.Type.CONSUMER,
                         state,
                         GroupView.CONSUMER_PROTOCOL,
                         Assignor.named(first.getAssignor()).label(),

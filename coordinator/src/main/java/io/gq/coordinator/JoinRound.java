@@ -21,8 +21,8 @@ final class JoinRound {
 
     private final Map<String, Call> joined = new LinkedHashMap<>();
 
-    /** @param back it is a static member that has just taken the place it had */
-    record Call(String group, GroupMember member, boolean back, CompletableFuture<Joined> answer) {
+    /** @param formerId the id that a restarted static member has just replaced; otherwise empty */
+    record Call(String group, GroupMember member, String formerId, CompletableFuture<Joined> answer) {
 
         String id() {
             return member.getMemberId();
@@ -38,6 +38,7 @@ final class JoinRound {
         private boolean settled(Group group) {
             GroupMember known = group.members().get(id());
             ClassicGeneration generation = group.generation();
+            boolean back = !formerId.isEmpty();
             boolean assignsAnew =
                     generation.getAssigned() && generation.getLeader().equals(id()) && !back;
             return known != null
@@ -146,6 +147,7 @@ final class JoinRound {
         call.answer()
                 .complete(new Joined(
                         call.id(),
+                        call.formerId(),
                         generation.getNumber(),
                         call.member().getClassic().getProtocolType(),
                         generation.getProtocol(),

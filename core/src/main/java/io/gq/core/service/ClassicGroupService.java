@@ -52,6 +52,7 @@ public interface ClassicGroupService {
 
     /**
      * @param member id of the one that joined
+     * @param formerId the id that a restarted static member had before; otherwise empty
      * @param protocol that all members know
      * @param leader id of the member that is to assign
      * @param assigned the generation has its assignment already; what the leader brings is not taken any more
@@ -59,6 +60,7 @@ public interface ClassicGroupService {
      */
     record Joined(
             String member,
+            String formerId,
             int generation,
             String type,
             String protocol,

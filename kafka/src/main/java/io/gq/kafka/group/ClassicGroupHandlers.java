@@ -16,6 +16,7 @@ import io.gq.kafka.api.RequestContext;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.HeartbeatRequestData;
@@ -82,20 +83,27 @@ record ClassicGroupHandlers(ClassicGroupService groups) {
     }
 
     private static JoinGroupResponseData joined(RequestContext context, ClassicGroupService.Joined joined) {
-        boolean returningLeader = joined.assigned() && joined.leader().equals(joined.member());
-        return new JoinGroupResponseData()
+        JoinGroupResponseData response = new JoinGroupResponseData()
                 .setMemberId(joined.member())
                 .setGenerationId(joined.generation())
                 .setProtocolType(joined.type())
                 .setProtocolName(joined.protocol())
                 .setLeader(joined.leader())
-                .setSkipAssignment(returningLeader && context.version() >= SKIP_ASSIGNMENT_VERSION)
                 .setMembers(joined.members().stream()
                         .map(member -> new JoinGroupResponseMember()
                                 .setMemberId(member.member())
                                 .setGroupInstanceId(orNull(member.instance()))
                                 .setMetadata(bytes(member.metadata())))
                         .toList());
+        if (joined.formerId().isEmpty()
+                || !joined.assigned()
+                || !joined.leader().equals(joined.member())) {
+            return response;
+        }
+        // A restarted static leader must not compute an assignment. Older clients skip that only if another id leads.
+        return context.version() >= SKIP_ASSIGNMENT_VERSION
+                ? response.setSkipAssignment(true)
+                : response.setLeader(joined.formerId()).setMembers(List.of());
     }
 
     private static JoinGroupResponseData notJoined(RequestContext context, String member, Errors error) {

@@ -64,7 +64,7 @@ record ConsumerDescribeHandler(KafkaGroupService groups) implements ApiHandler<C
                 .setAssignment(assignment(member.owned()))
                 .setTargetAssignment(assignment(member.target()))
                 .setInstanceId(orNull(member.instance()))
-                .setSubscribedTopicRegex(orNull(member.subscription().pattern()))
+                .setSubscribedTopicRegex(member.subscription().pattern())
                 .setMemberType(CONSUMER_MEMBER);
     }
 

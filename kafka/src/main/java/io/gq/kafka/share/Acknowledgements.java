@@ -5,7 +5,6 @@ import static io.gq.kafka.group.GroupFields.require;
 import io.gq.core.service.Principal;
 import io.gq.core.service.ShareGroupService;
 import io.gq.core.service.ShareGroupService.Acknowledgement;
-import io.gq.core.service.ShareGroupService.Acknowledgement.Type;
 import io.gq.core.service.ShareGroupService.Partition;
 import io.gq.kafka.api.Futures;
 import io.gq.kafka.api.KafkaErrors;
@@ -21,7 +20,12 @@ import org.jspecify.annotations.Nullable;
 final class Acknowledgements {
 
     /** By wire id. Id 0 is a gap: an offset without a record, which is settled like an accepted one. */
-    private static final List<Type> TYPES = List.of(Type.ACCEPT, Type.ACCEPT, Type.RELEASE, Type.REJECT, Type.RENEW);
+    private static final List<Acknowledgement.Type> TYPES = List.of(
+            Acknowledgement.Type.ACCEPT,
+            Acknowledgement.Type.ACCEPT,
+            Acknowledgement.Type.RELEASE,
+            Acknowledgement.Type.REJECT,
+            Acknowledgement.Type.RENEW);
 
     /** @param types one for the entire batch, or one for each offset */
     private record Batch(long first, long last, List<Byte> types) {}
@@ -85,9 +89,11 @@ final class Acknowledgements {
         return ranges;
     }
 
-    private Type type(byte id) {
+    private Acknowledgement.Type type(byte id) {
         require(id >= 0 && id < TYPES.size(), "acknowledgement type: " + id + " (expected: 0 to 4)");
-        require(renews || TYPES.get(id) != Type.RENEW, "A request that renews locks must set IsRenewAck.");
+        require(
+                renews || TYPES.get(id) != Acknowledgement.Type.RENEW,
+                "A request that renews locks must set IsRenewAck.");
         return TYPES.get(id);
     }
 }

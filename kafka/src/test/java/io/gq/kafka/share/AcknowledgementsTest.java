@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gq.core.TopicId;
 import io.gq.core.service.ShareGroupService.Acknowledgement;
-import io.gq.core.service.ShareGroupService.Acknowledgement.Type;
 import io.gq.core.service.ShareGroupService.Partition;
 import java.util.UUID;
 import org.apache.kafka.common.errors.InvalidRequestException;
@@ -26,10 +25,10 @@ class AcknowledgementsTest {
 
         assertThat(acknowledgements.ranges(PARTITION))
                 .containsExactly(
-                        new Acknowledgement(0, 2, Type.ACCEPT),
-                        new Acknowledgement(2, 3, Type.RELEASE),
-                        new Acknowledgement(3, 4, Type.REJECT),
-                        new Acknowledgement(10, 1_000_000_000_001L, Type.ACCEPT));
+                        new Acknowledgement(0, 2, Acknowledgement.Type.ACCEPT),
+                        new Acknowledgement(2, 3, Acknowledgement.Type.RELEASE),
+                        new Acknowledgement(3, 4, Acknowledgement.Type.REJECT),
+                        new Acknowledgement(10, 1_000_000_000_001L, Acknowledgement.Type.ACCEPT));
     }
 
     @ParameterizedTest

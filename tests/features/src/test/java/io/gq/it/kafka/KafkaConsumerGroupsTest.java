@@ -35,6 +35,8 @@ import org.apache.kafka.common.errors.UnknownMemberIdException;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.message.JoinGroupResponseData;
+import org.apache.kafka.common.message.SyncGroupRequestData;
+import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -236,6 +238,28 @@ class KafkaConsumerGroupsTest {
             assertThat(staying.call(GroupSamples.joinRequest(id, joined.memberId()), 9, JoinGroupResponseData.class)
                             .members())
                     .hasSize(2);
+        }
+    }
+
+    @Test
+    void shouldKeepRestartedStaticLeaderFromAssigning() {
+        try (RawKafkaClient client = new RawKafkaClient(KafkaTestBroker.address())) {
+            var join =
+                    GroupSamples.joinRequest(GroupSamples.newGroup(client), "").setGroupInstanceId("pod-0");
+            var first = client.call(join, 5, JoinGroupResponseData.class);
+            var sync = new SyncGroupRequestData()
+                    .setGroupId(join.groupId())
+                    .setMemberId(first.memberId())
+                    .setGenerationId(first.generationId());
+            assertThat(client.call(sync, 3, SyncGroupResponseData.class).errorCode())
+                    .isZero();
+
+            var restarted = client.call(join, 5, JoinGroupResponseData.class);
+
+            assertThat(restarted.leader()).isEqualTo(first.memberId()).isNotEqualTo(restarted.memberId());
+            assertThat(restarted.members()).isEmpty();
+            assertThat(client.call(join, 9, JoinGroupResponseData.class).skipAssignment())
+                    .isTrue();
         }
     }
 
