@@ -8,6 +8,7 @@ import io.gq.controller.image.ClusterImageCodec;
 import io.gq.controller.image.Decision;
 import io.gq.controller.image.TopicImage;
 import io.gq.controller.image.Wire;
+import io.gq.controller.membership.RosterChanges;
 import io.gq.controller.move.MoveCommands;
 import io.gq.core.GroupId;
 import io.gq.core.NodeId;
@@ -266,6 +267,13 @@ class ControllerGoldenTest {
                         .build());
         commands.put("FINISH_MOVE_STEP", MoveCommands.finish(GROUP, 1));
         commands.put("CONFIRM_REPLICA_DELETION", MoveCommands.confirmDeletion(GROUP, new NodeId(1), 2));
+        commands.put(
+                "CHANGE_ROSTER",
+                at(30_000)
+                        .setNeedsFeatureLevel(3)
+                        .setChangeRoster(
+                                RosterChanges.setVoters(TestCluster.nodes(1, 2, 3), TestCluster.nodes(2, 3, 4)))
+                        .build());
         return commands;
     }
 

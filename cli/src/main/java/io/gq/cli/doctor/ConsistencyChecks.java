@@ -54,7 +54,9 @@ final class ConsistencyChecks {
         for (BrokerSettings broker : survey.settings()) {
             for (BrokerSettings.Setting setting : broker.settings()) {
                 unread.remove(broker.node());
-                if (setting.key().equals("max_message_size") || setting.key().startsWith("topics.")) {
+                if (setting.key().equals("max_message_size")
+                        || setting.key().startsWith("topics.")
+                        || setting.key().startsWith("scaling.")) {
                     shared.computeIfAbsent(setting.key(), key -> new TreeMap<>())
                             .computeIfAbsent(setting.value(), value -> new ArrayList<>())
                             .add(broker.node());
