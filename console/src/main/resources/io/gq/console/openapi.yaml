@@ -844,6 +844,81 @@ paths:
           description: OK
           content: {application/json: {schema: {$ref: "#/components/schemas/MoveTargetList"}}}
         default: {$ref: "#/components/responses/Problem"}
+  /scaling:
+    get:
+      operationId: getScaling
+      tags: [Scaling]
+      summary: Get the progress of drains, removals and a rebalance
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/Scaling"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /brokers/{broker}/drain:
+    parameters:
+      - {name: broker, in: path, required: true, schema: {type: integer}}
+    post:
+      operationId: drainBroker
+      tags: [Scaling]
+      summary: Move all replicas off a broker
+      requestBody:
+        content: {application/json: {schema: {$ref: "#/components/schemas/ScalingChange"}}}
+      responses:
+        "200":
+          description: The plan of a dry run
+          content: {application/json: {schema: {$ref: "#/components/schemas/ScalingPlan"}}}
+        "202":
+          description: Started
+          content: {application/json: {schema: {$ref: "#/components/schemas/ScalingPlan"}}}
+        default: {$ref: "#/components/responses/Problem"}
+    delete:
+      operationId: undrainBroker
+      tags: [Scaling]
+      summary: End a drain or an unfinished removal
+      responses:
+        "204":
+          description: Done
+        default: {$ref: "#/components/responses/Problem"}
+  /brokers/{broker}/remove:
+    parameters:
+      - {name: broker, in: path, required: true, schema: {type: integer}}
+    post:
+      operationId: removeBroker
+      tags: [Scaling]
+      summary: Drain a broker and remove it from the cluster
+      requestBody:
+        content: {application/json: {schema: {$ref: "#/components/schemas/ScalingChange"}}}
+      responses:
+        "200":
+          description: The plan of a dry run
+          content: {application/json: {schema: {$ref: "#/components/schemas/ScalingPlan"}}}
+        "202":
+          description: Started
+          content: {application/json: {schema: {$ref: "#/components/schemas/ScalingPlan"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /rebalance:
+    post:
+      operationId: rebalance
+      tags: [Scaling]
+      summary: Even out replicas, leaders and bytes
+      requestBody:
+        content: {application/json: {schema: {$ref: "#/components/schemas/ScalingChange"}}}
+      responses:
+        "200":
+          description: The plan of a dry run
+          content: {application/json: {schema: {$ref: "#/components/schemas/ScalingPlan"}}}
+        "202":
+          description: Started
+          content: {application/json: {schema: {$ref: "#/components/schemas/ScalingPlan"}}}
+        default: {$ref: "#/components/responses/Problem"}
+    delete:
+      operationId: cancelRebalance
+      tags: [Scaling]
+      summary: Start no further moves for the rebalance
+      responses:
+        "204":
+          description: Done
+        default: {$ref: "#/components/responses/Problem"}
 components:
   parameters:
     limit: {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 500, default: 50}}
@@ -1558,3 +1633,57 @@ components:
       required: [count]
       properties:
         count: {type: integer}
+    Scaling:
+      type: object
+      required: [brokers, rebalancing, moves]
+      properties:
+        brokers: {type: array, items: {$ref: "#/components/schemas/ScalingBroker"}}
+        rebalancing: {type: boolean}
+        moves: {type: integer}
+    ScalingBroker:
+      type: object
+      required: [broker, state, voter, replicas]
+      properties:
+        broker: {type: integer}
+        state: {type: string, enum: [active, draining, drained, removing]}
+        voter: {type: boolean}
+        replicas: {type: integer}
+        blocked: {type: string, description: Why its drain cannot finish.}
+    PlannedMove:
+      type: object
+      required: [topic, partition, from, to, bytes]
+      properties:
+        topic: {type: string}
+        partition: {type: integer}
+        from: {type: array, items: {type: integer}}
+        to: {type: array, items: {type: integer}}
+        bytes: {type: integer, format: int64}
+    Load:
+      type: object
+      required: [replicas, leaders, bytes]
+      properties:
+        replicas: {type: integer}
+        leaders: {type: integer}
+        bytes: {type: integer, format: int64}
+    LoadChange:
+      type: object
+      required: [broker, before, after]
+      properties:
+        broker: {type: integer}
+        before: {$ref: "#/components/schemas/Load"}
+        after: {$ref: "#/components/schemas/Load"}
+    ScalingPlan:
+      type: object
+      description: The controller plans again if the cluster changes while it carries out the plan.
+      required: [action, moves, brokers]
+      properties:
+        action: {type: string}
+        moves: {type: array, items: {$ref: "#/components/schemas/PlannedMove"}}
+        brokers: {type: array, items: {$ref: "#/components/schemas/LoadChange"}}
+    ScalingChange:
+      type: object
+      description: Exactly one of dry_run and approved is required.
+      properties:
+        dry_run: {type: boolean}
+        approved: {$ref: "#/components/schemas/ScalingPlan"}
+        replicas_min: {type: integer, description: For a rebalance and its dry run. Raises partitions with fewer replicas to this count.}

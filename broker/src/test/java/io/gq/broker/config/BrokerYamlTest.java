@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -131,6 +132,9 @@ class BrokerYamlTest {
             }
             Object section = component(defaults, setting.key().substring(0, dot));
             Object value = component(section, setting.key().substring(dot + 1));
+            if (value instanceof List<?> items) {
+                value = items.stream().map(String::valueOf).collect(Collectors.joining(","));
+            }
             String shown = value instanceof java.time.Duration d
                     ? Durations.format(d)
                     : value.toString().toLowerCase(Locale.ROOT);

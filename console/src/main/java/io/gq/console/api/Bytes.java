@@ -11,7 +11,9 @@ import org.jspecify.annotations.Nullable;
 record Bytes(String encoding, String data, int size, boolean truncated) {
 
     static final int PREVIEW = 4 << 10;
-    static final int COMPLETE = Integer.MAX_VALUE;
+
+    /** Only a compressed record can be larger. */
+    static final int COMPLETE = 4 << 20;
 
     static @Nullable Bytes of(@Nullable ByteBuffer bytes, int bytesMax) {
         if (bytes == null) {

@@ -125,7 +125,8 @@ final class JobsResource {
     }
 
     private CompletableFuture<JobView> refresh(Request request, Queue queue, JobView job, boolean payload) {
-        return lookUp(request, queue, job.partition(), filter(job), payload).thenApply(found -> only(job.id(), found));
+        return lookUp(request, queue, job.partition(), filter(request, job), payload)
+                .thenApply(found -> only(job.id(), found));
     }
 
     private CompletableFuture<List<JobView>> lookUp(
@@ -139,8 +140,8 @@ final class JobsResource {
                 .thenApply(QueueScan.Step::items);
     }
 
-    private static QueueFilter filter(JobView job) {
-        return QueueFilter.job(job.id(), Texts.orNull(job.key()));
+    private static QueueFilter filter(Request request, JobView job) {
+        return QueueFilter.job(job.id(), Texts.orNull(request.query("key", job.key())));
     }
 
     private static JobView only(String id, List<JobView> found) {
@@ -162,7 +163,7 @@ final class JobsResource {
             }
             QueueFilter filter = job.deadLetter() != null && action.onLetters()
                     ? QueueFilter.letters(List.of(job.deadLetter()))
-                    : filter(job);
+                    : filter(request, job);
             return changes.total(
                             request,
                             queue,

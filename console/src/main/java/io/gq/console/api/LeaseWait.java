@@ -7,6 +7,7 @@ import io.gq.console.cluster.Async;
 import io.gq.console.cluster.Cluster;
 import io.gq.console.cluster.Deadline;
 import io.gq.console.http.Failures;
+import io.gq.core.ErrorCode;
 import io.gq.core.NodeId;
 import io.gq.core.service.Principal;
 import io.gq.core.service.QueueService;
@@ -126,7 +127,10 @@ final class LeaseWait {
                 .handle((items, failure) -> {
                     calls.remove(leader);
                     if (failure != null) {
-                        Failures.tolerateOutage(failure);
+                        // A leader that has not been upgraded must not block the others.
+                        if (!Failures.isOutage(failure)) {
+                            Failures.tolerate(failure, ErrorCode.UNSUPPORTED_VERSION);
+                        }
                         outage = failure;
                         return false;
                     }

@@ -10,18 +10,11 @@ import io.gq.console.http.Failures;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.NodeId;
-import io.gq.core.queue.JobEncoding;
 import io.gq.core.queue.LeaseRequest;
-import io.gq.core.queue.Leased;
 import io.gq.core.queue.Settlement;
-import io.gq.core.record.BrokerHeaders;
-import io.gq.core.record.Record;
-import io.gq.core.record.RecordBatch;
-import io.gq.core.record.RecordBatches;
 import io.gq.core.service.Principal;
 import io.gq.core.service.QueueService;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -36,7 +29,6 @@ final class Leases {
 
     private static final Logger LOG = LoggerFactory.getLogger(Leases.class);
     private static final int BATCH_BYTES = 1 << 20;
-    private static final int RESPONSE_LENGTH = 4 << 20;
 
     /** @param call a random number that identifies the poll */
     record Poll(String queue, long call, String worker, int max, long waitMs, Set<String> tags, Set<String> types) {}
@@ -161,57 +153,13 @@ final class Leases {
                 .thenAccept(Failures::throwFirst);
     }
 
-    /** Acknowledges the leased offsets that hold no record, and releases the records that do not fit into the response. */
     private List<Item> decode(Principal principal, QueueService.Queue queue, QueueService.Lease lease) {
-        List<Item> items = new ArrayList<>();
-        List<Settlement> rest = new ArrayList<>();
-        long length = 0;
-        for (Leased range : lease.records()) {
-            long next = range.from();
-            for (RecordBatch batch : RecordBatches.in(range.batches())) {
-                if (length >= RESPONSE_LENGTH || batch.nextOffset() <= next || batch.baseOffset() >= range.to()) {
-                    continue;
-                }
-                long end = Math.min(batch.nextOffset(), range.to());
-                for (Record record : batch.control() ? List.<Record>of() : RecordScanner.records(batch, next, end)) {
-                    if (length >= RESPONSE_LENGTH) {
-                        end = record.offset();
-                        break;
-                    }
-                    add(rest, Settlement.Kind.ACKNOWLEDGE, range, next, record.offset());
-                    Item item = item(queue, lease.duration(), range, record);
-                    items.add(item);
-                    length += item.record().length();
-                    next = record.offset() + 1;
-                }
-                add(rest, Settlement.Kind.ACKNOWLEDGE, range, next, end);
-                next = end;
-            }
-            add(rest, Settlement.Kind.RELEASE, range, next, range.to());
+        LeaseDecoder decoder = new LeaseDecoder(queue, lease.duration());
+        lease.records().forEach(decoder::add);
+        if (!decoder.settlements().isEmpty()) {
+            logFailure(cluster.local().queues().settle(principal, queue.name(), decoder.settlements()));
         }
-        if (!rest.isEmpty()) {
-            logFailure(cluster.local().queues().settle(principal, queue.name(), rest));
-        }
-        return items;
-    }
-
-    private static void add(List<Settlement> settlements, Settlement.Kind kind, Leased range, long from, long to) {
-        if (from < to) {
-            settlements.add(new Settlement(kind, range.partition(), from, to, range.token(), Duration.ZERO, ""));
-        }
-    }
-
-    private static Item item(QueueService.Queue queue, Duration duration, Leased range, Record record) {
-        long timeoutMs = JobEncoding.timeoutOf(record.headers()).toMillis();
-        return new Item(
-                new LeaseId(LeaseId.hash(queue), range.partition(), record.offset(), range.token()).toString(),
-                duration.toMillis(),
-                range.attempts() + 1,
-                Texts.label(range.isolation()),
-                JobEncoding.header(record.headers(), BrokerHeaders.ID).orElse(null),
-                JobEncoding.header(record.headers(), BrokerHeaders.JOB_TYPE).orElse(null),
-                timeoutMs > 0 ? timeoutMs : null,
-                RecordView.of(range.partition(), record, Bytes.COMPLETE));
+        return decoder.items();
     }
 
     private static void logFailure(CompletableFuture<?> call) {

@@ -1,5 +1,7 @@
 package io.gq.console.api;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.gq.console.cluster.Async;
 import io.gq.console.cluster.Cluster;
 import io.gq.console.http.Failures;
@@ -25,12 +27,23 @@ record LocalJobs(Cluster cluster) {
 
     CompletableFuture<QueueScan.Step<JobView>> scan(Principal principal, QueueScan scan) {
         QueueFilter filter = scan.filter();
+        if (filter.jobId() == null || filter.key() == null) {
+            return read(principal, scan, null);
+        }
+        // A job's status shows only the start of a long key, and either form must find the job.
+        return read(principal, scan, filter.key())
+                .thenCompose(step -> step.items().isEmpty() ? read(principal, scan, null) : completedFuture(step));
+    }
+
+    private CompletableFuture<QueueScan.Step<JobView>> read(
+            Principal principal, QueueScan scan, @Nullable String completeKey) {
+        QueueFilter filter = completeKey == null ? scan.filter() : scan.filter().withoutKey();
         boolean byId = filter.jobId() != null;
         boolean sparse = filter.key() != null || filter.type() != null || filter.q() != null;
         long from = scan.cursor().isEmpty() ? 0 : Inputs.number("after", scan.cursor(), 0, Long.MAX_VALUE);
         var query = new QueueService.JobQuery(
                 byId ? List.of(filter.jobId()) : List.of(),
-                byId ? filter.key() : null,
+                completeKey,
                 scan.values(),
                 filter.state() == null ? null : Job.State.valueOf(filter.state().toUpperCase(Locale.ROOT)),
                 sparse ? QueueService.PAGE_MAX : Math.min(QueueService.PAGE_MAX, scan.limit() + 1),

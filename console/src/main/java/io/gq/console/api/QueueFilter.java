@@ -52,6 +52,10 @@ record QueueFilter(
         return new QueueFilter(null, null, id, key, null, null, null);
     }
 
+    QueueFilter withoutKey() {
+        return new QueueFilter(ids, cause, jobId, null, state, type, q);
+    }
+
     boolean matches(Job job) {
         return (key == null || key.equals(job.key()))
                 && (type == null || type.equals(job.type()))

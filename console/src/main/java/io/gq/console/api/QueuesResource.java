@@ -119,7 +119,22 @@ final class QueuesResource {
         QueueCreation creation = new QueueCreation(
                 cluster, request.principal(), request.path("queue"), request.body(QueueCreation.NewQueue.class));
         return cluster.onWorker(creation.run())
-                .thenCompose(created -> get(request).thenApply(view -> Response.created(created, view)));
+                .thenCompose(created -> opened(request).thenApply(view -> Response.created(created, view)));
+    }
+
+    /**
+     * Another client may have just created the queue, and a partition skips what is written before it opens the queue.
+     * A partition that stays unavailable must not prevent the use of the others.
+     */
+    private CompletableFuture<View> opened(Request request) {
+        return cluster.retry(() -> get(request).thenApply(view -> {
+                    if (!view.unavailablePartitions().isEmpty()) {
+                        throw Cluster.noLeader(
+                                view.topic(), view.unavailablePartitions().get(0));
+                    }
+                    return view;
+                }))
+                .exceptionallyCompose(failure -> get(request));
     }
 
     private CompletableFuture<?> alter(Request request) {

@@ -28,6 +28,10 @@ import org.jspecify.annotations.Nullable;
 /** Reads and filters a range of records on the broker that stores them. Each step is one fetch. */
 final class RecordScanner {
 
+    /** Bounds the records that one step decodes. */
+    static final int OFFSETS_MAX = 1 << 16;
+
+    private static final int SEARCH_BYTES = 1 << 20;
     private static final int FETCH_BYTES = 1 << 20;
     private static final int PEEK_BYTES = 16 << 10;
     private static final int DECODED_BYTES = 4 << 20;
@@ -47,7 +51,16 @@ final class RecordScanner {
         }
 
         private boolean contains(@Nullable ByteBuffer bytes) {
-            return Page.contains(BrokerHeaders.text(bytes), text);
+            // Overlapping pieces bound the memory for a large value.
+            int piece = SEARCH_BYTES + 4 * text.length();
+            for (int at = 0; bytes != null && at < bytes.remaining(); at += SEARCH_BYTES) {
+                if (Page.contains(
+                        BrokerHeaders.text(bytes.slice(bytes.position() + at, Math.min(piece, bytes.remaining() - at))),
+                        text)) {
+                    return true;
+                }
+            }
+            return false;
         }
     }
 
@@ -86,7 +99,18 @@ final class RecordScanner {
         if (start >= Math.min(to, log.end())) {
             return completedFuture(Optional.empty());
         }
-        return scan(principal, log, new Range(log.topic(), log.partition(), start, to, false, Filter.NONE, 1, bytesMax))
+        return scan(
+                        principal,
+                        log,
+                        new Range(
+                                log.topic(),
+                                log.partition(),
+                                start,
+                                Math.min(to, start + OFFSETS_MAX),
+                                false,
+                                Filter.NONE,
+                                1,
+                                bytesMax))
                 .thenApply(step -> step.matches().stream().findFirst());
     }
 

@@ -26,7 +26,6 @@ final class RecordSearch {
     private static final long BYTES_MAX = 64 << 20;
     private static final Duration TIME_MAX = Duration.ofSeconds(5);
     private static final int PAGE_LENGTH = 4 << 20;
-    private static final int WINDOW_MAX = 1 << 20;
 
     /** {@code partition}, {@code offset} and {@code timestampMs} are -1 if they were not given. */
     record Query(
@@ -196,7 +195,8 @@ final class RecordSearch {
             if (log == null || !withinBudget()) {
                 return completedFuture(null);
             }
-            long to = query.backward() ? Math.min(position, log.end()) : log.end();
+            long to = Math.min(
+                    log.end(), query.backward() ? position : Math.max(start, position) + RecordScanner.OFFSETS_MAX);
             long from = Math.max(start, query.backward() ? to - window : position);
             long active = readers.stream().filter(PartitionReader::selected).count();
             int share = (int) Math.max(4, Math.min(query.limit(), 2L * query.limit() / active));
@@ -206,7 +206,7 @@ final class RecordSearch {
                 if (step.position() == to) {
                     window = Math.max(1, (to - from) / 4);
                 } else if (step.position() == from) {
-                    window = Math.min(WINDOW_MAX, window * 2);
+                    window = Math.min(RecordScanner.OFFSETS_MAX, window * 2);
                 }
                 position = step.position();
                 start = Math.max(start, step.logStart());

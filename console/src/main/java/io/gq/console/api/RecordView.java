@@ -1,6 +1,8 @@
 package io.gq.console.api;
 
 import io.gq.core.record.Record;
+import io.gq.core.record.RecordHeader;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -18,10 +20,16 @@ record RecordView(
     record Header(String name, @Nullable Bytes value) {}
 
     static RecordView of(int partition, Record record, int bytesMax) {
-        List<Header> headers = record.headers().stream()
-                .limit(bytesMax == Bytes.COMPLETE ? Long.MAX_VALUE : PREVIEW_HEADERS)
-                .map(header -> new Header(header.key(), Bytes.of(header.value(), bytesMax)))
-                .toList();
+        List<Header> headers = new ArrayList<>();
+        long length = 0;
+        for (RecordHeader header : record.headers()) {
+            Bytes value = Bytes.of(header.value(), bytesMax);
+            length += header.key().length() + (value == null ? 0L : Math.min(value.size(), bytesMax)) + 1;
+            if (length > Bytes.COMPLETE || (bytesMax < Bytes.COMPLETE && headers.size() == PREVIEW_HEADERS)) {
+                break;
+            }
+            headers.add(new Header(header.key(), value));
+        }
         return new RecordView(
                 partition,
                 record.offset(),

@@ -40,6 +40,7 @@ public record RestApi(Routes routes, Cluster cluster) {
         new SchedulesResource(cluster).register(routes);
         new SettingsResource(backend.config()).register(routes);
         new MovesResource(cluster).register(routes);
+        new ScalingResource(cluster).register(routes);
         return new RestApi(routes, cluster);
     }
 }

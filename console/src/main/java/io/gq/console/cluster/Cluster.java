@@ -107,7 +107,7 @@ public final class Cluster {
     }
 
     private static <Q, R> CompletableFuture<R> run(Call<Q, R> call, Principal principal, byte[] argument) {
-        return call.function().apply(principal, Json.<Q>readFromPeer(argument, call.argument()));
+        return call.function().apply(principal, Json.readFromPeer(argument, call.argument()));
     }
 
     public <Q, R> CompletableFuture<R> at(NodeId node, Principal principal, Call<Q, R> call, Q argument) {
@@ -128,7 +128,7 @@ public final class Cluster {
                 .forward(node, principal, call.name(), Json.write(argument), wait.plus(RESPONSE_TIMEOUT))
                 .handle((json, failure) -> {
                     if (failure == null) {
-                        return Json.<R>readFromPeer(json, call.result().getType());
+                        return Json.readFromPeer(json, call.result());
                     }
                     BrokerException error = Failures.cause(failure);
                     throw call.readOnly() && error.code() == ErrorCode.OUTCOME_UNKNOWN

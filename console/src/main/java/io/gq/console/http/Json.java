@@ -11,12 +11,14 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
@@ -25,7 +27,6 @@ import com.fasterxml.jackson.databind.module.SimpleModule;
 import io.gq.core.BrokerException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.util.TreeSet;
@@ -55,6 +56,10 @@ public final class Json {
     private static final ObjectMapper REQUESTS =
             MAPPER.copy().registerModule(new SimpleModule("text").addDeserializer(String.class, new TextReader()));
 
+    /** Ignores unknown fields, which a newer broker may send. */
+    private static final ObjectReader PEERS =
+            MAPPER.reader().without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+
     private Json() {}
 
     public static byte[] write(@Nullable Object value) {
@@ -65,12 +70,17 @@ public final class Json {
         }
     }
 
-    /** Ignores unknown fields, which a newer broker may send. */
-    public static <T> T readFromPeer(byte[] json, Type type) {
+    public static <T> T readFromPeer(byte[] json, Class<T> type) {
         try {
-            return MAPPER.readerFor(MAPPER.constructType(type))
-                    .without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                    .readValue(json);
+            return PEERS.forType(type).readValue(json);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    public static <T> T readFromPeer(byte[] json, TypeReference<T> type) {
+        try {
+            return PEERS.forType(type).readValue(json);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -43,7 +43,13 @@ public record Problem(
         return switch (code) {
             case UNAUTHENTICATED -> 401;
             case UNAUTHORIZED, HTTP_ACCESS_DENIED -> 403;
-            case CONFLICT, TOPIC_EXISTS, QUEUE_EXISTS, GROUP_NOT_EMPTY, LEASE_LOST, UNSUPPORTED_VERSION -> 409;
+            case CONFLICT,
+                    TOPIC_EXISTS,
+                    QUEUE_EXISTS,
+                    GROUP_NOT_EMPTY,
+                    LEASE_LOST,
+                    SCALING_REJECTED,
+                    UNSUPPORTED_VERSION -> 409;
             case MESSAGE_TOO_LARGE -> 413;
             case THROTTLED -> 429;
             case INTERNAL -> 500;

@@ -22,13 +22,17 @@ import java.util.stream.Stream;
 import org.awaitility.core.ThrowingRunnable;
 
 /** A client that checks every exchange against the specification. Bodies are written with single quotes. */
-record Api(BrokerProcess broker) {
+record Api(int port) {
 
     static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private static final ObjectMapper JSON = new ObjectMapper();
+
+    Api(BrokerProcess broker) {
+        this(broker.ports().http());
+    }
 
     static JsonNode parse(String json) {
         try {
@@ -46,8 +50,7 @@ record Api(BrokerProcess broker) {
     }
 
     private HttpRequest.Builder request(String path) {
-        return HttpRequest.newBuilder(
-                URI.create("http://127.0.0.1:" + broker.ports().http() + "/api/v1" + path));
+        return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/api/v1" + path));
     }
 
     CompletableFuture<HttpResponse<String>> start(String method, String path, String body) {

@@ -151,8 +151,17 @@ class RestClusterTest {
         assertThat(api.get("/partitions?topic=a").findValuesAsText("broker")).containsExactly("3", "1");
         assertThat(api.send(200, "DELETE", "/topics/a/partitions/0/move", "").get("items"))
                 .isEmpty();
-        assertThat(api.send(200, "PUT", "/topics/a/replicas", "{'count':3}").at("/items/0/replicas"))
-                .hasSize(3);
+        assertThat(api.send(200, "PUT", "/topics/a/replicas", "{'count':2}").get("items"))
+                .isEmpty();
+        JsonNode plan = api.post(200, "/rebalance", "{'dry_run':true,'replicas_min':3}");
+        api.post(409, "/rebalance", "{'approved':" + plan + "}");
+        api.post(202, "/rebalance", "{'replicas_min':3,'approved':" + plan + "}");
+        api.awaitValue("/topics/a", "/replicas", 3);
+        api.send(204, "DELETE", "/rebalance", "");
+        api.post(409, "/brokers/3/drain", "{'dry_run':true}");
+        api.post(409, "/brokers/3/remove", "{'dry_run':true}");
+        api.send(204, "DELETE", "/brokers/3/drain", "");
+        assertThat(api.get("/scaling").findValuesAsText("state")).containsExactly("active", "active", "active");
         api.send(204, "DELETE", "/topics/a", "");
     }
 

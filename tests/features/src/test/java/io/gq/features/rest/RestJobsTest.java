@@ -13,6 +13,7 @@ import io.gq.it.cluster.SharedCluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
@@ -95,6 +96,13 @@ class RestJobsTest {
             }
             assertThat(api.get(QUEUE + "/jobs/b").get("result").asText()).isEqualTo("[ 9007199254740993 ]");
         }
+        String longKey = "k".repeat(3000);
+        api.post(201, QUEUE + "/jobs", "{'id':'c','key':'" + longKey + "'}");
+        assertThat(api.get(QUEUE + "/jobs/c").get("state").asText()).isEqualTo("pending");
+        api.post(201, QUEUE + "/jobs", "{'id':'c','key':'short'}");
+        api.post(400, QUEUE + "/jobs/c/cancel", "");
+        api.post(204, QUEUE + "/jobs/c/cancel?key=" + longKey, "");
+        assertThat(api.all(QUEUE + "/jobs?state=pending", "/key")).containsExactly("short");
         api.send(404, "GET", QUEUE + "/jobs/none", "");
         api.post(413, QUEUE + "/jobs", "{'payload':'" + "x".repeat(3 << 20) + "'}");
         api.send(204, "DELETE", QUEUE, "");
@@ -102,6 +110,7 @@ class RestJobsTest {
     }
 
     @Test
+    @Tag("long")
     void shouldGiveEachJobToOneOfMoreWaitersThanAConnectionCarries(ClusterFixture cluster) {
         int workers = 280;
         assertThat(api.post(200, QUEUE + "/leases", "{'worker':'w0','wait_ms':50}")
@@ -179,6 +188,29 @@ class RestJobsTest {
         assertThat(api.apply(QUEUE + "/purge", api.post(200, QUEUE + "/purge", "{'dry_run':true}")))
                 .isEqualTo(1204);
         assertThat(other.get("/operations").at("/items/0/action").asText()).isEqualTo("purge");
+    }
+
+    @Test
+    @Tag("long")
+    void shouldNeverLeaseATruncatedPayload(ClusterFixture cluster) {
+        api.send(200, "PATCH", "/topics/work", "{'set':{'compression_type':'zstd'}}");
+        Api.eventually(() -> assertThat(cluster.brokers())
+                .allMatch(
+                        broker -> new Api(broker).get("/topics/work").toString().contains("zstd")));
+        try (GqClient client = GqClient.connect(cluster.bootstrap());
+                JobQueue jobs = client.jobs("work")) {
+            jobs.enqueueAll(Stream.of(5, 3)
+                    .map(mb -> NewJob.ofText("j" + mb, "x".repeat((mb << 20) - 3) + "needle")
+                            .key("k")
+                            .attemptsMax(1))
+                    .toList());
+        }
+
+        assertThat(lease().at("/record/value/data").asText().length()).isEqualTo((3 << 20) + 3);
+        JsonNode tooLarge = api.get(QUEUE + "/jobs/j5?wait_ms=60000");
+        assertThat(tooLarge.at("/history/0/text").asText()).contains("larger than");
+        assertThat(tooLarge.at("/payload/truncated").asBoolean()).isTrue();
+        assertThat(api.all("/topics/work/records?q=needle", "/offset")).hasSize(2);
     }
 
     @Test

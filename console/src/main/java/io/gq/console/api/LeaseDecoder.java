@@ -1,0 +1,101 @@
+package io.gq.console.api;
+
+import io.gq.console.api.Leases.Item;
+import io.gq.core.BrokerException;
+import io.gq.core.queue.JobEncoding;
+import io.gq.core.queue.Leased;
+import io.gq.core.queue.Settlement;
+import io.gq.core.queue.Settlement.Kind;
+import io.gq.core.record.BrokerHeaders;
+import io.gq.core.record.Record;
+import io.gq.core.record.RecordBatch;
+import io.gq.core.record.RecordBatchBuilder;
+import io.gq.core.record.RecordBatches;
+import io.gq.core.service.QueueService;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Turns leased ranges into the items of a response, and into settlements for the offsets that yield none. Used once. */
+final class LeaseDecoder {
+
+    private static final int RESPONSE_LENGTH = 4 << 20;
+
+    private final QueueService.Queue queue;
+    private final Duration duration;
+    private final List<Item> items = new ArrayList<>();
+    private final List<Settlement> settlements = new ArrayList<>();
+    private long length;
+    /** The first offset of the current range that is neither an item nor settled. */
+    private long next;
+
+    LeaseDecoder(QueueService.Queue queue, Duration duration) {
+        this.queue = queue;
+        this.duration = duration;
+    }
+
+    List<Item> items() {
+        return items;
+    }
+
+    List<Settlement> settlements() {
+        return settlements;
+    }
+
+    void add(Leased range) {
+        next = range.from();
+        for (RecordBatch batch : RecordBatches.in(range.batches())) {
+            long end = Math.min(batch.nextOffset(), range.to());
+            if (length < RESPONSE_LENGTH && Math.max(next, batch.baseOffset()) < end) {
+                try {
+                    addBatch(range, batch, end);
+                } catch (BrokerException e) {
+                    settle(Kind.RETRY, range, end, "The record cannot be decoded: " + e.getMessage());
+                }
+            }
+        }
+        settle(Kind.RELEASE, range, range.to(), "");
+    }
+
+    private void addBatch(Leased range, RecordBatch batch, long end) {
+        for (Record record : batch.control() ? List.<Record>of() : RecordScanner.records(batch, next, end)) {
+            if (length >= RESPONSE_LENGTH) {
+                return;
+            }
+            settle(Kind.ACKNOWLEDGE, range, record.offset(), "");
+            if (RecordBatchBuilder.recordBytesMax(record.key(), record.value(), record.headers()) > Bytes.COMPLETE) {
+                settle(
+                        Kind.RETRY,
+                        range,
+                        next + 1,
+                        "HTTP workers cannot receive records larger than " + Bytes.COMPLETE + " bytes.");
+            } else {
+                Item item = item(range, record);
+                items.add(item);
+                length += item.record().length();
+                next++;
+            }
+        }
+        settle(Kind.ACKNOWLEDGE, range, end, "");
+    }
+
+    private void settle(Kind kind, Leased range, long to, String cause) {
+        if (next < to) {
+            settlements.add(new Settlement(kind, range.partition(), next, to, range.token(), Duration.ZERO, cause));
+            next = to;
+        }
+    }
+
+    private Item item(Leased range, Record record) {
+        long timeoutMs = JobEncoding.timeoutOf(record.headers()).toMillis();
+        return new Item(
+                new LeaseId(LeaseId.hash(queue), range.partition(), record.offset(), range.token()).toString(),
+                duration.toMillis(),
+                range.attempts() + 1,
+                Texts.label(range.isolation()),
+                JobEncoding.header(record.headers(), BrokerHeaders.ID).orElse(null),
+                JobEncoding.header(record.headers(), BrokerHeaders.JOB_TYPE).orElse(null),
+                timeoutMs > 0 ? timeoutMs : null,
+                RecordView.of(range.partition(), record, Bytes.COMPLETE));
+    }
+}
