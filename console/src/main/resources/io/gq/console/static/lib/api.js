@@ -1,0 +1,46 @@
+import { queryString } from './query.js';
+
+/** Relative, so that a proxy can serve the console and the API under a common prefix. */
+export const API_ROOT = '../api/v1';
+const READ_TIMEOUT_MS = 30_000;
+
+export class ApiError extends Error {
+  /** @param {Partial<Api['Problem']>} problem */
+  constructor(problem) {
+    super(problem.detail);
+    this.problem = problem;
+  }
+}
+
+/** @param {string} path @param {import('./query.js').Query} params */
+function expand(path, { ...params }) {
+  const expanded = path.replace(/\{(\w+)\}/g, (_, name) => {
+    const segment = encodeURIComponent(params[name] ?? '');
+    // Browsers resolve dot segments even if they are encoded: deleting the schedule ".." would address its topic.
+    if (/^\.{0,2}$/.test(segment))
+      throw new Error(`The name "${segment}" cannot be part of a URL. Use the command line instead.`);
+    delete params[name];
+    return segment;
+  });
+  return expanded + queryString(params);
+}
+
+/** @param {string} root @returns {ApiCall} */
+export const apiAt = (root) => async (method, path, params, body, signal) => {
+  const url = root + expand(path, /** @type {import('./query.js').Query} */ (params));
+  const outcome_unknown = method !== 'get';
+  const response = await fetch(url, {
+    method: method.toUpperCase(),
+    headers: { 'Content-Type': 'application/json' },
+    body: JSON.stringify(body),
+    signal: signal && AbortSignal.any([signal, AbortSignal.timeout(READ_TIMEOUT_MS)]),
+  }).catch(() => {
+    const hint = 'Check that it is running, or open the console of another broker.';
+    throw new ApiError({ detail: 'This broker is not responding.', hint, outcome_unknown });
+  });
+  if (response.ok) return response.status === 204 ? undefined : response.json();
+  const fallback = { detail: `The request failed with HTTP status ${response.status}.`, outcome_unknown };
+  throw new ApiError(await response.json().catch(() => fallback));
+};
+
+export const api = apiAt(API_ROOT);

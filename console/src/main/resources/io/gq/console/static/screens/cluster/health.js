@@ -1,0 +1,21 @@
+import { HEALTH_TONES, cluster } from '../../lib/cluster.js';
+import { link, muted } from '../../ui/inline.js';
+import { notice } from '../../ui/states.js';
+import { html } from '../../vendor/vendor.js';
+
+/** @param {Api['HealthProblem']} problem */
+function problemLine({ kind, message, advice, broker }) {
+  const target = broker
+    ? link(`Show broker ${broker}`, ['brokers', broker])
+    : kind === 'leaderless' && link('Show partitions', ['partitions'], { state: kind });
+  return html`<p>${message} ${muted(advice)} ${target}</p>`;
+}
+
+/** @param {Api['Health']} health */
+export const healthNotice = ({ status, summary, problems }) =>
+  notice(HEALTH_TONES[status], summary, problems.map(problemLine));
+
+export function problemsNotice() {
+  const health = cluster.value.data?.health;
+  return health && health.status !== 'healthy' && healthNotice(health);
+}

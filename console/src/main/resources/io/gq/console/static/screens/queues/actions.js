@@ -1,0 +1,91 @@
+import { api } from '../../lib/api.js';
+import { cli } from '../../lib/cli.js';
+import { navigate } from '../../lib/router.js';
+import { actionButton, openAction } from '../../ui/action.js';
+import { optional } from '../../ui/field.js';
+
+/** @param {'' | 'jobs'} initialKind */
+export const createQueue = (initialKind) =>
+  openAction({
+    title: 'Create queue',
+    about: 'You can change the lease, retries and limits afterwards.',
+    fields: {
+      name: { label: 'Name', required: true, half: true },
+      kind: {
+        label: 'Holds',
+        choices: [
+          ['', 'Records'],
+          ['jobs', 'Jobs with ids and results'],
+        ],
+        value: initialKind,
+        half: true,
+      },
+      partitions: { label: 'Partitions of a new topic', type: 'number', placeholder: 'Default', half: true },
+      order: {
+        label: 'Order',
+        choices: [
+          ['', 'None'],
+          ['key', 'By key'],
+        ],
+        half: true,
+      },
+      topic: { label: 'Topic', placeholder: 'Same as the name', when: ['kind', ''], half: true },
+      start: {
+        label: 'Delivers',
+        choices: [
+          ['', 'New records'],
+          ['all', 'Existing and new records'],
+        ],
+        when: ['kind', ''],
+        half: true,
+      },
+    },
+    command: ({ name, kind, start, ...rest }) =>
+      cli('gq-admin create-queue', [name || 'NAME'], { jobs: !!kind, 'from-beginning': !!start, ...rest }),
+    async run({ name, kind, partitions, order, topic, start }) {
+      const body = {
+        jobs: !!kind,
+        topic: topic || undefined,
+        partitions: optional(partitions, Number),
+        by_key: !!order,
+        from_beginning: !!start,
+      };
+      await api('put', '/queues/{queue}', { queue: name }, body);
+      navigate([kind || 'queues', name]);
+      return `Queue ${name} is ready.`;
+    },
+  });
+
+/** @param {Api['Queue']} queue */
+export function pauseButton({ name, settings: { paused } }) {
+  const verb = paused ? 'Resume' : 'Pause';
+  const open = () =>
+    openAction({
+      title: `${verb} queue ${name}`,
+      about: paused
+        ? 'Workers receive records again.'
+        : 'Suspends delivery. Producers continue, and workers finish the records that they hold.',
+      command: () => cli(`gq-admin ${verb.toLowerCase()}-queue`, [name]),
+      async run() {
+        await api('patch', '/queues/{queue}', { queue: name }, { paused: !paused });
+        return `${verb}d queue ${name}.`;
+      },
+    });
+  return actionButton(verb, open, { icon: paused ? 'play' : 'pause' });
+}
+
+/** @param {string} queue */
+export const deleteQueue = (queue) =>
+  openAction({
+    title: `Delete queue ${queue}`,
+    about:
+      'Permanently deletes the queue and the status of its records and jobs. Its topics are kept. To empty the queue, purge it instead.',
+    destructive: true,
+    confirm: queue,
+    command: () => cli('gq-admin delete-queue', [queue]),
+    async run() {
+      await api('delete', '/queues/{queue}', { queue });
+      navigate(['queues']);
+      return `Deleted queue ${queue}.`;
+    },
+  });

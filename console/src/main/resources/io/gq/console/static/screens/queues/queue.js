@@ -1,0 +1,95 @@
+import { cli } from '../../lib/cli.js';
+import { NONE, count, duration, relative } from '../../lib/format.js';
+import { useApi } from '../../lib/resource.js';
+import { href, route } from '../../lib/router.js';
+import { deleteQueue, pauseButton } from './actions.js';
+import { alterQueue } from './alter.js';
+import { bulkChange } from './bulk.js';
+import { DeadLetters } from './dead-letters.js';
+import { QUEUE_COLUMNS, queueBadge } from './list.js';
+import { actionButton } from '../../ui/action.js';
+import { linkButton } from '../../ui/buttons.js';
+import { badge, code, link, muted } from '../../ui/inline.js';
+import { Heading, facts, panel, stats, tabs } from '../../ui/layout.js';
+import { empty, incomplete, loaded } from '../../ui/states.js';
+import { pagedTable } from '../../ui/table.js';
+import { component } from '../../vendor/vendor.js';
+
+const Workers = component(
+  /** @param {{ queue: Api['Queue'] }} props */
+  ({ queue: { name: queue, jobs } }) =>
+    pagedTable(useApi('/queues/{queue}/workers', { queue, after: route.value.query.after }), {
+      label: 'Workers',
+      columns: [
+        ['Worker', ({ name }) => code(name), 'name'],
+        [
+          'Status',
+          ({ leased, waiting }) => (leased ? badge('Working', 'info') : badge(waiting ? 'Waiting for work' : 'Idle')),
+        ],
+        ['Types', ({ types }) => types.join(', ') || muted('Any'), 'wrap'],
+        ['Tags', ({ tags }) => tags.join(', ') || NONE, 'wrap'],
+        ['Leases', ({ leased }) => count(leased), 'number'],
+        ['Last request', ({ idle_ms }) => (idle_ms == null ? NONE : relative(Date.now() - idle_ms)), 'number'],
+      ],
+      empty: empty(
+        'groups',
+        'No workers',
+        'Records wait in the queue until a worker leases them.',
+        jobs ? cli('gq jobs run', [], { queue, exec: './handler.sh' }) : cli('gq consume', [], { queue }),
+      ),
+    }),
+);
+
+/** @param {Api['Queue']} queue */
+function queueSettings(queue) {
+  const { topic, dead_letter_topic, settings } = queue;
+  const content = facts({
+    Topic: link(topic, ['topics', topic]),
+    'Dead-letter topic': link(dead_letter_topic, ['topics', dead_letter_topic]),
+    Order: queue.by_key ? 'By key' : 'None',
+    Priorities: queue.priorities ? 'On' : 'Off',
+    Lease: duration(settings.lease_ms),
+    'Maximum attempts': settings.max_attempts,
+    'Retry backoff':
+      settings.retry_ms?.map(duration).join(', ') ||
+      `${duration(settings.retry_first_ms)} to ${duration(settings.retry_max_ms)}`,
+    'Maximum age': settings.hold_ms ? duration(settings.hold_ms) : 'Unlimited',
+    Concurrency: settings.running_max || 'Unlimited',
+    Rate: settings.rate || 'Unlimited',
+    'Concurrency per key': settings.key_running_max || 'Unlimited',
+    'Rate per key': settings.key_rate || 'Unlimited',
+  });
+  return panel('Settings', content, [
+    actionButton('Edit settings', () => alterQueue(queue)),
+    actionButton('Delete queue', () => deleteQueue(queue.name), { kind: 'danger' }),
+  ]);
+}
+
+/** @param {string} name */
+export function queueScreen(name) {
+  const resource = useApi('/queues/{queue}', { queue: name }, 2000);
+  const { data } = resource;
+  return [
+    Heading({
+      title: name,
+      parents: [link('Queues', ['queues'])],
+      status: data && queueBadge(data),
+      actions: data && [
+        data.jobs ? linkButton('Jobs', href(['jobs', name])) : linkButton('Messages', href(['topics', data.topic])),
+        pauseButton(data),
+        actionButton('Purge', () => bulkChange('purge', name, {}), { kind: 'danger' }),
+      ],
+    }),
+    loaded(resource, (queue) => [
+      incomplete('partitions', queue.unavailable_partitions),
+      stats(QUEUE_COLUMNS.filter(([, , kind]) => kind === 'number').map(([title, cell]) => [title, cell(queue)])),
+      tabs('tab', [
+        ['', 'Workers and settings'],
+        ['dead', 'Dead letters', queue.depth.dead],
+      ]),
+      route.value.query.tab === 'dead'
+        ? DeadLetters({ queue: name })
+        : [panel('Workers', Workers({ queue })), queueSettings(queue)],
+    ]),
+  ];
+}

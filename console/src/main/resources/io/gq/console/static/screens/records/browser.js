@@ -1,0 +1,127 @@
+import { cli } from '../../lib/cli.js';
+import { tail } from '../../lib/events.js';
+import { bytes, count, dateTime, plural } from '../../lib/format.js';
+import { refresh, useApi } from '../../lib/resource.js';
+import { route, setQuery } from '../../lib/router.js';
+import { button } from '../../ui/buttons.js';
+import { Search, filter, onValue, select } from '../../ui/filters.js';
+import { badge, link } from '../../ui/inline.js';
+import { card, toolbar } from '../../ui/layout.js';
+import { empty } from '../../ui/states.js';
+import { pagedTable } from '../../ui/table.js';
+import { snippet } from '../../ui/value.js';
+import { component, html, useLayoutEffect, useState } from '../../vendor/vendor.js';
+
+const LIVE_RECORDS_MAX = 200;
+
+/**
+ * Follows a topic from the end of a page, and returns the page with the new records on top.
+ * @param {import('../../lib/query.js').Query} query @param {Api['RecordPage'] | undefined} page
+ */
+function useTail(query, page) {
+  const [live, setLive] = useState({ page, items: page?.items ?? [] });
+  const [error, onError] = useState(/** @type {Error | undefined} */ (undefined));
+  useLayoutEffect(() => {
+    if (!page) return undefined;
+    let { items } = page;
+    tail.value = {
+      query: { ...query, after: page.tail },
+      onError,
+      onRecords(records) {
+        items = [...records.toReversed(), ...items].slice(0, LIVE_RECORDS_MAX);
+        setLive({ page, items });
+        onError(undefined);
+      },
+    };
+    return () => {
+      tail.value = null;
+    };
+  }, [page]);
+  return page && { data: { ...page, next: undefined, items: live.page === page ? live.items : page.items }, error };
+}
+
+function seekControls() {
+  const { from = '', offset, time } = route.value.query;
+  /** @param {string} value */
+  const setTime = (value) => setQuery({ time: new Date(value).getTime() });
+  /** @param {string} value */
+  const setFrom = (value) =>
+    setQuery({ from: value, live: null, offset: null, time: value === 'time' && Date.now() - 600_000 });
+  return [
+    select(
+      'Start',
+      from,
+      [
+        ['', 'Newest first'],
+        ['oldest', 'Oldest first'],
+        ['offset', 'From offset'],
+        ['time', 'From time'],
+      ],
+      setFrom,
+    ),
+    from === 'offset' &&
+      html`<input type="number" min="0" aria-label="Offset" placeholder="Offset" value=${offset ?? ''}
+        onInput=${onValue((value) => setQuery({ offset: value }))} />`,
+    from === 'time' &&
+      html`<input type="datetime-local" step="1" aria-label="Time" onInput=${onValue(setTime)}
+        defaultValue=${time && dateTime(Number(time)).replace(' ', 'T')} />`,
+  ];
+}
+
+export const RecordBrowser = component(
+  /** @param {{ topic: Api['Topic'] }} props */
+  ({ topic: { name, partitions } }) => {
+    const { q, key, partition, from, offset, time, after, live } = route.value.query;
+    const filters = { topic: name, q, key, partition };
+    const page = useApi(
+      '/topics/{topic}/records',
+      { ...filters, order: from ? 'oldest' : 'newest', offset, timestamp_ms: time, after },
+      0,
+    );
+    const followed = useTail(filters, live ? page.data : undefined);
+    function toggleLive() {
+      setQuery({ live: !live, from: null, offset: null, time: null });
+      refresh();
+    }
+    /** @type {[string, string][]} */
+    const choices = Array.from({ length: partitions }, (_, i) => [String(i), `Partition ${i}`]);
+    const searched =
+      (q || key) &&
+      page.data &&
+      `searched ${plural(page.data.scanned_records, 'record')}, ${count(page.data.remaining)} left`;
+    return card(
+      toolbar(
+        Search({ label: 'Search messages' }),
+        Search({ label: 'Exact key', param: 'key' }),
+        filter('Partition', 'partition', [['', 'All partitions'], ...choices]),
+        seekControls(),
+        button(live ? 'Stop live tail' : 'Live tail', toggleLive, { icon: live ? 'pause' : 'play' }),
+        live ? badge('Live', 'good') : button('Refresh', refresh),
+      ),
+      pagedTable(followed ?? page, {
+        label: 'Messages',
+        id: (record) => `${record.partition}-${record.offset}`,
+        columns: [
+          [
+            'Time',
+            (record) =>
+              link(dateTime(record.timestamp_ms), ['topics', name, 'records', record.partition, record.offset]),
+          ],
+          ['Partition', (record) => record.partition, 'number'],
+          ['Offset', (record) => record.offset, 'number'],
+          ['Key', (record) => snippet(record.key), 'name'],
+          ['Value', (record) => snippet(record.value), 'fill'],
+          ['Size', (record) => bytes(record.value?.size), 'number'],
+        ],
+        note: live ? `the live tail keeps the latest ${LIVE_RECORDS_MAX}` : searched,
+        filtered: q || key || partition || offset || time,
+        empty: empty(
+          'topics',
+          'No messages yet',
+          'Send one here or from a terminal.',
+          `echo hello | ${cli('gq produce', [name])}`,
+        ),
+      }),
+    );
+  },
+);

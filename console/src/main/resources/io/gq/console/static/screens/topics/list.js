@@ -1,0 +1,53 @@
+import { bytes, count } from '../../lib/format.js';
+import { useApi } from '../../lib/resource.js';
+import { route } from '../../lib/router.js';
+import { createTopic } from './actions.js';
+import { actionButton } from '../../ui/action.js';
+import { Search, filter } from '../../ui/filters.js';
+import { badge, link } from '../../ui/inline.js';
+import { Heading, card, toolbar } from '../../ui/layout.js';
+import { empty } from '../../ui/states.js';
+import { pagedTable } from '../../ui/table.js';
+
+/** @param {Api['Topic']} topic */
+export const topicBadge = ({ leaderless_partitions: leaderless }) =>
+  leaderless ? badge(`${count(leaderless)} without a leader`, 'bad') : badge('Online', 'good');
+
+export function topicsScreen() {
+  const { q, sort, after } = route.value.query;
+  return [
+    Heading({
+      title: 'Topics',
+      about: 'Open a topic to browse, search and send messages.',
+      actions: actionButton('Create topic', createTopic, { kind: 'primary', icon: 'plus' }),
+    }),
+    card(
+      toolbar(
+        Search({ label: 'Search topics' }),
+        filter('Order', 'sort', [
+          ['', 'A to Z'],
+          ['-name', 'Z to A'],
+        ]),
+      ),
+      pagedTable(useApi('/topics', { q, sort, after }, 5000), {
+        label: 'Topics',
+        id: ({ id }) => id,
+        columns: [
+          ['Topic', ({ name }) => link(name, ['topics', name]), 'fill'],
+          ['Status', topicBadge],
+          ['Partitions', ({ partitions }) => count(partitions), 'number'],
+          ['Replicas', ({ replicas }) => replicas, 'number'],
+          ['Records', ({ records }) => count(records), 'number'],
+          ['Size', (topic) => bytes(topic.bytes), 'number'],
+        ],
+        filtered: q,
+        empty: empty(
+          'topics',
+          'No topics yet',
+          'A topic is a replicated log of records. Create one here or from a terminal.',
+          'gq-admin create-topic logs',
+        ),
+      }),
+    ),
+  ];
+}

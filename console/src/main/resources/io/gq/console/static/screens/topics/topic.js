@@ -1,0 +1,87 @@
+import { bytes, count, duration } from '../../lib/format.js';
+import { useApi } from '../../lib/resource.js';
+import { href, route } from '../../lib/router.js';
+import { Topology } from '../cluster/partitions.js';
+import { RecordBrowser } from '../records/browser.js';
+import { sendRecord } from '../records/send.js';
+import { addPartitions, alterTopic, deleteTopic } from './actions.js';
+import { topicBadge } from './list.js';
+import { actionButton } from '../../ui/action.js';
+import { linkButton } from '../../ui/buttons.js';
+import { code, link, muted, row } from '../../ui/inline.js';
+import { Heading, panel, stats, tabs } from '../../ui/layout.js';
+import { loaded } from '../../ui/states.js';
+import { table } from '../../ui/table.js';
+
+/** @param {string} name @param {string} value */
+function readable(name, value = '') {
+  if (value === '-1') return 'Unlimited';
+  if (!/^\d+$/.test(value)) return '';
+  if (name.endsWith('_ms')) return duration(Number(value));
+  return /_(bytes|size)$/.test(name) ? bytes(Number(value)) : '';
+}
+
+/** @param {Api['Topic']} topic */
+const topicSettings = (topic) =>
+  panel(
+    'Settings',
+    table({
+      label: 'Settings',
+      rows: Object.entries(topic.config ?? {}),
+      columns: [
+        ['Setting', ([name]) => code(name)],
+        ['Value', ([name, value]) => row(code(value), muted(readable(name, value)))],
+        [
+          'Actions',
+          ([name, value]) => name !== 'durability' && actionButton('Edit', () => alterTopic(topic.name, name, value)),
+          'actions',
+        ],
+      ],
+    }),
+    [
+      actionButton('Add partitions', () => addPartitions(topic)),
+      actionButton('Delete topic', () => deleteTopic(topic), { kind: 'danger' }),
+    ],
+  );
+
+/** @param {Api['Topic']} topic */
+function currentTab(topic) {
+  const { tab } = route.value.query;
+  if (tab === 'partitions') return Topology({ topic: topic.name });
+  return tab === 'settings' ? topicSettings(topic) : RecordBrowser({ topic }, topic.id);
+}
+
+/** @param {string} name */
+export function topicScreen(name) {
+  const resource = useApi('/topics/{topic}', { topic: name });
+  const { data } = resource;
+  return [
+    Heading({
+      title: name,
+      parents: [link('Topics', ['topics'])],
+      status: data && topicBadge(data),
+      about: !!data?.queues?.length && [
+        'Queues: ',
+        data.queues.map((queue, i) => [i > 0 && ', ', link(queue, ['queues', queue])]),
+      ],
+      actions: data && [
+        linkButton('Schedules', href(['schedules', name])),
+        actionButton('Send message', () => sendRecord(name), { kind: 'primary', icon: 'plus' }),
+      ],
+    }),
+    loaded(resource, (topic) => [
+      stats([
+        ['Records', count(topic.records)],
+        ['Size', bytes(topic.bytes)],
+        ['Replicas', topic.replicas],
+        ['Retention', readable('retention_ms', topic.config?.retention_ms)],
+      ]),
+      tabs('tab', [
+        ['', 'Messages'],
+        ['partitions', 'Partitions', topic.partitions],
+        ['settings', 'Settings'],
+      ]),
+      currentTab(topic),
+    ]),
+  ];
+}

@@ -1,0 +1,61 @@
+import { route } from '../lib/router.js';
+import { brokerScreen } from '../screens/cluster/broker.js';
+import { brokersScreen } from '../screens/cluster/brokers.js';
+import { partitionsScreen } from '../screens/cluster/partitions.js';
+import { groupScreen } from '../screens/groups/group.js';
+import { groupsScreen } from '../screens/groups/list.js';
+import { jobScreen } from '../screens/jobs/job.js';
+import { jobQueuesScreen, jobsScreen } from '../screens/jobs/list.js';
+import { overviewScreen } from '../screens/overview.js';
+import { deadLetterScreen } from '../screens/queues/dead-letters.js';
+import { queuesScreen } from '../screens/queues/list.js';
+import { queueScreen } from '../screens/queues/queue.js';
+import { recordScreen } from '../screens/records/record.js';
+import { scheduledTopicsScreen, schedulesScreen } from '../screens/schedules/list.js';
+import { topicsScreen } from '../screens/topics/list.js';
+import { topicScreen } from '../screens/topics/topic.js';
+import { link } from '../ui/inline.js';
+import { card, Heading } from '../ui/layout.js';
+import { empty, failure } from '../ui/states.js';
+import { component, h, useErrorBoundary } from '../vendor/vendor.js';
+
+/** Each `*` becomes an argument of the screen. @type {Record<string, (...params: string[]) => View>} */
+const ROUTES = {
+  '': overviewScreen,
+  topics: topicsScreen,
+  'topics/*': topicScreen,
+  'topics/*/records/*/*': recordScreen,
+  groups: groupsScreen,
+  'groups/*': groupScreen,
+  queues: queuesScreen,
+  'queues/*': queueScreen,
+  'queues/*/dead-letters/*': deadLetterScreen,
+  jobs: jobQueuesScreen,
+  'jobs/*': jobsScreen,
+  'jobs/*/*': jobScreen,
+  schedules: scheduledTopicsScreen,
+  'schedules/*': schedulesScreen,
+  brokers: brokersScreen,
+  'brokers/*': brokerScreen,
+  partitions: partitionsScreen,
+};
+
+function Routed() {
+  const { path } = route.value;
+  for (const [pattern, screen] of Object.entries(ROUTES)) {
+    const parts = pattern.split('/').filter(Boolean);
+    if (parts.length === path.length && parts.every((part, i) => part === '*' || part === path[i])) {
+      return screen(...path.filter((_, i) => parts[i] === '*'));
+    }
+  }
+  return [
+    Heading({ title: 'Page not found' }),
+    card(empty('search', 'The console has no such page', link('Go to the overview', []))),
+  ];
+}
+
+/** Must be keyed by the path, because each screen calls its own hooks. */
+export const Screen = component(() => {
+  const [error] = useErrorBoundary((cause) => reportError(cause));
+  return error ? [Heading({ title: 'This page cannot be shown' }), failure(error)] : h(Routed, null);
+});

@@ -1,0 +1,16 @@
+import { href } from '../lib/router.js';
+
+/** `key` opens the section after `g`. @type {{ name: import('../ui/icons.js').Icon, key: string, heading?: string }[]} */
+export const SECTIONS = [
+  { name: 'overview', key: 'o' },
+  { name: 'topics', key: 't', heading: 'Streams' },
+  { name: 'groups', key: 'g' },
+  { name: 'queues', key: 'q', heading: 'Work' },
+  { name: 'jobs', key: 'j' },
+  { name: 'schedules', key: 's' },
+  { name: 'brokers', key: 'b', heading: 'Cluster' },
+  { name: 'partitions', key: 'p' },
+];
+
+/** @param {string} name */
+export const sectionHref = (name) => href(name === 'overview' ? [] : [name]);

@@ -1,0 +1,53 @@
+import { count, NONE } from '../lib/format.js';
+import { route, withQuery } from '../lib/router.js';
+import { html } from '../vendor/vendor.js';
+import { linkButton } from './buttons.js';
+import { row } from './inline.js';
+import { empty, incomplete, loaded } from './states.js';
+
+/** @template T @typedef {[title: string, cell: (item: T) => View, kind?: 'name' | 'fill' | 'wrap' | 'number' | 'actions']} Column */
+
+/**
+ * `id` keeps the focus on the same item when a reload moves its row.
+ * @template T @typedef {{ label: string, columns: Column<T>[], id?: (item: T) => string | number, empty?: View }} Layout
+ */
+
+/** @template T @param {Layout<T> & { rows: T[] }} table */
+export function table({ label, rows, columns, id, empty }) {
+  if (!rows.length) return empty;
+  const head = columns.map(
+    ([title, , kind]) =>
+      html`<th scope="col" class=${kind}><span class=${kind === 'actions' ? 'sr-only' : ''}>${title}</span></th>`,
+  );
+  const body = rows.map(
+    (item) =>
+      html`<tr key=${id?.(item)}>${columns.map(([, cell, kind]) => html`<td class=${kind}>${cell(item) ?? NONE}</td>`)}</tr>`,
+  );
+  return html`<div class="table" tabindex="0" role="group" aria-label=${label}>
+    <table aria-label=${label}><thead><tr>${head}</tr></thead><tbody>${body}</tbody></table>
+  </div>`;
+}
+
+/**
+ * A table of one page from the API.
+ * @template T
+ * @param {import('../lib/resource.js').Resource<{ items: T[], next?: string, total?: number, unavailable_partitions?: number[] }>} resource
+ * @param {Layout<T> & { filtered?: unknown, note?: string }} layout
+ */
+export const pagedTable = (resource, { filtered, note, ...layout }) =>
+  loaded(resource, ({ items, next, total, unavailable_partitions: missing }) => {
+    const { after } = route.value.query;
+    let placeholder = missing?.length ? null : layout.empty;
+    if (filtered) placeholder = empty('search', 'No matches', 'Change or clear the filters to see more.');
+    if (after) placeholder = empty('search', 'End of the list', 'There are no further results.');
+    if (next) placeholder = empty('search', 'No matches so far', 'Continue the search on the next page.');
+    const footer = html`<footer class="row spread">
+      <small>Showing ${count(items.length)}${total != null && ` of ${count(total)}`}${note && ` · ${note}`}</small>
+      ${row(after && linkButton('First page', withQuery({})), next && linkButton('Next page', withQuery({ after: next })))}
+    </footer>`;
+    return [
+      incomplete('partitions', missing),
+      table({ ...layout, rows: items, empty: placeholder }),
+      (items.length > 0 || next || after) && footer,
+    ];
+  });

@@ -1,0 +1,45 @@
+import assert from 'node:assert/strict';
+import { audit } from './support/audit.js';
+import { button, open, page, scenario, see } from './support/browser.js';
+import { background, eventually, origin, PORT_OFFSET } from './support/cluster.js';
+
+/** Starts a separate, empty broker. @param {import('node:test').TestContext} t @param {number} offset @param {string} setting */
+async function startBroker(t, offset, setting) {
+  const kill = background(`gq dev --dir dev-${offset} --port-offset ${PORT_OFFSET + offset} --set ${setting}`);
+  t.after(kill);
+  const base = origin(1 + offset);
+  await eventually(async () => assert.ok((await fetch(`${base}/health/ready`)).ok));
+  return { base, kill };
+}
+
+scenario('a listener on all addresses serves metrics, but no data', async (t) => {
+  const { base } = await startBroker(t, 10, `listeners.http.bind=0.0.0.0:${8091 + PORT_OFFSET}`);
+  assert.equal((await fetch(`${base}/metrics`)).status, 200);
+  assert.equal((await fetch(`${base}/api/v1/topics`)).status, 403);
+  await page.goto(`${base}/console/`);
+  await see('http.api');
+});
+
+scenario(
+  'an empty, read-only broker explains each screen, disables changes and is reported when it stops',
+  async (t) => {
+    const { base, kill } = await startBroker(t, 30, 'http.api=read');
+    const hints = {
+      groups: 'No consumer groups yet',
+      queues: 'No queues yet',
+      jobs: 'No job queues yet',
+      schedules: 'Nothing is scheduled',
+      topics: 'No topics yet',
+    };
+    for (const [view, hint] of Object.entries(hints)) {
+      await open(view, base);
+      await see(hint);
+    }
+    await see('Read-only');
+    assert.ok(await button('Create topic').isDisabled());
+    kill();
+    await see('This broker is not responding.');
+    await see('Disconnected');
+    await audit('empty-disconnected');
+  },
+);

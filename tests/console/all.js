@@ -1,0 +1,26 @@
+// The entry point of scripts/test-console.sh. The suites share one cluster and one browser, and run in this order.
+import { after, describe } from 'node:test';
+import { closeBrowser } from './support/browser.js';
+import { seed } from './support/seed.js';
+
+await seed();
+
+describe('console', async () => {
+  after(closeBrowser);
+  for (const suite of [
+    'units',
+    'screens',
+    'shell',
+    'topics',
+    'records',
+    'groups',
+    'queues',
+    'jobs',
+    'schedules',
+    'access',
+    'cluster',
+    'outage',
+  ]) {
+    await import(`./${suite}.test.js`);
+  }
+});

@@ -1,0 +1,70 @@
+import assert from 'node:assert/strict';
+import { audit } from './support/audit.js';
+import {
+  button,
+  click,
+  fill,
+  open,
+  page,
+  row,
+  scenario,
+  see,
+  seeColumn,
+  shownCommand,
+  submit,
+} from './support/browser.js';
+import { api, shell } from './support/cluster.js';
+import { awaitDepth, deadLetters, produce } from './support/seed.js';
+
+scenario('a queue is created, changed, paused, purged and deleted', async () => {
+  const queue = 'shipments';
+  await open('queues');
+  await click('Create queue');
+  await submit('Create queue', { Name: queue, 'Partitions of a new topic': '1' });
+  await click('Edit settings');
+  await fill({ Lease: '2m', Rate: '50/s', 'Retry backoff': '1s,1m' });
+  assert.equal(await shownCommand(), 'gq-admin alter-queue shipments --lease 2m --retry 1s,1m --rate 50/s');
+  await submit('Change queue shipments');
+  await click('Pause');
+  await submit('Pause queue shipments');
+  const { settings } = await api('get', '/queues/{queue}', { queue });
+  assert.deepEqual(settings, { ...settings, lease_ms: 120_000, rate: '50/s', retry_ms: [1000, 60_000], paused: true });
+
+  await produce(queue, { value: 'parcel' });
+  await awaitDepth(queue, { ready: 1 });
+  await click('Purge');
+  await see('This affects 1 waiting record.');
+  await submit('Purge waiting records of shipments', { 'Type shipments to confirm': queue });
+  await awaitDepth(queue, { ready: 0 });
+
+  await click('Delete queue');
+  await submit('Delete queue shipments', { 'Type shipments to confirm': queue });
+  assert.equal((await api('get', '/queues', { q: queue })).total, 0);
+});
+
+scenario('dead letters are redriven by filter beyond one page, and discarded one by one', async () => {
+  const queue = 'refunds';
+  await api('put', '/queues/{queue}', { queue }, { partitions: 1 });
+  await deadLetters(queue, 60, 'gateway timeout');
+  await deadLetters(queue, 3, 'card expired');
+  await awaitDepth(queue, { dead: 63 });
+  await open('queues/refunds?tab=dead');
+  await fill({ 'Search causes': 'timeout' }, page);
+  await click('Redrive matching');
+  await fill({ 'Maximum per second': '100' });
+  await click('Preview changes');
+  await see('This affects 60 dead letters.');
+  await submit('Redrive dead letters of refunds');
+  await see('60 of 60');
+  await awaitDepth(queue, { ready: 60, dead: 3 });
+
+  await open('queues/refunds?tab=dead');
+  await audit('operation');
+  await row('card expired').first().getByRole('link').click();
+  await click('Discard');
+  await submit('Discard dead letters of refunds');
+  await seeColumn('Dead letters', 'Last failure', ['card expired', 'card expired']);
+  await button('Redrive').first().click();
+  await shell(await shownCommand());
+  await awaitDepth(queue, { ready: 61, dead: 1 });
+});

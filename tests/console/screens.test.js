@@ -1,0 +1,55 @@
+import assert from 'node:assert/strict';
+import { audit } from './support/audit.js';
+import { open, page, row, scenario, see } from './support/browser.js';
+import { MARKUP } from './support/seed.js';
+
+const markup = encodeURIComponent(MARKUP);
+
+/** @type {[name: string, view: string, text: string][]} */
+const SCREENS = [
+  ['topics', 'topics', 'partner.imports'],
+  ['messages', 'topics/orders?key=customer-107', 'A-48001'],
+  ['messages-unusual', 'topics/partner.imports', MARKUP],
+  ['topic-settings', 'topics/orders?tab=settings', 'retention_ms'],
+  ['record', 'topics/orders/records/0/7', 'application/json'],
+  ['groups', 'groups', MARKUP],
+  ['group', 'groups/search-indexer', 'Stop the consumers'],
+  ['queues', 'queues', 'webhooks'],
+  ['queue', 'queues/webhooks', MARKUP],
+  ['dead-letters', 'queues/webhooks?tab=dead', MARKUP],
+  ['job-queues', 'jobs', 'emails'],
+  ['jobs', 'jobs/emails', MARKUP],
+  ['job', 'jobs/emails/receipt-1041', 'SMTP 421'],
+  ['scheduled-topics', 'schedules', 'emails'],
+  ['schedules', 'schedules/emails', MARKUP],
+  ['brokers', 'brokers', 'Broker 3'],
+  ['broker', 'brokers/2', 'Alive'],
+  ['partitions', 'partitions', 'orders/2'],
+  ['error', 'topics/missing', 'GQ-'],
+  ['overview', '', 'Produced'],
+];
+
+for (const [name, view, text] of SCREENS) {
+  scenario(`screen: ${name}`, async () => {
+    await open(view);
+    await see(text);
+    await audit(name);
+  });
+}
+
+scenario('screen: dead-letter', async () => {
+  await open('queues/webhooks?tab=dead');
+  await row(MARKUP).getByRole('link').click();
+  await see('Failed attempts');
+  await see(MARKUP);
+  await audit('dead-letter');
+});
+
+scenario('markup stays text in headings, values and headers', async () => {
+  const views = { 'topics/partner.imports/records/0/1': 4, [`groups/${markup}`]: 1, [`jobs/emails/${markup}`]: 4 };
+  for (const [view, occurrences] of Object.entries(views)) {
+    await open(view);
+    assert.equal(await page.getByText(MARKUP, { exact: true }).count(), occurrences, view);
+    assert.equal(await page.locator('.injected, [role=alert]').count(), 0, view);
+  }
+});

@@ -1,0 +1,50 @@
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync } from 'node:fs';
+import { test } from 'node:test';
+import { gzipSync } from 'node:zlib';
+import { cli } from '#console/lib/cli.js';
+import { bytes, dateTime, duration, exactDuration, parseDuration } from '#console/lib/format.js';
+import { indentJson } from '#console/lib/json.js';
+import { shell } from './support/cluster.js';
+import { MARKUP } from './support/seed.js';
+
+test('the console is smaller than 100 KB with each file compressed separately', (t) => {
+  const root = new URL('.', import.meta.resolve('#console/index.html'));
+  const files = readdirSync(root, { recursive: true, encoding: 'utf8' }).filter((name) =>
+    /\.(js|css|html|svg)$/.test(name),
+  );
+  const total = files.reduce((sum, name) => sum + gzipSync(readFileSync(new URL(name, root))).length, 0);
+  t.diagnostic(`${total} bytes in ${files.length} files`);
+  assert.ok(files.includes('vendor/vendor.js') && total < 100 * 1024);
+});
+
+test('indenting JSON changes only the whitespace between tokens', () => {
+  assert.equal(
+    indentJson('{"a":[-0.10E+2,{}],"a":"\\\\\\", {"}')?.join(''),
+    '{\n  "a": [\n    -0.10E+2,\n    {}\n  ],\n  "a": "\\\\\\", {"\n}',
+  );
+  assert.equal(indentJson('{"cut": "of'), undefined);
+});
+
+test('durations, sizes and times are formatted at their boundaries', () => {
+  assert.deepEqual([0, 999, 59_999, 60_000, 90_061_000, undefined].map(duration), [
+    '0s',
+    '999ms',
+    '59s',
+    '1m',
+    '1d 1h',
+    '–',
+  ]);
+  assert.deepEqual([0, 1023, 1536, 2 ** 40].map(bytes), ['0 B', '1023 B', '1.5 KB', '1 TB']);
+  assert.equal(dateTime(9e15), '9000000000000000');
+  for (const ms of [0, 1500, 90_000, 86_400_000]) assert.equal(parseDuration(exactDuration(ms)), ms);
+  assert.throws(() => parseDuration('10'), /expected: a number with a unit/);
+});
+
+test('command lines keep their arguments intact', async () => {
+  assert.equal(await shell(cli('printf %s', [MARKUP])), MARKUP);
+  assert.equal(
+    cli('gq', ['-a'], { partition: 0, key: '-b', empty: '', off: false }),
+    'gq --partition 0 --key=-b -- -a',
+  );
+});
