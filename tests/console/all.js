@@ -18,7 +18,7 @@ describe('console', async () => {
     'jobs',
     'schedules',
     'access',
-    'cluster',
+    'cluster', 'moves',
     'outage',
   ]) {
     await import(`./${suite}.test.js`);

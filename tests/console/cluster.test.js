@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { click, dialog, open, scenario, see, seeColumn, submit } from './support/browser.js';
+import { click, dialog, open, row, scenario, see, seeColumn, submit } from './support/browser.js';
 import { api } from './support/cluster.js';
 
 scenario('a leader is moved, and balancing moves it back', async () => {

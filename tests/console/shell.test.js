@@ -1,18 +1,5 @@
 import assert from 'node:assert/strict';
-import {
-  button,
-  click,
-  column,
-  dialog,
-  follow,
-  NARROW,
-  open,
-  page,
-  scenario,
-  see,
-  seeColumn,
-  WIDE,
-} from './support/browser.js';
+import { NARROW, WIDE, button, click, column, dialog, follow, open, page, scenario, see, seeColumn } from './support/browser.js';
 import { eventually } from './support/cluster.js';
 import { produce } from './support/seed.js';
 

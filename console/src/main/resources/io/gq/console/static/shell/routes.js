@@ -6,6 +6,7 @@ import { groupScreen } from '../screens/groups/group.js';
 import { groupsScreen } from '../screens/groups/list.js';
 import { jobScreen } from '../screens/jobs/job.js';
 import { jobQueuesScreen, jobsScreen } from '../screens/jobs/list.js';
+import { movesScreen } from '../screens/moves/list.js';
 import { overviewScreen } from '../screens/overview.js';
 import { deadLetterScreen } from '../screens/queues/dead-letters.js';
 import { queuesScreen } from '../screens/queues/list.js';
@@ -38,6 +39,7 @@ const ROUTES = {
   brokers: brokersScreen,
   'brokers/*': brokerScreen,
   partitions: partitionsScreen,
+  moves: movesScreen,
 };
 
 function Routed() {

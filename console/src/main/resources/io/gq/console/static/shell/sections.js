@@ -10,6 +10,7 @@ export const SECTIONS = [
   { name: 'schedules', key: 's' },
   { name: 'brokers', key: 'b', heading: 'Cluster' },
   { name: 'partitions', key: 'p' },
+  { name: 'moves', key: 'm' },
 ];
 
 /** @param {string} name */

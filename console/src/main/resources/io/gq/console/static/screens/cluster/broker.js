@@ -3,6 +3,9 @@ import { NONE, bytes, count, duration, words } from '../../lib/format.js';
 import { useApi } from '../../lib/resource.js';
 import { brokerBadges, timeUntilFull } from './brokers.js';
 import { BrokerSettings } from './settings.js';
+import { drainNotice } from '../moves/list.js';
+import { drain, removeBroker } from '../moves/scaling-actions.js';
+import { actionButton } from '../../ui/action.js';
 import { ago, badge, code, highlight, link } from '../../ui/inline.js';
 import { Heading, columns, facts, panel, stats } from '../../ui/layout.js';
 import { empty, failure, loaded } from '../../ui/states.js';
@@ -28,8 +31,10 @@ const peers = (rows) =>
 export function brokerScreen(id) {
   const resource = useApi('/brokers/{broker}', { broker: Number(id) });
   const broker = resource.data;
+ const member = useApi('/scaling', {}).data?.brokers.find((other) => other.broker === Number(id));
   return [
-    Heading({ title: `Broker ${id}`, parents: [link('Brokers', ['brokers'])], status: broker && brokerBadges(broker) }),
+    Heading({ title: `Broker ${id}`, parents: [link('Brokers', ['brokers'])], status: broker && brokerBadges(broker), actions: member && [member.state === 'active' && actionButton('Drain', () => drain(member.broker)), actionButton('Remove', () => removeBroker(member.broker), { kind: 'danger' })] }),
+ drainNotice(member),
     loaded(resource, ({ status, error, leaders, replicas, version, rack, listeners }) => [
       error && failure(new ApiError(error)),
       stats([

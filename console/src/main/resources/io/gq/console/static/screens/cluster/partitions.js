@@ -5,6 +5,7 @@ import { useApi } from '../../lib/resource.js';
 import { route } from '../../lib/router.js';
 import { problemsNotice } from './health.js';
 import { balanceLeaders, moveLeader } from './leader-actions.js';
+import { moveReplicaButton } from '../moves/replica-actions.js';
 import { actionButton } from '../../ui/action.js';
 import { button, command } from '../../ui/buttons.js';
 import { Search, filter } from '../../ui/filters.js';
@@ -83,7 +84,8 @@ export const Topology = component(
           [
             'Actions',
             (item) => [
-              item.healthy
+              item.healthy && moveReplicaButton(item),
+item.healthy
                 ? item.replicas.length > 1 && actionButton('Move leader', () => moveLeader(item))
                 : button(item.leader ? 'Why unavailable?' : 'Why no leader?', () => explain(item), { kind: 'danger' }),
             ],

@@ -2,6 +2,7 @@ import { bytes, count, duration } from '../../lib/format.js';
 import { useApi } from '../../lib/resource.js';
 import { href, route } from '../../lib/router.js';
 import { Topology } from '../cluster/partitions.js';
+import { setReplicaCount } from '../moves/replica-actions.js';
 import { RecordBrowser } from '../records/browser.js';
 import { sendRecord } from '../records/send.js';
 import { addPartitions, alterTopic, deleteTopic } from './actions.js';
@@ -40,7 +41,8 @@ const topicSettings = (topic) =>
     }),
     [
       actionButton('Add partitions', () => addPartitions(topic)),
-      actionButton('Delete topic', () => deleteTopic(topic), { kind: 'danger' }),
+      actionButton('Set replicas', () => setReplicaCount(topic)),
+actionButton('Delete topic', () => deleteTopic(topic), { kind: 'danger' }),
     ],
   );
 
