@@ -221,8 +221,8 @@ build_missing() {
 # Installs the tools of package.json, unless they are current.
 install_node_modules() {
   command -v npm > /dev/null || fail "npm is not on the PATH; install Node.js 20 or newer"
-  [ ! "$GQ_ROOT/package-lock.json" -nt "$GQ_ROOT/node_modules/.package-lock.json" ] ||
-    (cd "$GQ_ROOT" && npm ci --ignore-scripts --no-audit --no-fund)
+  cmp -s "$GQ_ROOT/package-lock.json" "$GQ_ROOT/node_modules/.installed" ||
+    (cd "$GQ_ROOT" && npm ci --ignore-scripts --no-audit --no-fund && cp package-lock.json node_modules/.installed)
 }
 
 # build_of <commit> <folder>: prints where the project as of that commit lies, built; a folder a commit, and what is there is used.

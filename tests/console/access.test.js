@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { audit } from './support/audit.js';
 import { button, open, page, scenario, see } from './support/browser.js';
-import { PORT_OFFSET, background, eventually, origin } from './support/cluster.js';
+import { background, eventually, origin, PORT_OFFSET } from './support/cluster.js';
 
 /** Starts a separate, empty broker. @param {import('node:test').TestContext} t @param {number} offset @param {string} setting */
 async function startBroker(t, offset, setting) {

@@ -18,7 +18,8 @@ describe('console', async () => {
     'jobs',
     'schedules',
     'access',
-    'cluster', 'moves',
+    'cluster',
+    'moves',
     'outage',
   ]) {
     await import(`./${suite}.test.js`);

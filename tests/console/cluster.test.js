@@ -17,7 +17,10 @@ scenario('a leader is moved, and balancing moves it back', async () => {
 });
 
 scenario('a log level is changed on one broker and reset', async () => {
-  const levels = async () => (await api('get', '/settings', {})).items.map(({ settings }) => settings.find(({ key }) => key === 'logging.level')?.value);
+  const levels = async () =>
+    (await api('get', '/settings', {})).items.map(
+      ({ settings }) => settings.find(({ key }) => key === 'logging.level')?.value,
+    );
   await open('brokers/2?q=logging');
   await click('Log level: info');
   await submit('Change logging.level', { Value: 'warn' });

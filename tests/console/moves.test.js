@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { audit } from './support/audit.js';
 import { click, open, row, scenario, see, seeColumn, submit } from './support/browser.js';
-import { PORT_OFFSET, api, background, eventually } from './support/cluster.js';
+import { api, background, eventually, PORT_OFFSET } from './support/cluster.js';
 import { LARGE_TEXT, produce, range } from './support/seed.js';
 
 const topic = 'archive';
@@ -10,12 +10,17 @@ const topic = 'archive';
 const awaitReplicas = (expected) =>
   eventually(async () => {
     const [partition] = (await api('get', '/partitions', { topic })).items;
-    assert.deepEqual(partition?.replicas.map(({ broker }) => broker), expected);
+    assert.deepEqual(
+      partition?.replicas.map(({ broker }) => broker),
+      expected,
+    );
   });
 
 function startFourthBroker() {
   const ports = { grpc: 9095, raft: 8004, raft_replicated: 8204, controller: 8104, http: 8084 };
-  const listeners = Object.entries(ports).map(([name, port]) => `--set listeners.${name}.bind=127.0.0.1:${port + PORT_OFFSET}`);
+  const listeners = Object.entries(ports).map(
+    ([name, port]) => `--set listeners.${name}.bind=127.0.0.1:${port + PORT_OFFSET}`,
+  );
   const controllers = [1, 2, 3].map((id) => `${id}@127.0.0.1:${9091 + id + PORT_OFFSET}`);
   return background(`gq-broker --node-id 4 --data-dir broker4 --set controllers=${controllers} ${listeners.join(' ')}`);
 }

@@ -1,6 +1,18 @@
 import assert from 'node:assert/strict';
 import { audit } from './support/audit.js';
-import { button, click, fill, open, page, row, scenario, see, seeColumn, shownCommand, submit } from './support/browser.js';
+import {
+  button,
+  click,
+  fill,
+  open,
+  page,
+  row,
+  scenario,
+  see,
+  seeColumn,
+  shownCommand,
+  submit,
+} from './support/browser.js';
 import { api, shell } from './support/cluster.js';
 import { awaitDepth, deadLetters, produce } from './support/seed.js';
 

@@ -1,8 +1,22 @@
 import assert from 'node:assert/strict';
-import { TIME_ZONE, click, context, fill, follow, open, page, row, scenario, see, seeColumn, shownCommand, submit } from './support/browser.js';
+import { readFileSync } from 'node:fs';
+import {
+  click,
+  context,
+  fill,
+  follow,
+  open,
+  page,
+  row,
+  scenario,
+  see,
+  seeColumn,
+  shownCommand,
+  submit,
+  TIME_ZONE,
+} from './support/browser.js';
 import { api, shell } from './support/cluster.js';
 import { EXACT_JSON, LARGE_TEXT, ORDERS_START_MS, produce, range } from './support/seed.js';
-import { readFileSync } from 'node:fs';
 
 const topic = 'partner.imports';
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { TIME_ZONE, click, dialog, fill, open, row, scenario, see, seeColumn, submit } from './support/browser.js';
+import { click, dialog, fill, open, row, scenario, see, seeColumn, submit, TIME_ZONE } from './support/browser.js';
 import { api, shell } from './support/cluster.js';
 import { produce } from './support/seed.js';
 

@@ -1,5 +1,18 @@
 import assert from 'node:assert/strict';
-import { NARROW, WIDE, button, click, column, dialog, follow, open, page, scenario, see, seeColumn } from './support/browser.js';
+import {
+  button,
+  click,
+  column,
+  dialog,
+  follow,
+  NARROW,
+  open,
+  page,
+  scenario,
+  see,
+  seeColumn,
+  WIDE,
+} from './support/browser.js';
 import { eventually } from './support/cluster.js';
 import { produce } from './support/seed.js';
 

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
-import { shell } from './support/cluster.js';
-import { MARKUP } from './support/seed.js';
 import { readdirSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { cli } from '#console/lib/cli.js';
 import { bytes, dateTime, duration, exactDuration, parseDuration } from '#console/lib/format.js';
 import { indentJson } from '#console/lib/json.js';
+import { shell } from './support/cluster.js';
+import { MARKUP } from './support/seed.js';
 
 test('the console is smaller than 100 KB with each file compressed separately', (t) => {
   const root = new URL('.', import.meta.resolve('#console/index.html'));

@@ -1,16 +1,16 @@
 import { cluster } from '../lib/cluster.js';
 import { bytes, compact, count } from '../lib/format.js';
 import { useApi } from '../lib/resource.js';
-import { BrokerTable } from './cluster/brokers.js';
-import { healthNotice } from './cluster/health.js';
-import { GROUP_COLUMNS, noGroups } from './groups/list.js';
-import { QUEUE_COLUMNS, noQueues } from './queues/list.js';
 import { Chart } from '../ui/chart.js';
 import { highlight, link } from '../ui/inline.js';
-import { Heading, columns, panel, stats } from '../ui/layout.js';
+import { columns, Heading, panel, stats } from '../ui/layout.js';
 import { incomplete, loaded } from '../ui/states.js';
 import { table } from '../ui/table.js';
 import { html } from '../vendor/vendor.js';
+import { BrokerTable } from './cluster/brokers.js';
+import { healthNotice } from './cluster/health.js';
+import { GROUP_COLUMNS, noGroups } from './groups/list.js';
+import { noQueues, QUEUE_COLUMNS } from './queues/list.js';
 
 const SAMPLE = 100;
 const TOP = 5;

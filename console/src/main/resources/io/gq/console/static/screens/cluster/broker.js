@@ -1,15 +1,15 @@
 import { ApiError } from '../../lib/api.js';
-import { NONE, bytes, count, duration, words } from '../../lib/format.js';
+import { bytes, count, duration, NONE, words } from '../../lib/format.js';
 import { useApi } from '../../lib/resource.js';
-import { brokerBadges, timeUntilFull } from './brokers.js';
-import { BrokerSettings } from './settings.js';
-import { drainNotice } from '../moves/list.js';
-import { drain, removeBroker } from '../moves/scaling-actions.js';
 import { actionButton } from '../../ui/action.js';
 import { ago, badge, code, highlight, link } from '../../ui/inline.js';
-import { Heading, columns, facts, panel, stats } from '../../ui/layout.js';
+import { columns, facts, Heading, panel, stats } from '../../ui/layout.js';
 import { empty, failure, loaded } from '../../ui/states.js';
 import { table } from '../../ui/table.js';
+import { drainNotice } from '../moves/list.js';
+import { drain, removeBroker } from '../moves/scaling-actions.js';
+import { brokerBadges, timeUntilFull } from './brokers.js';
+import { BrokerSettings } from './settings.js';
 
 const PEER_TONES = /** @type {const} */ ({ ALIVE: 'good', STALLED: 'warn', DEAD: 'bad', UNKNOWN: 'neutral' });
 
@@ -31,10 +31,18 @@ const peers = (rows) =>
 export function brokerScreen(id) {
   const resource = useApi('/brokers/{broker}', { broker: Number(id) });
   const broker = resource.data;
- const member = useApi('/scaling', {}).data?.brokers.find((other) => other.broker === Number(id));
+  const member = useApi('/scaling', {}).data?.brokers.find((other) => other.broker === Number(id));
   return [
-    Heading({ title: `Broker ${id}`, parents: [link('Brokers', ['brokers'])], status: broker && brokerBadges(broker), actions: member && [member.state === 'active' && actionButton('Drain', () => drain(member.broker)), actionButton('Remove', () => removeBroker(member.broker), { kind: 'danger' })] }),
- drainNotice(member),
+    Heading({
+      title: `Broker ${id}`,
+      parents: [link('Brokers', ['brokers'])],
+      status: broker && brokerBadges(broker),
+      actions: member && [
+        member.state === 'active' && actionButton('Drain', () => drain(member.broker)),
+        actionButton('Remove', () => removeBroker(member.broker), { kind: 'danger' }),
+      ],
+    }),
+    drainNotice(member),
     loaded(resource, ({ status, error, leaders, replicas, version, rack, listeners }) => [
       error && failure(new ApiError(error)),
       stats([
@@ -59,7 +67,7 @@ export function brokerScreen(id) {
         ),
         status && panel('Peers', peers(status.peers)),
       ),
- status && BrokerSettings({ broker: id }),
+      status && BrokerSettings({ broker: id }),
     ]),
   ];
 }

@@ -1,12 +1,12 @@
 import { cluster } from '../../lib/cluster.js';
-import { NONE, bytes, count, duration } from '../../lib/format.js';
+import { bytes, count, duration, NONE } from '../../lib/format.js';
 import { useApi } from '../../lib/resource.js';
-import { problemsNotice } from './health.js';
 import { ago, badge, code, link, meter, muted, row } from '../../ui/inline.js';
-import { Heading, card, facts, panel } from '../../ui/layout.js';
+import { card, facts, Heading, panel } from '../../ui/layout.js';
 import { loaded } from '../../ui/states.js';
 import { table } from '../../ui/table.js';
 import { component } from '../../vendor/vendor.js';
+import { problemsNotice } from './health.js';
 
 /** @param {Api['Broker']} broker */
 export const brokerBadges = ({ id, alive, disk_full }) =>

@@ -1,4 +1,4 @@
-import { HEALTH_TONES, cluster } from '../../lib/cluster.js';
+import { cluster, HEALTH_TONES } from '../../lib/cluster.js';
 import { link, muted } from '../../ui/inline.js';
 import { notice } from '../../ui/states.js';
 import { html } from '../../vendor/vendor.js';

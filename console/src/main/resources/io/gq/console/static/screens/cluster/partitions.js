@@ -1,21 +1,21 @@
 import { cli } from '../../lib/cli.js';
 import { brokerChoices, brokers } from '../../lib/cluster.js';
-import { NONE, bytes, capitalize, count, words } from '../../lib/format.js';
+import { bytes, capitalize, count, NONE, words } from '../../lib/format.js';
 import { useApi } from '../../lib/resource.js';
 import { route } from '../../lib/router.js';
-import { problemsNotice } from './health.js';
-import { balanceLeaders, moveLeader } from './leader-actions.js';
-import { moveReplicaButton } from '../moves/replica-actions.js';
 import { actionButton } from '../../ui/action.js';
 import { button, command } from '../../ui/buttons.js';
-import { Search, filter } from '../../ui/filters.js';
+import { filter, Search } from '../../ui/filters.js';
 import { icon } from '../../ui/icons.js';
 import { badge, link, muted } from '../../ui/inline.js';
-import { Heading, card, toolbar } from '../../ui/layout.js';
+import { card, Heading, toolbar } from '../../ui/layout.js';
 import { openDialog } from '../../ui/overlays.js';
 import { empty, notice } from '../../ui/states.js';
 import { pagedTable, table } from '../../ui/table.js';
 import { component, html } from '../../vendor/vendor.js';
+import { moveReplicaButton } from '../moves/replica-actions.js';
+import { problemsNotice } from './health.js';
+import { balanceLeaders, moveLeader } from './leader-actions.js';
 
 /** @type {Record<string, Tone>} */
 const ROLE_TONES = { LEADER: 'info', FOLLOWER: 'neutral', CANDIDATE: 'warn', LEARNER: 'warn', REBUILDING: 'warn' };
@@ -85,7 +85,7 @@ export const Topology = component(
             'Actions',
             (item) => [
               item.healthy && moveReplicaButton(item),
-item.healthy
+              item.healthy
                 ? item.replicas.length > 1 && actionButton('Move leader', () => moveLeader(item))
                 : button(item.leader ? 'Why unavailable?' : 'Why no leader?', () => explain(item), { kind: 'danger' }),
             ],

@@ -4,7 +4,7 @@ import { plural } from '../../lib/format.js';
 import { useApi } from '../../lib/resource.js';
 import { route } from '../../lib/router.js';
 import { actionButton, openAction } from '../../ui/action.js';
-import { Search, filter } from '../../ui/filters.js';
+import { filter, Search } from '../../ui/filters.js';
 import { badge, code, muted, row } from '../../ui/inline.js';
 import { panel, toolbar } from '../../ui/layout.js';
 import { pagedTable } from '../../ui/table.js';
@@ -16,14 +16,31 @@ const LOG_LEVELS = ['trace', 'debug', 'info', 'warn', 'error'];
 const changeSetting = (id, { key, value: current, startup_value }, reset) =>
   openAction({
     title: `${reset ? 'Reset' : 'Change'} ${key}`,
-    about: reset ? `Restores the startup value: ${startup_value || 'empty'}.` : 'Applies immediately, and lasts until the broker restarts.',
+    about: reset
+      ? `Restores the startup value: ${startup_value || 'empty'}.`
+      : 'Applies immediately, and lasts until the broker restarts.',
     fields: {
-      ...(!reset && { value: { label: 'Value', value: current, choices: key === 'logging.level' ? LOG_LEVELS : undefined } }),
-      broker: { label: 'Apply to', value: id, choices: [[id, `Broker ${id}`], ['', 'All brokers']] },
+      ...(!reset && {
+        value: { label: 'Value', value: current, choices: key === 'logging.level' ? LOG_LEVELS : undefined },
+      }),
+      broker: {
+        label: 'Apply to',
+        value: id,
+        choices: [
+          [id, `Broker ${id}`],
+          ['', 'All brokers'],
+        ],
+      },
     },
-    command: ({ value, broker }) => cli('gq-admin set-config', reset ? [] : [`${key}=${value}`], { reset: reset && key, broker }),
+    command: ({ value, broker }) =>
+      cli('gq-admin set-config', reset ? [] : [`${key}=${value}`], { reset: reset && key, broker }),
     async run({ value, broker }) {
-      const { items } = await api('patch', '/settings', { broker }, reset ? { reset: [key] } : { set: { [key]: value } });
+      const { items } = await api(
+        'patch',
+        '/settings',
+        { broker },
+        reset ? { reset: [key] } : { set: { [key]: value } },
+      );
       const errors = items.flatMap((item) => (item.error ? `Broker ${item.broker}: ${item.error.detail}` : []));
       const outcome = `Changed ${key} on ${plural(items.length - errors.length, 'broker')}.`;
       if (errors.length) throw new Error([outcome, ...errors].join(' '));
@@ -44,7 +61,11 @@ export const BrokerSettings = component(
     return panel('Settings', [
       toolbar(
         Search({ label: 'Search settings' }),
-        filter('Show', 'show', [['', 'All settings'], ['adjustable', 'Adjustable now'], ['changed', 'Not default']]),
+        filter('Show', 'show', [
+          ['', 'All settings'],
+          ['adjustable', 'Adjustable now'],
+          ['changed', 'Not default'],
+        ]),
         row(level && actionButton(`Log level: ${level.value}`, () => changeSetting(broker, level))),
       ),
       pagedTable(problem ? { error: new ApiError(problem) } : { data: items && { items }, error }, {
@@ -52,11 +73,21 @@ export const BrokerSettings = component(
         columns: [
           ['Setting', ({ key }) => code(key)],
           ['Value', ({ value }) => code(value), 'wrap'],
-          ['Origin', ({ origin }) => (origin === 'set-config' ? badge('Until restart', 'warn') : muted(origin)), 'wrap'],
-          ['Actions', (setting) => [
-            setting.origin === 'set-config' && actionButton('Reset', () => changeSetting(broker, setting, true)),
-            setting.needs_restart ? muted('Needs restart') : actionButton('Edit', () => changeSetting(broker, setting)),
-          ], 'actions'],
+          [
+            'Origin',
+            ({ origin }) => (origin === 'set-config' ? badge('Until restart', 'warn') : muted(origin)),
+            'wrap',
+          ],
+          [
+            'Actions',
+            (setting) => [
+              setting.origin === 'set-config' && actionButton('Reset', () => changeSetting(broker, setting, true)),
+              setting.needs_restart
+                ? muted('Needs restart')
+                : actionButton('Edit', () => changeSetting(broker, setting)),
+            ],
+            'actions',
+          ],
         ],
         filtered: true,
       }),

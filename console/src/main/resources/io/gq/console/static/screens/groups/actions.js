@@ -1,6 +1,6 @@
 import { api } from '../../lib/api.js';
 import { cli } from '../../lib/cli.js';
-import { NONE, count, plural } from '../../lib/format.js';
+import { count, NONE, plural } from '../../lib/format.js';
 import { navigate } from '../../lib/router.js';
 import { openAction } from '../../ui/action.js';
 import { optional } from '../../ui/field.js';

@@ -1,12 +1,12 @@
 import { count, duration } from '../../lib/format.js';
 import { useApi } from '../../lib/resource.js';
-import { deleteGroup, resetOffsets, undoPlans, undoReset } from './actions.js';
-import { membersBadge } from './list.js';
 import { actionButton } from '../../ui/action.js';
 import { badge, code, link, meter } from '../../ui/inline.js';
 import { Heading, panel, stats } from '../../ui/layout.js';
 import { empty, loaded } from '../../ui/states.js';
 import { table } from '../../ui/table.js';
+import { deleteGroup, resetOffsets, undoPlans, undoReset } from './actions.js';
+import { membersBadge } from './list.js';
 
 /** @param {Api['GroupOffset'][]} rows */
 function offsetTable(rows) {

@@ -3,7 +3,7 @@ import { useApi } from '../../lib/resource.js';
 import { route } from '../../lib/router.js';
 import { Search } from '../../ui/filters.js';
 import { badge, link } from '../../ui/inline.js';
-import { Heading, card, toolbar } from '../../ui/layout.js';
+import { card, Heading, toolbar } from '../../ui/layout.js';
 import { empty } from '../../ui/states.js';
 import { pagedTable } from '../../ui/table.js';
 

@@ -1,9 +1,9 @@
 import { api } from '../../lib/api.js';
 import { cli, piped } from '../../lib/cli.js';
 import { navigate } from '../../lib/router.js';
-import { isUnfinished } from './states.js';
 import { actionButton, openAction } from '../../ui/action.js';
 import { optional } from '../../ui/field.js';
+import { isUnfinished } from './states.js';
 
 const CHANGES = {
   cancel: {

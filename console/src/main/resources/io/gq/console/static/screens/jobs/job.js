@@ -1,14 +1,14 @@
 import { NONE, words } from '../../lib/format.js';
 import { useApi } from '../../lib/resource.js';
 import { route } from '../../lib/router.js';
-import { jobButtons } from './actions.js';
-import { jobBadge } from './states.js';
 import { Copy } from '../../ui/buttons.js';
 import { ago, code, link, muted } from '../../ui/inline.js';
-import { Heading, card, columns, facts, panel } from '../../ui/layout.js';
+import { card, columns, facts, Heading, panel } from '../../ui/layout.js';
 import { loaded, paragraph } from '../../ui/states.js';
 import { valuePanel } from '../../ui/value.js';
 import { html } from '../../vendor/vendor.js';
+import { jobButtons } from './actions.js';
+import { jobBadge } from './states.js';
 
 /** @param {Tone} tone @param {string} title @param {View} [detail] @param {string} [text] */
 const step = (tone, title, detail, text) =>

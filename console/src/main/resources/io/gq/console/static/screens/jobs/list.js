@@ -1,19 +1,19 @@
 import { NONE, words } from '../../lib/format.js';
 import { useApi } from '../../lib/resource.js';
 import { href, route } from '../../lib/router.js';
-import { enqueueJob, jobButtons } from './actions.js';
-import { JOB_STATES, isUnfinished, jobBadge } from './states.js';
-import { createQueue, pauseButton } from '../queues/actions.js';
-import { bulkChange } from '../queues/bulk.js';
-import { queueBadge } from '../queues/list.js';
 import { actionButton } from '../../ui/action.js';
 import { linkButton } from '../../ui/buttons.js';
 import { Search } from '../../ui/filters.js';
 import { ago, code, highlight, link, muted, row } from '../../ui/inline.js';
-import { Heading, card, tabs, toolbar } from '../../ui/layout.js';
+import { card, Heading, tabs, toolbar } from '../../ui/layout.js';
 import { empty, loaded } from '../../ui/states.js';
 import { pagedTable } from '../../ui/table.js';
 import { component } from '../../vendor/vendor.js';
+import { createQueue, pauseButton } from '../queues/actions.js';
+import { bulkChange } from '../queues/bulk.js';
+import { queueBadge } from '../queues/list.js';
+import { enqueueJob, jobButtons } from './actions.js';
+import { isUnfinished, JOB_STATES, jobBadge } from './states.js';
 
 export function jobQueuesScreen() {
   const { q, after } = route.value.query;

@@ -1,14 +1,14 @@
-import { NONE, bytes, capitalize, plural, words } from '../../lib/format.js';
+import { bytes, capitalize, NONE, plural, words } from '../../lib/format.js';
 import { useApi } from '../../lib/resource.js';
 import { route } from '../../lib/router.js';
-import { cancelMove } from './replica-actions.js';
-import { rebalanceCluster, stopRebalance, undrain } from './scaling-actions.js';
 import { actionButton } from '../../ui/action.js';
 import { Search } from '../../ui/filters.js';
 import { ago, badge, link, meter } from '../../ui/inline.js';
-import { Heading, card, toolbar } from '../../ui/layout.js';
+import { card, Heading, toolbar } from '../../ui/layout.js';
 import { empty, notice, paragraph } from '../../ui/states.js';
 import { pagedTable } from '../../ui/table.js';
+import { cancelMove } from './replica-actions.js';
+import { rebalanceCluster, stopRebalance, undrain } from './scaling-actions.js';
 
 const TONES = /** @type {const} */ ({ queued: 'neutral', copying: 'info', removing: 'info', blocked: 'bad' });
 
@@ -28,7 +28,11 @@ export function movesScreen() {
   const { q, after } = route.value.query;
   const scaling = useApi('/scaling', {}).data;
   return [
-    Heading({ title: 'Moves', about: 'Replicas that are moving between brokers. Their partitions stay available.', actions: actionButton('Rebalance', rebalanceCluster, { kind: 'primary' }) }),
+    Heading({
+      title: 'Moves',
+      about: 'Replicas that are moving between brokers. Their partitions stay available.',
+      actions: actionButton('Rebalance', rebalanceCluster, { kind: 'primary' }),
+    }),
     scaling?.rebalancing && notice('info', 'The cluster is rebalancing.', null, actionButton('Stop', stopRebalance)),
     scaling?.brokers.map(drainNotice),
     card(
@@ -37,16 +41,28 @@ export function movesScreen() {
         label: 'Moves',
         id: ({ topic, partition }) => `${topic}/${partition}`,
         columns: [
-          ['Partition', ({ topic, partition }) => link(`${topic}/${partition}`, ['topics', topic], { tab: 'partitions' }), 'name'],
+          [
+            'Partition',
+            ({ topic, partition }) => link(`${topic}/${partition}`, ['topics', topic], { tab: 'partitions' }),
+            'name',
+          ],
           ['Brokers', ({ origin, target }) => `${origin.join(', ')} → ${target.join(', ')}`],
           ['State', ({ state }) => badge(words(state), TONES[state])],
-          ['Copied', ({ bytes_copied: copied, bytes_total: total }) => (total ? meter(copied / total, `${bytes(copied)} of ${bytes(total)}`) : NONE)],
+          [
+            'Copied',
+            ({ bytes_copied: copied, bytes_total: total }) =>
+              total ? meter(copied / total, `${bytes(copied)} of ${bytes(total)}`) : NONE,
+          ],
           ['Details', ({ detail }) => capitalize(detail), 'wrap'],
           ['Started', ({ started_ms }) => ago(started_ms), 'number'],
           ['Actions', (move) => actionButton('Cancel', () => cancelMove(move), { kind: 'danger' }), 'actions'],
         ],
         filtered: q,
-        empty: empty('moves', 'No replicas are moving', 'Rebalance after adding a broker, or drain a broker from its page.'),
+        empty: empty(
+          'moves',
+          'No replicas are moving',
+          'Rebalance after adding a broker, or drain a broker from its page.',
+        ),
       }),
     ),
   ];

@@ -21,7 +21,8 @@ export function moveReplicaButton({ topic, partition, replicas, preferred_leader
       async run({ from, to }) {
         // A moving partition has an extra replica, which must not become part of the target.
         const { items } = await api('get', '/moves', { q: topic, limit: 500 });
-        if (items.some((move) => move.topic === topic && move.partition === partition)) throw new Error('This partition is already moving.');
+        if (items.some((move) => move.topic === topic && move.partition === partition))
+          throw new Error('This partition is already moving.');
         const target = current.map((id) => (id === Number(from) ? Number(to) : id));
         await api('put', '/topics/{topic}/partitions/{partition}/replicas', { topic, partition }, { replicas: target });
         navigate(['moves']);

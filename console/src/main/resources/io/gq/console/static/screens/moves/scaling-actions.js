@@ -11,7 +11,10 @@ const planned = (post) => ({
   plan: () => post({ dry_run: true }),
   /** @param {Api['ScalingPlan']} plan */
   review: ({ moves, brokers: rows }) => [
-    notice('info', `${plural(moves.length, 'move')}, ${bytes(moves.reduce((sum, move) => sum + move.bytes, 0))} to copy.`),
+    notice(
+      'info',
+      `${plural(moves.length, 'move')}, ${bytes(moves.reduce((sum, move) => sum + move.bytes, 0))} to copy.`,
+    ),
     table({
       label: 'Plan',
       rows,

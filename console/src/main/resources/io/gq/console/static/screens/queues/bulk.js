@@ -3,7 +3,6 @@ import { cli } from '../../lib/cli.js';
 import { plural, words } from '../../lib/format.js';
 import { openAction } from '../../ui/action.js';
 import { optional } from '../../ui/field.js';
-import { Search } from '../../ui/filters.js';
 import { code } from '../../ui/inline.js';
 import { watch } from '../../ui/operations.js';
 import { notice, paragraph } from '../../ui/states.js';

@@ -1,16 +1,16 @@
 import { dateTime } from '../../lib/format.js';
 import { useApi } from '../../lib/resource.js';
 import { navigate, route } from '../../lib/router.js';
-import { bulkChange } from './bulk.js';
-import { recordPanels } from '../records/record.js';
 import { actionButton } from '../../ui/action.js';
 import { Search } from '../../ui/filters.js';
 import { ago, code, link, row } from '../../ui/inline.js';
-import { Heading, card, facts, panel, toolbar } from '../../ui/layout.js';
+import { card, facts, Heading, panel, toolbar } from '../../ui/layout.js';
 import { empty, loaded, notice, paragraph } from '../../ui/states.js';
 import { pagedTable } from '../../ui/table.js';
 import { snippet } from '../../ui/value.js';
 import { component, html } from '../../vendor/vendor.js';
+import { recordPanels } from '../records/record.js';
+import { bulkChange } from './bulk.js';
 
 export const DeadLetters = component(
   /** @param {{ queue: string }} props */

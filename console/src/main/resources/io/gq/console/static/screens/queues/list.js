@@ -1,13 +1,13 @@
 import { count, duration, plural } from '../../lib/format.js';
 import { useApi } from '../../lib/resource.js';
 import { route } from '../../lib/router.js';
-import { createQueue } from './actions.js';
 import { actionButton } from '../../ui/action.js';
 import { Search } from '../../ui/filters.js';
 import { badge, highlight, link, muted, row } from '../../ui/inline.js';
-import { Heading, card, toolbar } from '../../ui/layout.js';
+import { card, Heading, toolbar } from '../../ui/layout.js';
 import { empty } from '../../ui/states.js';
 import { pagedTable } from '../../ui/table.js';
+import { createQueue } from './actions.js';
 
 /** @param {Api['Queue']} queue */
 export function queueBadge({ settings, unavailable_partitions: missing }) {

@@ -1,19 +1,19 @@
 import { cli } from '../../lib/cli.js';
-import { NONE, count, duration, relative } from '../../lib/format.js';
+import { count, duration, NONE, relative } from '../../lib/format.js';
 import { useApi } from '../../lib/resource.js';
 import { href, route } from '../../lib/router.js';
+import { actionButton } from '../../ui/action.js';
+import { linkButton } from '../../ui/buttons.js';
+import { badge, code, link, muted } from '../../ui/inline.js';
+import { facts, Heading, panel, stats, tabs } from '../../ui/layout.js';
+import { empty, incomplete, loaded } from '../../ui/states.js';
+import { pagedTable } from '../../ui/table.js';
+import { component } from '../../vendor/vendor.js';
 import { deleteQueue, pauseButton } from './actions.js';
 import { alterQueue } from './alter.js';
 import { bulkChange } from './bulk.js';
 import { DeadLetters } from './dead-letters.js';
 import { QUEUE_COLUMNS, queueBadge } from './list.js';
-import { actionButton } from '../../ui/action.js';
-import { linkButton } from '../../ui/buttons.js';
-import { badge, code, link, muted } from '../../ui/inline.js';
-import { Heading, facts, panel, stats, tabs } from '../../ui/layout.js';
-import { empty, incomplete, loaded } from '../../ui/states.js';
-import { pagedTable } from '../../ui/table.js';
-import { component } from '../../vendor/vendor.js';
 
 const Workers = component(
   /** @param {{ queue: Api['Queue'] }} props */

@@ -4,7 +4,7 @@ import { bytes, count, dateTime, plural } from '../../lib/format.js';
 import { refresh, useApi } from '../../lib/resource.js';
 import { route, setQuery } from '../../lib/router.js';
 import { button } from '../../ui/buttons.js';
-import { Search, filter, onValue, select } from '../../ui/filters.js';
+import { filter, onValue, Search, select } from '../../ui/filters.js';
 import { badge, link } from '../../ui/inline.js';
 import { card, toolbar } from '../../ui/layout.js';
 import { empty } from '../../ui/states.js';

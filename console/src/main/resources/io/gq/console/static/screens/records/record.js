@@ -2,14 +2,14 @@ import { cli } from '../../lib/cli.js';
 import { bytes, dateTime } from '../../lib/format.js';
 import { useApi } from '../../lib/resource.js';
 import { href } from '../../lib/router.js';
-import { sendRecord } from './send.js';
 import { actionButton } from '../../ui/action.js';
 import { Copy, command, linkButton } from '../../ui/buttons.js';
 import { code, link } from '../../ui/inline.js';
-import { Heading, card, facts, panel } from '../../ui/layout.js';
+import { card, facts, Heading, panel } from '../../ui/layout.js';
 import { loaded } from '../../ui/states.js';
 import { table } from '../../ui/table.js';
 import { snippet, valuePanel } from '../../ui/value.js';
+import { sendRecord } from './send.js';
 
 const INLINE_KEY_MAX = 100;
 

@@ -2,16 +2,16 @@ import { cli } from '../../lib/cli.js';
 import { count, exactDuration } from '../../lib/format.js';
 import { useApi } from '../../lib/resource.js';
 import { href, route } from '../../lib/router.js';
-import { createSchedule, deleteSchedule, deliverNow, scheduleId } from './actions.js';
 import { actionButton } from '../../ui/action.js';
 import { linkButton } from '../../ui/buttons.js';
 import { Search } from '../../ui/filters.js';
 import { ago, badge, code, link, muted, row } from '../../ui/inline.js';
-import { Heading, card, toolbar } from '../../ui/layout.js';
+import { card, Heading, toolbar } from '../../ui/layout.js';
 import { empty, incomplete } from '../../ui/states.js';
 import { pagedTable } from '../../ui/table.js';
 import { snippet } from '../../ui/value.js';
 import { html } from '../../vendor/vendor.js';
+import { createSchedule, deleteSchedule, deliverNow, scheduleId } from './actions.js';
 
 /** @param {string} [topic] */
 const createButton = (topic) =>

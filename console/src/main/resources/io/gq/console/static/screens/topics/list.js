@@ -1,13 +1,13 @@
 import { bytes, count } from '../../lib/format.js';
 import { useApi } from '../../lib/resource.js';
 import { route } from '../../lib/router.js';
-import { createTopic } from './actions.js';
 import { actionButton } from '../../ui/action.js';
-import { Search, filter } from '../../ui/filters.js';
+import { filter, Search } from '../../ui/filters.js';
 import { badge, link } from '../../ui/inline.js';
-import { Heading, card, toolbar } from '../../ui/layout.js';
+import { card, Heading, toolbar } from '../../ui/layout.js';
 import { empty } from '../../ui/states.js';
 import { pagedTable } from '../../ui/table.js';
+import { createTopic } from './actions.js';
 
 /** @param {Api['Topic']} topic */
 export const topicBadge = ({ leaderless_partitions: leaderless }) =>

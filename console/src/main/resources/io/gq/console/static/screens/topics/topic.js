@@ -1,18 +1,18 @@
 import { bytes, count, duration } from '../../lib/format.js';
 import { useApi } from '../../lib/resource.js';
 import { href, route } from '../../lib/router.js';
-import { Topology } from '../cluster/partitions.js';
-import { setReplicaCount } from '../moves/replica-actions.js';
-import { RecordBrowser } from '../records/browser.js';
-import { sendRecord } from '../records/send.js';
-import { addPartitions, alterTopic, deleteTopic } from './actions.js';
-import { topicBadge } from './list.js';
 import { actionButton } from '../../ui/action.js';
 import { linkButton } from '../../ui/buttons.js';
 import { code, link, muted, row } from '../../ui/inline.js';
 import { Heading, panel, stats, tabs } from '../../ui/layout.js';
 import { loaded } from '../../ui/states.js';
 import { table } from '../../ui/table.js';
+import { Topology } from '../cluster/partitions.js';
+import { setReplicaCount } from '../moves/replica-actions.js';
+import { RecordBrowser } from '../records/browser.js';
+import { sendRecord } from '../records/send.js';
+import { addPartitions, alterTopic, deleteTopic } from './actions.js';
+import { topicBadge } from './list.js';
 
 /** @param {string} name @param {string} value */
 function readable(name, value = '') {
@@ -42,7 +42,7 @@ const topicSettings = (topic) =>
     [
       actionButton('Add partitions', () => addPartitions(topic)),
       actionButton('Set replicas', () => setReplicaCount(topic)),
-actionButton('Delete topic', () => deleteTopic(topic), { kind: 'danger' }),
+      actionButton('Delete topic', () => deleteTopic(topic), { kind: 'danger' }),
     ],
   );
 
