@@ -52,7 +52,8 @@ if [ -z "$home" ]; then
   tar -xzf "$GQ_ROOT"/dist/target/gq-*.tar.gz -C "$home" --strip-components 1
 fi
 # Leaders stay where the tests move them. -Xshare skips the class archive, which does not pay off for one start.
-GQ_BALANCE_ENABLED=false GQ_JAVA_OPTS=-Xshare:auto "$home/scripts/start-cluster.sh" --dir "$work" --port-offset "$offset"
+export GQ_BALANCE_ENABLED=false GQ_GROUPS_SHARDS=2
+GQ_JAVA_OPTS=-Xshare:auto "$home/scripts/start-cluster.sh" --dir "$work" --port-offset "$offset"
 
 CONSOLE_HOME=$home CONSOLE_DIR=$work CONSOLE_PORT_OFFSET=$offset CONSOLE_SCREENSHOTS=$screenshots \
   node --test-reporter=spec --test-name-pattern="$only" "$GQ_ROOT/tests/console/all.js"

@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
+import { cli } from '#console/lib/cli.js';
 import { audit } from './support/audit.js';
 import { button, open, page, scenario, see } from './support/browser.js';
 import { background, eventually, origin, PORT_OFFSET } from './support/cluster.js';
 
-/** Starts a separate, empty broker. @param {import('node:test').TestContext} t @param {number} offset @param {string} setting */
-async function startBroker(t, offset, setting) {
-  const kill = background(`gq dev --dir dev-${offset} --port-offset ${PORT_OFFSET + offset} --set ${setting}`);
+/** Starts a separate, empty broker. @param {import('node:test').TestContext} t @param {number} offset @param {string[]} set */
+async function startBroker(t, offset, set) {
+  const kill = background(cli('gq dev', [], { dir: `dev-${offset}`, 'port-offset': PORT_OFFSET + offset, set }));
   t.after(kill);
   const base = origin(1 + offset);
   await eventually(async () => assert.ok((await fetch(`${base}/health/ready`)).ok));
@@ -13,7 +14,11 @@ async function startBroker(t, offset, setting) {
 }
 
 scenario('a listener on all addresses serves metrics, but no data', async (t) => {
-  const { base } = await startBroker(t, 10, `listeners.http.bind=0.0.0.0:${8091 + PORT_OFFSET}`);
+  const port = 8091 + PORT_OFFSET;
+  const { base } = await startBroker(t, 10, [
+    `listeners.http.bind=0.0.0.0:${port}`,
+    `listeners.http.advertised=127.0.0.1:${port}`,
+  ]);
   assert.equal((await fetch(`${base}/metrics`)).status, 200);
   assert.equal((await fetch(`${base}/api/v1/topics`)).status, 403);
   await page.goto(`${base}/console/`);
@@ -23,7 +28,7 @@ scenario('a listener on all addresses serves metrics, but no data', async (t) =>
 scenario(
   'an empty, read-only broker explains each screen, disables changes and is reported when it stops',
   async (t) => {
-    const { base, kill } = await startBroker(t, 30, 'http.api=read');
+    const { base, kill } = await startBroker(t, 30, ['http.api=read']);
     const hints = {
       groups: 'No consumer groups yet',
       queues: 'No queues yet',

@@ -21,7 +21,7 @@ scenario('an offset reset does what its plan showed, and undo restores the offse
     planned.reduce((a, b) => a + b),
     ORDERS,
   );
-  assert.deepEqual(await committed('billing'), [200, 200, 200]);
+  assert.deepEqual(await committed('billing'), [100, 100, 100]);
   await audit('dialog-reset-offsets');
 
   await produce('orders', { value: 'written after the plan' });
@@ -31,7 +31,7 @@ scenario('an offset reset does what its plan showed, and undo restores the offse
 
   await click('Undo reset');
   await submit('Restore offsets of billing');
-  assert.deepEqual(await committed('billing'), [200, 200, 200]);
+  assert.deepEqual(await committed('billing'), [100, 100, 100]);
 });
 
 scenario('only a group without members can be deleted', async () => {

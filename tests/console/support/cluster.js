@@ -1,5 +1,5 @@
 import { execFile, spawn } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { openSync, readFileSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { apiAt } from '#console/lib/api.js';
@@ -29,7 +29,8 @@ export async function shell(line, input) {
 
 /** Starts a command that ends with the tests at the latest. @param {string} line */
 export function background(line) {
-  const child = spawn('sh', ['-c', `exec ${line}`], { env, cwd: DIR, stdio: 'ignore' });
+  const log = openSync(`${DIR}/logs/background.log`, 'a');
+  const child = spawn('sh', ['-c', `exec ${line}`], { env, cwd: DIR, stdio: ['ignore', 'ignore', log] });
   const kill = () => child.kill('SIGKILL');
   child.unref();
   process.on('exit', kill);

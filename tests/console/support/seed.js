@@ -73,7 +73,7 @@ async function seedOrders() {
   const lines = range(ORDERS).map((i) => JSON.stringify({ ...order(i), timestamp_ms: ORDERS_START_MS + i * 10_000 }));
   await shell('gq produce orders --input json', lines.join('\n'));
   background('gq consume orders --group search-indexer --from-beginning');
-  for (const [group, value] of Object.entries({ billing: 200, 'fraud-detection': 40, [MARKUP]: 260 })) {
+  for (const [group, value] of Object.entries({ billing: 100, 'fraud-detection': 40, [MARKUP]: 260 })) {
     const { plan } = await eventually(() =>
       api('post', '/groups/{group}/offsets', { group }, { dry_run: true, topic: 'orders', to: 'offset', value }),
     );

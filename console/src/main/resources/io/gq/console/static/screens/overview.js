@@ -25,6 +25,7 @@ function useCharts() {
       columns(
         Chart({
           title: 'Throughput',
+          binary: true,
           times,
           format: (value) => `${bytes(value)}/s`,
           series: [

@@ -6,9 +6,10 @@ import { panel } from './layout.js';
 import { empty } from './states.js';
 import { table } from './table.js';
 
-/** @typedef {{ title: string, times: number[], series: [label: string, values: number[]][], format: (value?: number) => string }} ChartProps */
+/** @typedef {{ title: string, times: number[], series: [label: string, values: number[]][], format: (value?: number) => string, binary?: boolean }} ChartProps */
 
 const HEIGHT = 200;
+const POWERS_OF_TWO = Array.from({ length: 44 }, (_, i) => 2 ** i);
 const LIGHT = { lines: ['#5558e3', '#0d9488', '#d6404c'], grid: '#eceef3', text: '#596275' };
 const DARK = { lines: ['#8f95ff', '#2dd4bf', '#ff8f94'], grid: '#232936', text: '#9da7b9' };
 
@@ -16,7 +17,7 @@ const DARK = { lines: ['#8f95ff', '#2dd4bf', '#ff8f94'], grid: '#232936', text: 
 const clock = (ms) => dateTime(ms).slice(11);
 
 /** @param {ChartProps} chart @param {number} width @returns {import('uplot').Options} */
-function plotOptions({ series, format }, width) {
+function plotOptions({ series, format, binary }, width) {
   const { lines, grid, text } = theme.value === 'dark' ? DARK : LIGHT;
   const axis = {
     stroke: text,
@@ -34,7 +35,7 @@ function plotOptions({ series, format }, width) {
     scales: { y: { range: (_plot, _min, max) => [0, Math.max(max * 1.1, 4)] } },
     axes: [
       { ...axis, size: 28, space: 90, grid: { show: false }, values: (_, ticks) => ticks.map(clock) },
-      { ...axis, size: 72, values: (_, ticks) => ticks.map(format) },
+      { ...axis, size: 72, ...(binary && { incrs: POWERS_OF_TWO }), values: (_, ticks) => ticks.map(format) },
     ],
     series: [
       { value: legend(clock) },

@@ -3,6 +3,8 @@ import { link, muted } from '../../ui/inline.js';
 import { notice } from '../../ui/states.js';
 import { html } from '../../vendor/vendor.js';
 
+const TITLES = { degraded: 'The cluster needs attention.', unavailable: 'The cluster cannot serve all requests.' };
+
 /** @param {Api['HealthProblem']} problem */
 function problemLine({ kind, message, advice, broker }) {
   const target = broker
@@ -13,7 +15,7 @@ function problemLine({ kind, message, advice, broker }) {
 
 /** @param {Api['Health']} health */
 export const healthNotice = ({ status, summary, problems }) =>
-  notice(HEALTH_TONES[status], summary, problems.map(problemLine));
+  notice(HEALTH_TONES[status], status === 'healthy' ? summary : TITLES[status], problems.map(problemLine));
 
 export function problemsNotice() {
   const health = cluster.value.data?.health;
