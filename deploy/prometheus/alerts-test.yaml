@@ -168,6 +168,44 @@ tests:
       - {series: 'gq_mesh_deaths_total{job="gq", node="1"}', values: '0x54 2x5'}
     alert_rule_test: [{alertname: GqFrequentFailovers, eval_time: 1h, exp_alerts: []}]
 
+  - name: GqMoveBlocked fires
+    interval: 1m
+    input_series:
+      - {series: 'gq_replica_moves{job="gq", state="blocked"}', values: '1x60'}
+      - {series: 'gq_replica_moves{job="gq", state="copying"}', values: '2x60'}
+    alert_rule_test:
+      - alertname: GqMoveBlocked
+        eval_time: 1h
+        exp_alerts:
+          - exp_labels: {severity: warning, job: "gq"}
+            exp_annotations:
+              summary: "A replica move is blocked."
+              runbook: docs/recovery.md#a-move-or-drain-is-blocked
+  - name: GqMoveBlocked does not fire
+    interval: 1m
+    input_series:
+      - {series: 'gq_replica_moves{job="gq", state="blocked"}', values: '0x58 1 1'}
+      - {series: 'gq_replica_moves{job="gq", state="copying"}', values: '2x60'}
+    alert_rule_test: [{alertname: GqMoveBlocked, eval_time: 1h, exp_alerts: []}]
+
+  - name: GqDrainBlocked fires
+    interval: 1m
+    input_series:
+      - {series: 'gq_drain_blocked{job="gq", broker="3"}', values: '1x60'}
+    alert_rule_test:
+      - alertname: GqDrainBlocked
+        eval_time: 1h
+        exp_alerts:
+          - exp_labels: {severity: warning, job: "gq", broker: "3"}
+            exp_annotations:
+              summary: "The drain of broker 3 cannot finish."
+              runbook: docs/recovery.md#a-move-or-drain-is-blocked
+  - name: GqDrainBlocked does not fire
+    interval: 1m
+    input_series:
+      - {series: 'gq_drain_blocked{job="gq", broker="3"}', values: '0x58 1 1'}
+    alert_rule_test: [{alertname: GqDrainBlocked, eval_time: 1h, exp_alerts: []}]
+
   - name: GqDiskFull fires
     interval: 1m
     input_series:

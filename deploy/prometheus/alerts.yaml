@@ -74,6 +74,22 @@ groups:
           summary: "Broker {{ $labels.node }} keeps losing contact with its peers."
           runbook: docs/recovery.md#leaders-change-frequently
 
+      - alert: GqMoveBlocked
+        expr: max by (job, cluster) (gq_replica_moves{state="blocked"}) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "A replica move is blocked."
+          runbook: docs/recovery.md#a-move-or-drain-is-blocked
+
+      - alert: GqDrainBlocked
+        expr: max by (job, cluster, broker) (gq_drain_blocked) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The drain of broker {{ $labels.broker }} cannot finish."
+          runbook: docs/recovery.md#a-move-or-drain-is-blocked
+
       - alert: GqDiskFull
         expr: gq_disk_refuses == 1
         labels: {severity: critical}

@@ -32,6 +32,7 @@ final class FrontDoorFixture implements AutoCloseable {
     final TestScheduler scheduler = new TestScheduler();
     final AtomicLong nanos = new AtomicLong();
     final BrokerConfig config;
+    final LiveConfig live;
     final BrokerEndpoint endpoint;
     final GrpcFrontDoor door;
 
@@ -47,6 +48,7 @@ final class FrontDoorFixture implements AutoCloseable {
         }
         config = ConfigLoader.load(TestFlags.of(flags.toArray(String[]::new)), Map.of())
                 .config();
+        live = new LiveConfig(config);
         endpoint = new BrokerEndpoint(
                 nanos::get,
                 scheduler,
@@ -75,7 +77,7 @@ final class FrontDoorFixture implements AutoCloseable {
                 FrontDoorMetrics.NONE);
         door = new GrpcFrontDoor(
                 System::nanoTime,
-                new LiveConfig(config),
+                live,
                 executor,
                 authorizer,
                 FrontDoorMetrics.NONE,

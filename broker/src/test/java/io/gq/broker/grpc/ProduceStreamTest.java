@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.gq.broker.grpc.FakeServices.Append;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.service.ConfigService;
 import io.gq.core.service.Principal;
 import io.gq.proto.v1.ProduceResponse;
 import io.gq.proto.v1.TopicRef;
@@ -13,6 +14,8 @@ import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -128,6 +131,24 @@ class ProduceStreamTest {
     @Test
     void shouldStopReadingWhenTheBrokersBudgetIsUsedUpAndGoOnWhenThereIsRoom() throws Exception {
         assertPausesAndGoesOn("max_message_size=64KB", "produce.process_bytes_max=64KB");
+    }
+
+    @Test
+    void shouldApplyARaisedBudgetToAnOpenConnection() throws Exception {
+        try (FrontDoorFixture f = new FrontDoorFixture("max_message_size=64KB", "produce.connection_bytes_max=64KB")) {
+            ProduceCall call = new ProduceCall(f.channel());
+            call.send(0, "logs", 0, 20_000);
+            f.services.nextAppend();
+
+            f.live.apply(
+                    "test", new ConfigService.Change(Map.of("produce.connection_bytes_max", "1MB"), Set.of(), false));
+            for (int i = 1; i < 20; i++) {
+                call.send(i, "logs", 0, 20_000);
+                f.services.nextAppend();
+            }
+
+            assertThat(f.endpoint.produceBytesInFlight()).isGreaterThanOrEqualTo(400_000);
+        }
     }
 
     private static void assertPausesAndGoesOn(String... settings) throws Exception {

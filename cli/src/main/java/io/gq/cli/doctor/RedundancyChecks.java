@@ -118,7 +118,8 @@ final class RedundancyChecks {
         if (!fragile.isEmpty()) {
             findings.add(Finding.warning(
                     "Topics that cannot survive the failure of a broker: " + Finding.list(fragile) + ".",
-                    "Give topics with important data three replicas, on at least three brokers."));
+                    (survey.brokers().size() < REDUNDANT ? "Grow the cluster to three brokers, then run" : "Run")
+                            + " gq-admin set-replicas TOPIC 3 for topics with important data."));
         }
         return findings;
     }
