@@ -36,8 +36,6 @@ import org.jspecify.annotations.Nullable;
 
 /** DescribeConfigs, AlterConfigs and IncrementalAlterConfigs, for each type of resource that has a {@link ConfigStore}. */
 public final class ConfigApis {
-    private static final Set<String> LIST_SETTINGS = Set.of(
-            "cleanup.policy", "leader.replication.throttled.replicas", "follower.replication.throttled.replicas");
 
     private final ApiRegistry apis;
     private final Executor workers;
@@ -110,6 +108,7 @@ public final class ConfigApis {
                                 .setValue(setting.value())
                                 .setReadOnly(type == ConfigResource.Type.BROKER)
                                 .setConfigSource(source)
+                                .setConfigType(SettingTypes.of(type, setting).id())
                                 .setDocumentation(null)
                                 .setSynonyms(
                                         synonyms
@@ -217,7 +216,7 @@ public final class ConfigApis {
     }
 
     private static String editedList(List<ConfigStore.Setting> current, Change change) {
-        if (!LIST_SETTINGS.contains(change.name())) {
+        if (!SettingTypes.isList(change.name())) {
             throw Errors.INVALID_CONFIG.exception(
                     "Cannot " + change.operation() + " because " + change.name() + " is not a list.");
         }

@@ -75,7 +75,9 @@ public final class OffsetLookupApis {
                             (partition, failure) -> new ListOffsetsPartitionResponse()
                                     .setPartitionIndex(partition.partitionIndex())
                                     .setErrorCode(errorCode(failure)))
-                    .thenApply(new ListOffsetsTopicResponse().setName(topic.name())::setPartitions));
+                    .thenApply(results -> new ListOffsetsTopicResponse()
+                            .setName(topic.name())
+                            .setPartitions(results.stream().distinct().toList())));
         }
         return Futures.all(topics).thenApply(new ListOffsetsResponseData()::setTopics);
     }

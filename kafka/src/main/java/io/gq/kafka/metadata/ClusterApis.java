@@ -80,6 +80,9 @@ public final class ClusterApis {
                                 .setPort(broker.address().port())
                                 .setRack(broker.rack())
                                 .setIsFenced(!broker.alive())));
+        if (request.includeClusterAuthorizedOperations()) {
+            response.setClusterAuthorizedOperations(AuthorizedOperations.CLUSTER);
+        }
         return completedFuture(response);
     }
 }

@@ -60,6 +60,17 @@ public final class MetadataApis {
     }
 
     private CompletableFuture<MetadataResponseData> metadata(RequestContext context, MetadataRequestData request) {
+        return lookUp(context, request).thenApply(response -> {
+            if (request.includeTopicAuthorizedOperations()) {
+                response.topics().forEach(topic -> topic.setTopicAuthorizedOperations(AuthorizedOperations.TOPIC));
+            }
+            return request.includeClusterAuthorizedOperations()
+                    ? response.setClusterAuthorizedOperations(AuthorizedOperations.CLUSTER)
+                    : response;
+        });
+    }
+
+    private CompletableFuture<MetadataResponseData> lookUp(RequestContext context, MetadataRequestData request) {
         if (request.topics() == null
                 || (context.version() == 0 && request.topics().isEmpty())) {
             ClusterView view = ClusterView.ofAllTopics(cluster, context);
@@ -212,7 +223,9 @@ public final class MetadataApis {
             if (left == 0) {
                 return completedFuture(continuedAt(response, name, 0));
             }
-            DescribeTopicPartitionsResponseTopic result = new DescribeTopicPartitionsResponseTopic().setName(name);
+            DescribeTopicPartitionsResponseTopic result = new DescribeTopicPartitionsResponseTopic()
+                    .setName(name)
+                    .setTopicAuthorizedOperations(AuthorizedOperations.TOPIC);
             response.topics().add(result);
             try {
                 TopicDescription topic = require(topics, name);

@@ -6,15 +6,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gq.client.GqClient;
+import io.gq.it.cluster.RawKafkaClient;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.AlterConfigsOptions;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataResponseData;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -63,6 +67,33 @@ class KafkaSettingsTest {
         assertThatThrownBy(() -> KafkaTestBroker.topic(1, Map.of(name, value)))
                 .isInstanceOf(InvalidConfigurationException.class)
                 .hasMessageContaining(reason);
+    }
+
+    @Test
+    void shouldReportTypesAndAuthorizedOperations() {
+        String topic = KafkaTestBroker.topic(1);
+        ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+        var settings = get(admin().describeConfigs(List.of(resource)).all()).get(resource);
+        assertThat(Stream.of(
+                                "retention.bytes",
+                                "segment.ms",
+                                "segment.bytes",
+                                "cleanup.policy",
+                                "preallocate",
+                                "compression.type")
+                        .map(name -> settings.get(name).type().name()))
+                .containsExactly("LONG", "LONG", "INT", "LIST", "BOOLEAN", "STRING");
+        try (RawKafkaClient client = new RawKafkaClient(KafkaTestBroker.address())) {
+            var request = new MetadataRequestData()
+                    .setTopics(null)
+                    .setIncludeTopicAuthorizedOperations(true)
+                    .setIncludeClusterAuthorizedOperations(true);
+            var response = client.call(request, 10, MetadataResponseData.class);
+            // What Kafka 4.4 returns without an authorizer.
+            assertThat(response.topics().find(topic).topicAuthorizedOperations())
+                    .isEqualTo(3576);
+            assertThat(response.clusterAuthorizedOperations()).isEqualTo(8096);
+        }
     }
 
     @Test
