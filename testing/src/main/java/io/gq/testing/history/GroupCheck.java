@@ -1,14 +1,24 @@
 package io.gq.testing.history;
 
+import java.util.List;
+import java.util.stream.Collectors;
+
 /** What a consumer group did: no record is passed over, whoever reads, and what is committed never goes back. */
 final class GroupCheck {
 
     private GroupCheck() {}
 
     static void run(PartitionEvidence evidence, FinalLog log, Findings findings) {
+        evidence.groupSteps.stream()
+                .collect(Collectors.groupingBy(GroupStep::group))
+                .values()
+                .forEach(steps -> checkGroup(steps, evidence, log, findings));
+    }
+
+    private static void checkGroup(List<GroupStep> steps, PartitionEvidence evidence, FinalLog log, Findings findings) {
         long delivered = log.dump().startOffset(); // all before it
         long committed = 0;
-        for (GroupStep step : evidence.groupSteps) {
+        for (GroupStep step : steps) {
             int missing = log.rowAtOrAfter(delivered);
             if (missing < log.size() && log.offset(missing) < step.offset()) {
                 findings.add(

@@ -8,7 +8,7 @@ import io.gq.core.TopicPartition;
  * @param who the member, or who looked
  * @param offset of a record that was delivered; or, committed, of the next one to read
  */
-public record GroupStep(String who, TopicPartition partition, Kind kind, long offset) {
+public record GroupStep(String group, String who, TopicPartition partition, Kind kind, long offset) {
 
     /** Of a step. */
     public enum Kind {

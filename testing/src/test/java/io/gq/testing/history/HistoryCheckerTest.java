@@ -377,14 +377,24 @@ class HistoryCheckerTest {
         assertOnly(FindingKind.GROUP_COMMIT_BACK, 1);
     }
 
+    @Test
+    void shouldJudgeEachGroupByItsOwnSteps() {
+        tenCleanAppends();
+        delivered("member", 0, 10);
+        committed(10);
+        groupSteps.add(new GroupStep("others", "observer", P0, GroupStep.Kind.COMMITTED, 3));
+
+        assertOnly(FindingKind.GROUP_SKIP, 1);
+    }
+
     private void delivered(String who, int from, int to) {
         for (int offset = from; offset < to; offset++) {
-            groupSteps.add(new GroupStep(who, P0, GroupStep.Kind.DELIVERED, offset));
+            groupSteps.add(new GroupStep("readers", who, P0, GroupStep.Kind.DELIVERED, offset));
         }
     }
 
     private void committed(long offset) {
-        groupSteps.add(new GroupStep("observer", P0, GroupStep.Kind.COMMITTED, offset));
+        groupSteps.add(new GroupStep("readers", "observer", P0, GroupStep.Kind.COMMITTED, offset));
     }
 
     @Test

@@ -5,6 +5,7 @@ import io.gq.it.load.DelayedLoad;
 import io.gq.it.load.FinalRead;
 import io.gq.it.load.GroupReaders;
 import io.gq.it.load.JobLoad;
+import io.gq.it.load.KafkaLoad;
 import io.gq.it.load.Load;
 import io.gq.it.load.Pace;
 import io.gq.it.load.QueueWorkers;
@@ -153,6 +154,8 @@ final class ChaosRun {
                 QueueWorkers queue = QueueWorkers.start(testbed.cluster(), TOPIC, topicConfig(), load.recorder());
                 DelayedLoad delayed = DelayedLoad.start(testbed.cluster(), topicConfig(), pace);
                 JobLoad jobs = JobLoad.start(testbed.cluster(), topicConfig(), load.recorder());
+                KafkaLoad kafka = new KafkaLoad(
+                        testbed.cluster().kafkaBootstrap(), TOPIC, plan.partitions(), load.recorder(), pace);
                 GroupReaders group = GroupReaders.start(testbed.cluster(), TOPIC, load.recorder())) {
             this.load = load;
             if (plan.skipSyncs()) {
@@ -163,6 +166,7 @@ final class ChaosRun {
             delayed.stop(); // the last ones are due when the rest is done
             Pause.of(AFTERWARDS); // a healthy cluster acknowledges: what still hangs shows
             jobs.stop();
+            kafka.stopProducing();
             load.stop();
             out.println("drained: " + load.acknowledged() + " acknowledged");
             load.readErrors().forEach(error -> trouble("consumer ended: " + error));
@@ -173,6 +177,8 @@ final class ChaosRun {
             group.errors().forEach(error -> trouble("consumer of the group ended: " + error));
             finish(queue);
             finish(jobs);
+            kafka.finish(GROUP_DONE).forEach(error -> trouble("Kafka clients: " + error));
+            out.println("Kafka clients: " + kafka.summary());
             readAll(testbed, load, TOPIC, plan.partitions());
             readAll(testbed, load, JobLoad.QUEUE, JobLoad.PARTITIONS);
             finish(delayed);

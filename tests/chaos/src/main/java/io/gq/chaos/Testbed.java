@@ -146,6 +146,7 @@ final class Testbed implements AutoCloseable {
                     launcher.addAll(shims.get(index).launcher());
                 }
                 broker.launcher(launcher);
+                broker.listenForKafka(broker.ports().grpc() + 10_000);
                 if (!disks.isEmpty()) {
                     broker.set(
                             "data_dir",

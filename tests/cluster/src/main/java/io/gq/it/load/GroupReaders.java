@@ -71,6 +71,7 @@ public final class GroupReaders implements AutoCloseable {
                     while (!stopping && System.nanoTime() - leave < 0) {
                         for (ConsumedRecord record : consumer.poll(Duration.ofMillis(100))) {
                             recorder.group(new GroupStep(
+                                    GROUP,
                                     name + "#" + visit,
                                     record.topicPartition(),
                                     GroupStep.Kind.DELIVERED,
@@ -96,7 +97,7 @@ public final class GroupReaders implements AutoCloseable {
             while (!stopping) {
                 try {
                     client.groups().describe(GROUP).offsets().forEach((partition, offset) -> {
-                        recorder.group(new GroupStep("observer", partition, GroupStep.Kind.COMMITTED, offset));
+                        recorder.group(new GroupStep(GROUP, "observer", partition, GroupStep.Kind.COMMITTED, offset));
                         committed.put(partition, offset);
                     });
                 } catch (GqException e) {
