@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2034 # what it sets is for them
-# To be sourced by run.sh, drill.sh and queues.sh: builds what is missing. Sets home, JAVA, target, options, jar, and dir, where the arguments
+# To be sourced by the scripts in this folder: builds what is missing. Sets home, JAVA, target, options, jar, and dir, where the arguments
 # name none.
 compare=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")" && pwd)
 home=$(cd "$compare/../.." && pwd)
@@ -46,14 +46,10 @@ for argument in "$@"; do
   case $argument in --dir | --dir=*) dir=() ;; esac
 done
 
-# Gathers Kafka's server where it is missing. Sets kafka_version and jars.
+# Downloads Kafka's server and tools if they are missing. Sets kafka_version and jars.
 gather_kafka() {
-  kafka_version=$(sed -n 's/.*<kafka.version>\(.*\)<\/kafka.version>.*/\1/p' "$home/pom.xml")
-  jars="$target/kafka-$kafka_version"
-  if [ ! -e "$jars/.complete" ]; then
-    echo "gathering Kafka $kafka_version ..." >&2
-    mvn -q -B -f "$compare/kafka-server.xml" "-Dkafka.version=$kafka_version" dependency:copy-dependencies \
-      -DincludeScope=runtime "-DoutputDirectory=$jars" >&2
-    touch "$jars/.complete"
-  fi
+  . "$home/scripts/lib.sh"
+  . "$home/scripts/tool-cache.sh"
+  kafka_version=$(kafka_version)
+  jars=$(kafka_jars)
 }

@@ -18,6 +18,7 @@ final class GqCluster implements Cluster, QueueServers {
 
     private static final int NODES = COUNT;
     private static final int GRPC_BASE = 9091;
+    private static final int KAFKA_BASE = 19091;
 
     private final Path home;
     private final Path directory;
@@ -98,8 +99,16 @@ final class GqCluster implements Cluster, QueueServers {
     }
 
     private String bootstrap() {
+        return addresses(GRPC_BASE);
+    }
+
+    String kafkaBootstrap() {
+        return addresses(KAFKA_BASE);
+    }
+
+    private String addresses(int portBase) {
         return IntStream.rangeClosed(1, NODES)
-                .mapToObj(node -> "127.0.0.1:" + (GRPC_BASE + node + portOffset))
+                .mapToObj(node -> "127.0.0.1:" + (portBase + node + portOffset))
                 .collect(Collectors.joining(","));
     }
 

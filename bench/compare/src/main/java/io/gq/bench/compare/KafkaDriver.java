@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -60,6 +61,14 @@ final class KafkaDriver implements Driver {
             }
             Commands.pause();
         }
+        // Metadata names a leader before it serves. If it rejects a producer's first batch and accepts the second, the
+        // first is
+        // out of sequence until it expires.
+        Map<TopicPartition, OffsetSpec> ends = new HashMap<>();
+        for (int partition = 0; partition < partitions; partition++) {
+            ends.put(new TopicPartition(topic, partition), OffsetSpec.latest());
+        }
+        get("list offsets of " + topic, admin.listOffsets(ends).all());
     }
 
     /** Whether each partition has a leader and all its replicas have caught up with it. */

@@ -85,13 +85,13 @@ final class KafkaTarget implements DrillTarget {
 
     @Override
     public Sender sender(String topic, Duration deliveryTimeout) {
+        int timeoutMs = (int) deliveryTimeout.toMillis();
+        return senderWith(Map.of("bootstrap.servers", cluster.bootstrap(), "delivery.timeout.ms", timeoutMs), topic);
+    }
+
+    static Sender senderWith(Map<String, Object> config, String topic) {
         return new KafkaSender(
-                new KafkaProducer<>(
-                        Map.of("bootstrap.servers", cluster.bootstrap(), "delivery.timeout.ms", (int)
-                                deliveryTimeout.toMillis()),
-                        new ByteArraySerializer(),
-                        new ByteArraySerializer()),
-                topic);
+                new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer()), topic);
     }
 
     private record KafkaSender(Producer<byte[], byte[]> producer, String topic) implements Sender {

@@ -1,0 +1,186 @@
+package io.gq.bench.compare;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gq.bench.compare.CompareDrill.Output;
+import io.gq.cli.drill.Drill;
+import io.gq.cli.drill.DrillFailure;
+import io.gq.cli.drill.DrillReport;
+import io.gq.cli.drill.DrillTarget;
+import io.gq.cli.drill.Fault;
+import io.gq.client.GqException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.function.Supplier;
+import org.apache.kafka.common.KafkaException;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** Measures gq's Kafka listener and Kafka with the same Kafka programs. Started by {@code bench/compare/kafka-tools.sh}. */
+@Command(
+        name = "kafka-tools.sh",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = {
+            "Runs kafka-producer-perf-test and kafka-consumer-perf-test against three gq brokers (with fsync) and then three Kafka "
+                    + "brokers (without): 1 KB records, 64 KB batches, acks=all, 6 partitions, 3 replicas. It then kills leaders "
+                    + "under a Java producer with default settings and measures the gap between acknowledgements.",
+            "Results go to standard output, progress to standard error."
+        },
+        footer = {"", "Exit codes: 0 measured; 1 a run failed, or records were lost, duplicated or reordered; 2 usage."
+        })
+public final class CompareKafkaTools implements Callable<Integer> {
+
+    private static final int PARTITIONS = 6;
+    private static final int DRILL_RECORDS_PER_S = 500;
+    private static final Duration SETTLE = Duration.ofSeconds(5);
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final List<Map.Entry<String, String>> ROWS = List.of(
+            Map.entry("Produce, MB/s", "/produce_mb_s"),
+            Map.entry("Consume, MB/s", "/consume_mb_s"),
+            Map.entry("Gap after kill -9, p50, ms", "/failover/gap_ms_p50"),
+            Map.entry("Gap after kill -9, max, ms", "/failover/gap_ms_max"));
+
+    @Option(names = "--records", paramLabel = "N", description = "Records per run. Default: ${DEFAULT-VALUE}.")
+    int records = 600_000;
+
+    @Option(
+            names = "--runs",
+            paramLabel = "N",
+            description = "Runs after one warm-up run; the median is reported. Default: ${DEFAULT-VALUE}.")
+    int runs = 3;
+
+    @Option(names = "--kills", paramLabel = "N", description = "Kills per system; may be 0. Default: ${DEFAULT-VALUE}.")
+    int kills = 2;
+
+    @Option(names = "--heap", paramLabel = "SIZE", description = "Heap of each broker. Default: ${DEFAULT-VALUE}.")
+    String heap = "1g";
+
+    @Option(names = "--port-offset", paramLabel = "P", description = "Added to every port. Default: ${DEFAULT-VALUE}.")
+    int portOffset = 12_000;
+
+    @Option(names = "--dir", paramLabel = "DIR", required = true, description = "Directory for data and logs.")
+    Path dir = Path.of("");
+
+    @Option(
+            names = {"-o", "--output"},
+            paramLabel = "table|json",
+            description = "json prints a line per system: {cluster, produce_mb_s, consume_mb_s, failover}.")
+    Output output = Output.TABLE;
+
+    @Option(names = "--home", required = true, hidden = true)
+    Path home = Path.of("");
+
+    @Option(names = "--kafka-jars", required = true, hidden = true)
+    Path kafkaJars = Path.of("");
+
+    @Option(names = "--kafka-version", required = true, hidden = true)
+    String kafkaVersion = "";
+
+    public static void main(String[] args) {
+        System.exit(new CommandLine(new CompareKafkaTools())
+                .setCaseInsensitiveEnumValuesAllowed(true)
+                .setUsageHelpAutoWidth(true)
+                .execute(args));
+    }
+
+    @Override
+    public Integer call() throws JsonProcessingException {
+        if (records < 1 || runs < 1 || kills < 0) {
+            System.err.printf(
+                    "--records: %d, --runs: %d, --kills: %d (expected: at least 1, 1 and 0)%n", records, runs, kills);
+            return CommandLine.ExitCode.USAGE;
+        }
+        var gq = new GqCluster(home, dir.resolve("gq").toAbsolutePath(), portOffset, heap);
+        var kafka =
+                new KafkaCluster(kafkaVersion, kafkaJars, dir.resolve("kafka").toAbsolutePath(), portOffset, heap);
+        try {
+            JsonNode ours = measure(gq, gq.kafkaBootstrap(), gq::target, dir.resolve("gq/logs"));
+            JsonNode theirs =
+                    measure(kafka, kafka.bootstrap(), () -> new KafkaTarget(kafka), dir.resolve("kafka/logs"));
+            System.out.print(output == Output.JSON ? ours + "\n" + theirs + "\n" : table(ours, theirs));
+            return CommandLine.ExitCode.OK;
+        } catch (DrillFailure | CompareFailure | GqException | KafkaException e) {
+            System.err.println("kafka-tools.sh: " + e.getMessage());
+            return CommandLine.ExitCode.SOFTWARE;
+        }
+    }
+
+    private JsonNode measure(Cluster cluster, String bootstrap, Supplier<DrillTarget> connect, Path logs)
+            throws DrillFailure, JsonProcessingException {
+        Thread onInterrupt = new Thread(cluster::stop, "compare-interrupt");
+        Runtime.getRuntime().addShutdownHook(onInterrupt);
+        try {
+            System.err.println("starting " + cluster.name());
+            cluster.start();
+            try (DrillTarget target = new KafkaProducerTarget(connect.get(), bootstrap)) {
+                ObjectNode result = JSON.createObjectNode().put("cluster", cluster.name());
+                result.setAll(throughput(target, new PerfTools(kafkaJars, bootstrap, records, logs)));
+                if (kills > 0) {
+                    result.set("failover", JSON.readTree(failover(target).json()));
+                }
+                return result;
+            }
+        } finally {
+            cluster.stop();
+            Runtime.getRuntime().removeShutdownHook(onInterrupt);
+        }
+    }
+
+    private ObjectNode throughput(DrillTarget target, PerfTools tools) {
+        List<Double> produced = new ArrayList<>();
+        List<Double> consumed = new ArrayList<>();
+        for (int run = 0; run <= runs; run++) {
+            String topic = run == 0 ? "warm-up" : "run-" + run;
+            target.createTopic(topic, PARTITIONS, Servers.COUNT);
+            double produceRate = tools.produce(topic);
+            double consumeRate = tools.consume(topic);
+            target.deleteTopic(topic);
+            System.err.printf(
+                    Locale.ROOT, "%s: produce %.1f MB/s, consume %.1f MB/s%n", topic, produceRate, consumeRate);
+            if (run > 0) {
+                produced.add(produceRate);
+                consumed.add(consumeRate);
+            }
+        }
+        return JSON.createObjectNode()
+                .put("produce_mb_s", RowResult.median(produced).orElseThrow())
+                .put("consume_mb_s", RowResult.median(consumed).orElseThrow());
+    }
+
+    private DrillReport failover(DrillTarget target) throws DrillFailure {
+        var settings =
+                new Drill.Settings("failover", PARTITIONS, 0, kills, DRILL_RECORDS_PER_S, Fault.KILL, SETTLE, SETTLE);
+        DrillReport report = new Drill(target, settings, System.err).run();
+        report.print(System.err);
+        if (!report.verdict().clean()) {
+            throw new CompareFailure("Records were lost, duplicated or reordered.");
+        }
+        return report;
+    }
+
+    private static String table(JsonNode gq, JsonNode kafka) {
+        List<List<String>> rows = new ArrayList<>();
+        rows.add(List.of("Measurement", "gq, fsync", kafka.get("cluster").asText() + ", no fsync", "gq / Kafka"));
+        for (Map.Entry<String, String> row : ROWS) {
+            if (gq.at(row.getValue()).isNumber()) {
+                double ours = gq.at(row.getValue()).asDouble();
+                double theirs = kafka.at(row.getValue()).asDouble();
+                rows.add(List.of(
+                        row.getKey(),
+                        String.format(Locale.ROOT, "%.1f", ours),
+                        String.format(Locale.ROOT, "%.1f", theirs),
+                        String.format(Locale.ROOT, "%.2f", ours / theirs)));
+            }
+        }
+        return MarkdownTable.text(rows);
+    }
+}
