@@ -152,6 +152,7 @@ tour_command() {
   command=${command/--replicas 3/--replicas $replicas}
   case $command in
     scripts/failover-drill.sh*) command="$command --dir $(printf %q "$DIR")" ;;
+    kcat*) command=${command/:19092/:$(kafka_port 1)} ;;
     curl*)
       address=${command##*127.0.0.1:}
       answers $((${address%%/*} + OFFSET)) "/${address#*/}" || fail "tour: $command: not 200 within 30 s: $(head -c 500 "$WORK/consumed")"
@@ -169,10 +170,14 @@ tour() {
   tour_lines > "$WORK/tour"
   printf 'one\ntwo\nthree\n' > "$WORK/tour-records"
   while IFS= read -r line <&4; do
+    if [[ $line == kcat* ]] && ! command -v kcat > /dev/null; then
+      say "not run, because kcat is not installed: $line"
+      continue
+    fi
     tour_command "$line"
     case $line in
       *consume*--queue*) holds '^call Ada$' "$line" ;;
-      *consume*) consumed_equals "$WORK/tour-records" logs ;;
+      *consume* | kcat*) consumed_equals "$WORK/tour-records" logs ;;
       *describe-group*) holds logs "$line" ;;
       *"jobs status"*) holds completed "$line"; holds HELLO "$line" ;;
       *failover-drill*) sed 's/^/  /' "$WORK/consumed" >&2 ;;

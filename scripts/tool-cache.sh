@@ -31,11 +31,6 @@ from_maven() {
   mvn -q -B -f "$2" "${@:3}" dependency:copy-dependencies -DincludeScope=runtime "-DoutputDirectory=$1"
 }
 
-from_npm() {
-  require npm
-  mkdir "$1" && cp "$2" "$1/package.json" && npm install --prefix "$1" --no-audit --no-fund --ignore-scripts
-}
-
 kafka_version() { sed -n 's/.*<kafka.version>\(.*\)<\/kafka.version>.*/\1/p' "$GQ_ROOT/pom.xml"; }
 
 # Kafka's server, command-line tools and Java client.

@@ -1,0 +1,68 @@
+#!/usr/bin/env bash
+# Tests real Kafka clients and tools against a temporary cluster. The checks are in tests/kafka/clients.
+set -euo pipefail
+. "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
+. "$(dirname "${BASH_SOURCE[0]}")/../tests/kafka/harness.sh"
+
+ALL=java,java-2.1,spring,kcat,confluent-kafka,kafka-python,aiokafka,kafkajs,tools,examples
+SHORT=kcat,confluent-kafka,kafka-python,aiokafka,kafkajs,examples
+
+usage() {
+  cat <<U
+usage: kafka-clients.sh [--short | --only NAME,...] [--port-offset P]
+
+Runs Kafka clients and Kafka's command-line tools against a temporary cluster of three brokers, and prints a table of the results.
+
+  --only NAME,...   Run only some of: ${ALL//,/, }.
+  --short           Leave out the Java programs, which are slow to start; mvn verify tests the current Java client.
+  --port-offset P   Add P to every port (default: 3000).
+
+Needs kcat, micromamba, npm and Maven on the PATH. Everything else is installed into $TOOL_CACHE and node_modules on first use.
+Exit codes: 0 all checks passed; 1 a check failed or could not run; 2 usage error.
+U
+}
+
+only=$ALL OFFSET=3000
+while [ $# -gt 0 ]; do
+  case $1 in --only | --port-offset) [ -n "${2:-}" ] || usage_error "$1 needs a value" ;; esac
+  case $1 in --only | --short) [ "$only" = "$ALL" ] || usage_error "give only one --only or --short" ;; esac
+  case $1 in
+    --only) only=$2; shift 2 ;;
+    --short) only=$SHORT; shift ;;
+    --port-offset) OFFSET=$2; shift 2 ;;
+    -h | --help) usage; exit 0 ;;
+    *) usage_error "$1: unknown option" ;;
+  esac
+done
+whole_number --port-offset "$OFFSET" 0 46000
+IFS=, read -r -a names <<< "$only"
+for name in "${names[@]}"; do
+  [[ ,$ALL, == *,"$name",* ]] || usage_error "--only: $name (expected: one of ${ALL//,/, })"
+done
+
+# compile_driver <name> <class> <folder of jars>: leaves the classes in $WORK/<name>, and the jars in its lib/.
+compile_driver() {
+  "${JAVA}c" -J-XX:TieredStopAtLevel=1 -proc:none -Xlint:all,-path,-classfile -Werror -cp "$3/*" -d "$WORK/$1" \
+    "$SOURCES/java/Driver.java" "$SOURCES/java/$2.java"
+  ln -sfn "$3" "$WORK/$1/lib"
+}
+
+prepare
+for name in "${names[@]}"; do
+  case $name in
+    java-2.1 | spring) jars=$(cached "$name" "$SOURCES/java/clients.xml" from_maven "-P$name") ;;
+    kcat | examples) require kcat ;;
+  esac
+  case $name in
+    java) compile_driver java ClientDriver "$KAFKA_JARS" ;;
+    java-2.1) compile_driver java-2.1 ClientDriver "$jars" ;;
+    spring) compile_driver spring SpringDriver "$jars" ;;
+    aiokafka)
+      environment=$(cached aiokafka "$SOURCES/python/aiokafka-packages.txt" from_conda)
+      ln -sfn "$environment" "$WORK/aiokafka"
+      ;;
+    kafkajs | examples) install_node_modules >&2 ;;
+  esac
+done
+start_gq 3
+run_suite clients --work "$WORK" --java "$JAVA" "${names[@]}"

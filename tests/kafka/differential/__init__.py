@@ -1,0 +1,1 @@
+"""The scenarios and the comparison of scripts/kafka-differential.sh."""
