@@ -12,7 +12,7 @@ without a throttle, to compare the copy rate with the produce rate, and at the d
 of another topic at 1,000 records/s with its value before and after. Needs disk space for four copies of the topic.
 
   --port-offset P   Add P to every port (default: 0).
-  --seconds S       Length of each measurement and of its warm-up (default: 10).
+  --seconds S       Length of each measurement (default: 10). The whole run takes about 18 times as long.
 U
 }
 
@@ -36,14 +36,14 @@ trap '"$GQ_ROOT/scripts/stop-cluster.sh" --dir "$DIR" > /dev/null; rm -rf "$DIR"
 BOOTSTRAP=127.0.0.1:$(grpc_port 1)
 
 admin() { "$GQ_ROOT/bin/gq-admin" "$@" --bootstrap "$BOOTSTRAP" --timeout 30s; }
-bench() { "$GQ_ROOT/bin/gq" bench "$@" --warm-up "${TIME}s" --time "${TIME}s" --bootstrap "$BOOTSTRAP" -o json; }
+bench() { "$GQ_ROOT/bin/gq" bench "$@" --time "${TIME}s" --bootstrap "$BOOTSTRAP" -o json; }
 # Prints the number that follows a pattern in JSON.
 number() { tr -d ' \n' | sed -n "s/.*$1\([0-9.]*\).*/\1/p" | grep .; }
-p99() { bench e2e --topic latency --rate 1000 | number '"publish_ms":{[^}]*"p99":'; }
+p99() { bench e2e --topic latency --rate 1000 --warm-up "${TIME}s" | number '"publish_ms":{[^}]*"p99":'; }
 
 "$GQ_ROOT/scripts/start-cluster.sh" --nodes 4 --dir "$DIR" --port-offset "$OFFSET" >&2
 admin create-topic bulk --partitions 2 --replicas 3 >&2
-produced=$(bench produce --topic bulk | number '"mb_per_s":')
+produced=$(bench produce --topic bulk --warm-up "$((3 * TIME))s" | number '"mb_per_s":')
 bytes=$(admin list-topics --size -o json | number '"bytes":')
 
 admin set-config moves.bytes_per_second=0 >&2
@@ -61,7 +61,7 @@ p99 > /dev/null # warms up the brokers for small batches
 before=$(p99)
 admin set-replicas bulk 4 --no-wait
 during=$(p99)
-[[ $(admin list-moves) == *copying* ]] || fail "the throttled move ended before the measurement did; raise --seconds"
+[[ $(admin list-moves) == *copying* ]] || fail "the throttled move ended before the measurement did; the topic filled too slowly"
 admin cancel-moves bulk
 after=$(p99)
 awk -v before="$before" -v during="$during" -v after="$after" 'BEGIN {

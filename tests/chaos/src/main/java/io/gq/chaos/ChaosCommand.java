@@ -47,7 +47,7 @@ public final class ChaosCommand implements Callable<Integer> {
             names = "--faults",
             paramLabel = "KIND,...",
             split = ",",
-            description = "Kinds of faults; all where none are named. See --list.")
+            description = "Kinds of faults; by default all that can be combined. See --list.")
     List<String> faults = new ArrayList<>();
 
     @Option(
@@ -163,8 +163,12 @@ public final class ChaosCommand implements Callable<Integer> {
         if (matrix != null && outDir != null) {
             return new Matrix(cells(matrix), outDir, System.out).run(this::plan, this::run);
         }
-        List<FaultKind> kinds = faults.isEmpty() ? List.of(FaultKind.values()) : kinds();
-        ChaosPlan plan = plan(new Matrix.Cell("run", kinds, once ? 0 : duration));
+        List<FaultKind> kinds = faults.isEmpty() ? FaultKind.combinable() : kinds();
+        boolean alone = kinds.stream().anyMatch(FaultKind::runsAlone);
+        check(
+                !alone || kinds.size() == 1,
+                "--faults: " + faults + " (expected: replace or replace-kill without other faults)");
+        ChaosPlan plan = plan(new Matrix.Cell("run", kinds, once || alone ? 0 : duration));
         ChaosReport report = run(plan);
         print(report);
         return exitCode(report.verdict());
@@ -202,7 +206,7 @@ public final class ChaosCommand implements Callable<Integer> {
                 partitions,
                 rate,
                 portOffset,
-                loopback,
+                loopback || cell.kinds().stream().anyMatch(FaultKind::runsAlone),
                 noFsync,
                 each);
     }

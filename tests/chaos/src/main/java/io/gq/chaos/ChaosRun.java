@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A cluster of its own, a load on it, a schedule of faults; then everything is healed, drained, read and judged. */
@@ -182,6 +183,17 @@ final class ChaosRun {
             readAll(testbed, load, TOPIC, plan.partitions());
             readAll(testbed, load, JobLoad.QUEUE, JobLoad.PARTITIONS);
             finish(delayed);
+            if (plan.kinds().contains(FaultKind.REPLACE)) {
+                Stream.of(
+                                load.errors(),
+                                group.transientErrors(),
+                                queue.transientErrors(),
+                                jobs.transientErrors(),
+                                delayed.transientErrors())
+                        .flatMap(List::stream)
+                        .distinct()
+                        .forEach(error -> trouble("a client call failed although no broker was killed: " + error));
+            }
             double seconds = plan.schedule().end().toMillis() / 1000.0;
             History history = load.recorder()
                     .history()

@@ -67,7 +67,9 @@ enum FaultKind {
     DISK_STALL("disk-stall", 3, 8, "every write to a broker's disk waits", Need.DISK),
     FSYNC_ERROR("fsync-error", 3, 6, "every fsync of a broker fails with EIO", Need.SHIM),
     CLOCK_JUMP("clock-jump", 4, 8, "a broker's wall clock jumps by seconds, an hour or 30 days, either way", Need.SHIM),
-    TOPIC_CHURN("topic-churn", 6, 10, "topics are created, written to and deleted all the time");
+    TOPIC_CHURN("topic-churn", 6, 10, "topics are created, written to and deleted all the time"),
+    REPLACE("replace", 1, 1, "each broker in turn is replaced by a new one; no client call may fail", true),
+    REPLACE_KILL("replace-kill", 1, 1, "the same with brokers killed during the moves, one of them for good", true);
 
     private final String label;
     private final int holdMinS;
@@ -118,6 +120,15 @@ enum FaultKind {
 
     boolean exclusive() {
         return exclusive;
+    }
+
+    /** Whether it needs a run of its own: the other faults, and the testbed's network, know only the original brokers. */
+    boolean runsAlone() {
+        return this == REPLACE || this == REPLACE_KILL;
+    }
+
+    static List<FaultKind> combinable() {
+        return Arrays.stream(values()).filter(kind -> !kind.runsAlone()).toList();
     }
 
     /** What it asks of the machine. */

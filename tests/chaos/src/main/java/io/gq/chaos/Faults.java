@@ -49,6 +49,8 @@ final class Faults {
             case DISK_STALL -> new DiskStallFault(testbed, victims);
             case FSYNC_ERROR -> new FsyncErrorFault(testbed, victims);
             case CLOCK_JUMP -> new ClockJumpFault(testbed, victims);
+            case REPLACE -> new ReplaceFault(testbed, false);
+            case REPLACE_KILL -> new ReplaceFault(testbed, true);
             case TOPIC_CHURN -> new TopicChurnFault(testbed);
         };
     }

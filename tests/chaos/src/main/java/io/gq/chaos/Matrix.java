@@ -79,14 +79,14 @@ final class Matrix {
     static List<Cell> longCells(int seconds) {
         List<Cell> cells = new ArrayList<>();
         for (FaultKind kind : FaultKind.values()) {
-            cells.add(new Cell(kind.label(), List.of(kind), seconds));
+            cells.add(new Cell(kind.label(), List.of(kind), kind.runsAlone() ? 0 : seconds));
         }
         cells.add(pair(seconds, "kill", "partition"));
         cells.add(pair(seconds, "kill", "power-loss"));
         cells.add(pair(seconds, "pause", "kill"));
         cells.add(pair(seconds, "disk-full", "kill"));
         cells.add(pair(seconds, "topic-churn", "partition"));
-        cells.add(new Cell("all", List.of(FaultKind.values()), 2 * seconds));
+        cells.add(new Cell("all", FaultKind.combinable(), 2 * seconds));
         return cells;
     }
 

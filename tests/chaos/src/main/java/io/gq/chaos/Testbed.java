@@ -83,7 +83,7 @@ final class Testbed implements AutoCloseable {
             LoopDisk.removeLeftovers(dir);
             WorkDirectory.empty(dir);
             if (loopback) {
-                missing.put(Need.NETWORK, "no network namespaces: --loopback was given");
+                missing.put(Need.NETWORK, "no network namespaces: this run uses loopback");
             } else {
                 attempt(Need.NETWORK, "no network namespaces", () -> network = NamespaceNetwork.make(NODES));
             }
@@ -188,6 +188,13 @@ final class Testbed implements AutoCloseable {
 
     BrokerProcess broker(int node) {
         return cluster.node(node);
+    }
+
+    /** Creates a further broker, without a network or disk of its own, and does not start it. */
+    BrokerProcess addBroker() {
+        BrokerProcess added = cluster.add();
+        added.listenForKafka(added.ports().grpc() + 10_000);
+        return added;
     }
 
     /** Why a kind of fault cannot be injected here; empty where it can. */

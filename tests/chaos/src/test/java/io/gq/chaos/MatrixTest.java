@@ -46,7 +46,7 @@ class MatrixTest {
         assertThat(Matrix.shortCells())
                 .flatExtracting(Cell::kinds)
                 .doesNotHaveDuplicates()
-                .hasSize(FaultKind.values().length - 10);
+                .hasSize(FaultKind.combinable().size() - 10);
         assertThat(Matrix.longCells(60)).flatExtracting(Cell::kinds).contains(FaultKind.values());
         assertThat(Matrix.longCells(60)).extracting(Cell::name).doesNotHaveDuplicates();
     }

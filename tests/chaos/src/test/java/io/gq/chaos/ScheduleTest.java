@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 class ScheduleTest {
 
-    private static final List<FaultKind> ALL = List.of(FaultKind.values());
+    private static final List<FaultKind> ALL = FaultKind.combinable();
     private static final Duration LONG = Duration.ofMinutes(30);
 
     static LongStream seeds() {

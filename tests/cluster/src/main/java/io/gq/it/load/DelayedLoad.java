@@ -15,8 +15,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +39,7 @@ public final class DelayedLoad implements AutoCloseable {
     private final Pace pace;
     private final DelayRecorder recorder = new DelayRecorder(System::nanoTime);
     private final Queue<String> errors = new ConcurrentLinkedQueue<>();
+    private final Set<String> transientErrors = ConcurrentHashMap.newKeySet();
     private final List<Thread> threads = new ArrayList<>();
     private volatile boolean writing = true;
     private volatile boolean reading = true;
@@ -74,6 +77,9 @@ public final class DelayedLoad implements AutoCloseable {
                 DelayRecorder.Sending sending = recorder.send(value, delay.toNanos());
                 var unused = producer.send(ProducerRecord.ofText(TOPIC, value).deliverAfter(delay))
                         .whenComplete((written, failure) -> {
+                            if (failure != null) {
+                                transientErrors.add("delayed send: " + failure);
+                            }
                             if (written != null) {
                                 sending.ok(written.topicPartition(), written.offset());
                             } else if (refused(failure)) {
@@ -137,6 +143,11 @@ public final class DelayedLoad implements AutoCloseable {
     /** What ended the producer or the reader for good. */
     public List<String> errors() {
         return List.copyOf(errors);
+    }
+
+    /** Failed calls that a fault excuses. */
+    public List<String> transientErrors() {
+        return List.copyOf(transientErrors);
     }
 
     @Override

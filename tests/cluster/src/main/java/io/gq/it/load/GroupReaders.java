@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
@@ -35,6 +36,7 @@ public final class GroupReaders implements AutoCloseable {
     private final String topic;
     private final HistoryRecorder recorder;
     private final Queue<String> errors = new ConcurrentLinkedQueue<>();
+    private final Set<String> transientErrors = ConcurrentHashMap.newKeySet();
     private final Map<TopicPartition, Long> committed = new ConcurrentHashMap<>();
     private final List<Thread> threads = new ArrayList<>();
     private volatile boolean stopping;
@@ -82,6 +84,7 @@ public final class GroupReaders implements AutoCloseable {
                         consumer.commit();
                     }
                 } catch (GqException e) {
+                    transientErrors.add(name + ": " + e);
                     boolean passes = e.retriable() || e.outcomeUnknown() || e.code() == ErrorCode.MEMBER_FENCED;
                     if (!passes) {
                         errors.add(name + ": " + e);
@@ -124,6 +127,11 @@ public final class GroupReaders implements AutoCloseable {
     /** What ended members for good. */
     public List<String> errors() {
         return List.copyOf(errors);
+    }
+
+    /** Failed calls that a fault excuses. */
+    public List<String> transientErrors() {
+        return List.copyOf(transientErrors);
     }
 
     @Override

@@ -20,11 +20,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 
 /**
  * Enqueues jobs by their ids, a few a second, through whatever happens to the cluster: those that had no answer again, some of the others
@@ -48,6 +51,7 @@ public final class JobLoad implements AutoCloseable {
     private final QueueWorkers workers;
     private final JobRecorder recorder = new JobRecorder(System::nanoTime, QUEUE);
     private final Queue<String> errors = new ConcurrentLinkedQueue<>();
+    private final Set<String> transientErrors = ConcurrentHashMap.newKeySet();
     private final Thread thread = new Thread(this::enqueue, "job-producer");
     private final List<JobRecorder.Enqueued> due = new ArrayList<>(); // the thread's own
     private final Queue<JobRecorder.Enqueued> unwanted = new ArrayDeque<>(); // the thread's own
@@ -118,11 +122,12 @@ public final class JobLoad implements AutoCloseable {
         LockSupport.parkNanos(PAUSE_NS);
     }
 
-    private static boolean good(CompletableFuture<Void> answer) {
+    private boolean good(CompletableFuture<Void> answer) {
         try {
             answer.join();
             return true;
         } catch (CompletionException e) {
+            transientErrors.add("enqueue: " + e.getCause());
             return false; // for whatever reason: the job may be there
         }
     }
@@ -136,6 +141,7 @@ public final class JobLoad implements AutoCloseable {
             }
             return true;
         } catch (GqException e) {
+            transientErrors.add("cancel: " + e);
             return false;
         }
     }
@@ -188,6 +194,12 @@ public final class JobLoad implements AutoCloseable {
         List<String> all = new ArrayList<>(workers.errors());
         all.addAll(errors);
         return all;
+    }
+
+    /** Failed calls that a fault excuses. */
+    public List<String> transientErrors() {
+        return Stream.concat(transientErrors.stream(), workers.transientErrors().stream())
+                .toList();
     }
 
     @Override

@@ -176,7 +176,8 @@ public final class Load implements AutoCloseable {
         Map<BrokerProcess, RawClient> asked = new HashMap<>();
         long next = System.nanoTime();
         for (int i = 0; !stopping; i++) {
-            BrokerProcess broker = cluster.brokers().get(i % cluster.brokers().size());
+            List<BrokerProcess> brokers = cluster.brokers();
+            BrokerProcess broker = brokers.get(i % brokers.size());
             TopicPartition partition = new TopicPartition(topic, i % partitions);
             RawClient client = asked.computeIfAbsent(broker, b -> new RawClient(b.address()));
             try {

@@ -15,8 +15,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -43,6 +45,7 @@ public final class QueueWorkers implements AutoCloseable {
     private final HistoryRecorder records;
     private final QueueRecorder recorder = new QueueRecorder(System::nanoTime);
     private final Queue<String> errors = new ConcurrentLinkedQueue<>();
+    private final Set<String> transientErrors = ConcurrentHashMap.newKeySet();
     private final List<Thread> threads = new ArrayList<>();
     private volatile boolean finishing;
     private volatile boolean stopping;
@@ -124,6 +127,7 @@ public final class QueueWorkers implements AutoCloseable {
             try {
                 visit.run(name + "#" + i);
             } catch (GqException e) {
+                transientErrors.add(name + ": " + e);
                 if (!e.retriable() && !e.outcomeUnknown()) {
                     errors.add(name + "#" + i + ": " + e);
                 }
@@ -185,6 +189,11 @@ public final class QueueWorkers implements AutoCloseable {
     /** What workers should not have met. */
     public List<String> errors() {
         return List.copyOf(errors);
+    }
+
+    /** Failed calls that a fault excuses. */
+    public List<String> transientErrors() {
+        return List.copyOf(transientErrors);
     }
 
     @Override
