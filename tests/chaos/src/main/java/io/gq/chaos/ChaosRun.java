@@ -156,7 +156,7 @@ final class ChaosRun {
                 DelayedLoad delayed = DelayedLoad.start(testbed.cluster(), topicConfig(), pace);
                 JobLoad jobs = JobLoad.start(testbed.cluster(), topicConfig(), load.recorder());
                 KafkaLoad kafka = new KafkaLoad(
-                        testbed.cluster().kafkaBootstrap(), TOPIC, plan.partitions(), load.recorder(), pace);
+                        testbed.cluster()::kafkaBootstrap, TOPIC, plan.partitions(), load.recorder(), pace);
                 GroupReaders group = GroupReaders.start(testbed.cluster(), TOPIC, load.recorder())) {
             this.load = load;
             if (plan.skipSyncs()) {

@@ -201,7 +201,7 @@ public final class ClusterFixture implements AutoCloseable {
 
     /** The value of {@code bootstrap.servers} for a cluster with Kafka listeners. */
     public String kafkaBootstrap() {
-        return brokers.stream().map(BrokerProcess::kafkaAddress).collect(Collectors.joining(","));
+        return brokers().stream().map(BrokerProcess::kafkaAddress).collect(Collectors.joining(","));
     }
 
     /** Starts what does not run and waits until all are ready. */

@@ -101,6 +101,12 @@ public final class JobLoad implements AutoCloseable {
         due.forEach(job -> answers.put(
                 job,
                 jobs.enqueue(NewJob.of(job.id(), Payload.bytes(job.id())))
+                        .whenComplete((done, failure) -> {
+                            if (failure != null) {
+                                transientErrors.add("enqueue: " + failure);
+                            }
+                        })
+                        .copy() // the call continues after this load has stopped waiting for it
                         .orTimeout(ANSWER.toMillis(), TimeUnit.MILLISECONDS)));
         due.clear();
         answers.forEach((job, answer) -> {
@@ -122,12 +128,11 @@ public final class JobLoad implements AutoCloseable {
         LockSupport.parkNanos(PAUSE_NS);
     }
 
-    private boolean good(CompletableFuture<Void> answer) {
+    private static boolean good(CompletableFuture<Void> answer) {
         try {
             answer.join();
             return true;
         } catch (CompletionException e) {
-            transientErrors.add("enqueue: " + e.getCause());
             return false; // for whatever reason: the job may be there
         }
     }

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.GroupProtocol;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
@@ -36,7 +37,7 @@ public final class KafkaLoad implements AutoCloseable {
     private final Thread sender;
     private volatile boolean stopping;
 
-    public KafkaLoad(String bootstrap, String topic, int partitions, HistoryRecorder recorder, Pace pace) {
+    public KafkaLoad(Supplier<String> bootstrap, String topic, int partitions, HistoryRecorder recorder, Pace pace) {
         work = new KafkaWork(bootstrap, topic, partitions, recorder);
         // When a batch expires, the client resends the others under a new epoch, which can duplicate them on any
         // broker.
