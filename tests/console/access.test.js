@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { cli } from '#console/lib/cli.js';
 import { audit } from './support/audit.js';
-import { button, open, page, scenario, see } from './support/browser.js';
+import { button, open, scenario, see } from './support/browser.js';
 import { background, eventually, origin, PORT_OFFSET } from './support/cluster.js';
 
 /** Starts a separate, empty broker. @param {import('node:test').TestContext} t @param {number} offset @param {string[]} set */
@@ -18,11 +18,11 @@ scenario('a listener on all addresses serves metrics, but no data', async (t) =>
   const { base } = await startBroker(t, 10, [
     `listeners.http.bind=0.0.0.0:${port}`,
     `listeners.http.advertised=127.0.0.1:${port}`,
+    'listeners.http.insecure=true',
   ]);
   assert.equal((await fetch(`${base}/metrics`)).status, 200);
   assert.equal((await fetch(`${base}/api/v1/topics`)).status, 403);
-  await page.goto(`${base}/console/`);
-  await see('http.api');
+  assert.match(await (await fetch(`${base}/console/`)).text(), /Set http\.api/);
 });
 
 scenario(

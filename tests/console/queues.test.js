@@ -14,7 +14,7 @@ import {
   submit,
 } from './support/browser.js';
 import { api, shell } from './support/cluster.js';
-import { awaitDepth, deadLetters, produce } from './support/seed.js';
+import { awaitDepth, deadLetters, fail, produce } from './support/seed.js';
 
 scenario('a queue is created, changed, paused, purged and deleted', async () => {
   const queue = 'shipments';
@@ -42,7 +42,7 @@ scenario('a queue is created, changed, paused, purged and deleted', async () => 
   assert.equal((await api('get', '/queues', { q: queue })).total, 0);
 });
 
-scenario('dead letters are redriven by filter beyond one page, and discarded one by one', async () => {
+scenario('dead letters are redriven by filter beyond one page, one by one, and slowly until stopped', async () => {
   const queue = 'refunds';
   await api('put', '/queues/{queue}', { queue }, { partitions: 1 });
   await deadLetters(queue, 60, 'gateway timeout');
@@ -51,7 +51,7 @@ scenario('dead letters are redriven by filter beyond one page, and discarded one
   await open('queues/refunds?tab=dead');
   await fill({ 'Search causes': 'timeout' }, page);
   await click('Redrive matching');
-  await fill({ 'Maximum per second': '100' });
+
   await click('Preview changes');
   await see('This affects 60 dead letters.');
   await submit('Redrive dead letters of refunds');
@@ -59,7 +59,7 @@ scenario('dead letters are redriven by filter beyond one page, and discarded one
   await awaitDepth(queue, { ready: 60, dead: 3 });
 
   await open('queues/refunds?tab=dead');
-  await audit('operation');
+
   await row('card expired').first().getByRole('link').click();
   await click('Discard');
   await submit('Discard dead letters of refunds');
@@ -67,4 +67,18 @@ scenario('dead letters are redriven by filter beyond one page, and discarded one
   await button('Redrive').first().click();
   await shell(await shownCommand());
   await awaitDepth(queue, { ready: 61, dead: 1 });
+
+  await fail(queue, 61, { cause: 'gateway timeout', retry: false });
+  await awaitDepth(queue, { dead: 62 });
+  await click('Back');
+  await click('Redrive all');
+  await fill({ 'Maximum per second': '1' });
+  await click('Preview changes');
+  await submit('Redrive dead letters of refunds');
+  await page.reload();
+  await click('Stop');
+  await see('Redrive refunds: cancelled');
+  assert.ok((await api('get', '/queues/{queue}', { queue })).depth.dead > 0);
+  await audit('operation');
+  await click('Dismiss');
 });

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { audit } from './support/audit.js';
+import { audit, violations } from './support/audit.js';
 import { open, page, row, scenario, see } from './support/browser.js';
 import { MARKUP } from './support/seed.js';
 
@@ -23,9 +23,9 @@ const SCREENS = [
   ['scheduled-topics', 'schedules', 'emails'],
   ['schedules', 'schedules/emails', MARKUP],
   ['brokers', 'brokers', 'Broker 3'],
-  ['broker', 'brokers/2', 'Alive'],
+  ['broker', 'brokers/2?q=logging', 'Alive'],
   ['partitions', 'partitions', 'orders/2'],
-  ['error', 'topics/missing', 'GQ-'],
+  ['error', 'topics/missing', 'does not exist'],
   ['overview', '', 'Produced'],
 ];
 
@@ -43,6 +43,12 @@ scenario('screen: dead-letter', async () => {
   await see('Failed attempts');
   await see(MARKUP);
   await audit('dead-letter');
+});
+
+scenario('the accessibility check detects low contrast', async () => {
+  await open('topics');
+  await page.locator('h1').evaluate((heading) => heading.style.setProperty('color', 'var(--line)'));
+  assert.match((await violations()).join(), /color-contrast/);
 });
 
 scenario('markup stays text in headings, values and headers', async () => {

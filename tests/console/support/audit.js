@@ -4,7 +4,7 @@ import { NARROW, page, WIDE } from './browser.js';
 
 const SCREENSHOTS = process.env.CONSOLE_SCREENSHOTS;
 
-async function violations() {
+export async function violations() {
   if (!(await page.evaluate(() => 'axe' in window))) await page.evaluate(axe.source);
   return page.evaluate(async () => {
     const { violations } = await axe.run({ resultTypes: ['violations'], preload: false });

@@ -58,8 +58,8 @@ export function relative(ms) {
   return age > 0 ? `${duration(age)} ago` : `in ${duration(-age)}`;
 }
 
-/** @param {string} text */
-export const capitalize = (text) => text.charAt(0).toUpperCase() + text.slice(1);
+/** Leaves a leading command or setting name as it is. @param {string} text */
+export const capitalize = (text) => text.replace(/^(?!gq )[a-z](?=[a-z]*( |$))/, (letter) => letter.toUpperCase());
 
 /** Turns `in_flight` into `In flight`. @param {string} name */
 export const words = (name) => capitalize(name.toLowerCase().replaceAll('_', ' '));

@@ -10,26 +10,36 @@ import { notice, paragraph } from './states.js';
 
 const TONES = /** @type {const} */ ({ running: 'info', completed: 'good', failed: 'bad', cancelled: 'warn' });
 
-/** The operations that this tab started or saw running. They stay on the screen until they are dismissed. */
+/** The operations that this tab started or saw running. One that did not complete stays until it is dismissed. */
 const watched = signal(/** @type {Record<string, Api['Operation']>} */ ({}));
+
+/** @param {Api['Operation']} operation */
+const title = ({ action, target, state }) => `${words(action.replace('-', ' '))} ${target}: ${state}`;
+
+/** @param {string} id */
+function dismiss(id) {
+  watched.value = Object.fromEntries(Object.entries(watched.value).filter(([other]) => other !== id));
+}
 
 /** @param {Api['Operation']} operation */
 export function watch(operation) {
   watched.value = { ...watched.value, [operation.id]: operation };
+  if (operation.state !== 'completed' || operation.error) return;
+  dismiss(operation.id);
+  toast(`${title(operation)}, ${count(operation.done)} of ${count(operation.total)}.`);
 }
 
 /** @param {Api['Operation']} operation */
-function progress({ id, action, target, state, done, total, error }) {
+function progress(operation) {
+  const { id, state, done, total, error } = operation;
   const stop = () =>
     api('delete', '/operations/{operation}', { operation: id }).then(refresh, (cause) => toast(cause.message, 'bad'));
-  function dismiss() {
-    watched.value = Object.fromEntries(Object.entries(watched.value).filter(([other]) => other !== id));
-  }
+
   return notice(
     TONES[state],
-    `${words(action.replace('-', ' '))} ${target}: ${state}`,
+    title(operation),
     [meter(done / total, `${count(done)} of ${count(total)}`, TONES[state]), paragraph(error?.detail)],
-    state === 'running' ? actionButton('Stop', stop) : iconButton('Dismiss', 'close', dismiss),
+    state === 'running' ? actionButton('Stop', stop) : iconButton('Dismiss', 'close', () => dismiss(id)),
   );
 }
 

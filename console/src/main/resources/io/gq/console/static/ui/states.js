@@ -41,8 +41,10 @@ export function failure(error, action, note) {
 export function loaded({ data, error }, view) {
   if (!data && !error)
     return html`<div class="skeleton stack padded" role="status" aria-label="Loading"><span /><span /><span /></div>`;
-  const gone = error instanceof ApiError && error.problem.status === 404;
-  const shown = !!data && !gone;
+  if (error instanceof ApiError && error.problem.status === 404) {
+    return html`<div class="card">${empty('search', capitalize(error.message), 'It may have been deleted or have expired.')}</div>`;
+  }
+  const shown = !!data;
   return [
     !!error && failure(error, button('Try again', refresh), shown && 'The data below may be out of date.'),
     shown && view(data),

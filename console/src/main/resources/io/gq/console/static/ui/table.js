@@ -12,6 +12,11 @@ import { empty, incomplete, loaded } from './states.js';
  * @template T @typedef {{ label: string, columns: Column<T>[], id?: (item: T) => string | number, empty?: View }} Layout
  */
 
+/** @param {{ currentTarget: HTMLElement }} event */
+function revealClipped({ currentTarget: cell }) {
+  cell.title = cell.scrollWidth > cell.clientWidth ? cell.textContent : '';
+}
+
 /** @template T @param {Layout<T> & { rows: T[] }} table */
 export function table({ label, rows, columns, id, empty }) {
   if (!rows.length) return empty;
@@ -19,10 +24,13 @@ export function table({ label, rows, columns, id, empty }) {
     ([title, , kind]) =>
       html`<th scope="col" class=${kind}><span class=${kind === 'actions' ? 'sr-only' : ''}>${title}</span></th>`,
   );
-  const body = rows.map(
-    (item) =>
-      html`<tr key=${id?.(item)}>${columns.map(([, cell, kind]) => html`<td class=${kind}>${cell(item) ?? NONE}</td>`)}</tr>`,
-  );
+  const body = rows.map((item) => {
+    const cells = columns.map(
+      ([title, cell, kind]) =>
+        html`<td class=${kind} data-label=${title} onMouseEnter=${revealClipped}>${cell(item) ?? NONE}</td>`,
+    );
+    return html`<tr key=${id?.(item)}>${cells}</tr>`;
+  });
   return html`<div class="table" tabindex="0" role="group" aria-label=${label}>
     <table aria-label=${label}><thead><tr>${head}</tr></thead><tbody>${body}</tbody></table>
   </div>`;

@@ -18,7 +18,7 @@ export const brokerBadges = ({ id, alive, disk_full }) =>
 
 /** @param {Api['BrokerStatus']} status */
 export function timeUntilFull({ disk_full_in_s: seconds }) {
-  if (seconds == null) return muted('Not growing');
+  if (seconds == null) return muted('No estimate');
   return seconds > 365 * 86_400 ? 'Over a year' : duration(seconds * 1000);
 }
 

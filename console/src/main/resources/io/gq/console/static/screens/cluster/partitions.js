@@ -7,7 +7,7 @@ import { actionButton } from '../../ui/action.js';
 import { button, command } from '../../ui/buttons.js';
 import { filter, Search } from '../../ui/filters.js';
 import { icon } from '../../ui/icons.js';
-import { badge, link, muted } from '../../ui/inline.js';
+import { badge, link, muted, row } from '../../ui/inline.js';
 import { card, Heading, toolbar } from '../../ui/layout.js';
 import { openDialog } from '../../ui/overlays.js';
 import { empty, notice } from '../../ui/states.js';
@@ -19,6 +19,15 @@ import { balanceLeaders, moveLeader } from './leader-actions.js';
 
 /** @type {Record<string, Tone>} */
 const ROLE_TONES = { LEADER: 'info', FOLLOWER: 'neutral', CANDIDATE: 'warn', LEARNER: 'warn', REBUILDING: 'warn' };
+
+/** @param {{ topic: string }} item */
+const isInternal = ({ topic }) => topic.startsWith('@');
+
+/** @param {{ topic: string, partition: number }} item @param {import('../../lib/query.js').Query} query */
+export function partitionLink(item, query) {
+  const name = `${item.topic}/${item.partition}`;
+  return isInternal(item) ? row(name, badge('Internal')) : link(name, ['topics', item.topic], query);
+}
 
 /** @param {Api['Replica'] | undefined} replica */
 function replicaCell(replica) {
@@ -52,6 +61,8 @@ export const Topology = component(
   /** @param {{ topic?: string }} props */
   ({ topic }) => {
     const { q, state, broker, after } = route.value.query;
+    const { data, error } = useApi('/partitions', { topic, q, state, broker, after }, 2000);
+    const items = data?.items.toSorted((a, b) => Number(isInternal(a)) - Number(isInternal(b))) ?? [];
     /** @type {import('../../ui/table.js').Column<Api['Partition']>[]} */
     const replicas = brokers().map(({ id }) => [
       `Broker ${id}`,
@@ -68,37 +79,38 @@ export const Topology = component(
         ]),
         filter('Broker', 'broker', [['', 'All brokers'], ...brokerChoices()]),
       ),
-      pagedTable(useApi('/partitions', { topic, q, state, broker, after }, 2000), {
-        label: 'Partitions',
-        id: (item) => `${item.topic}/${item.partition}`,
-        columns: [
-          [
-            'Partition',
-            (item) => link(`${item.topic}/${item.partition}`, ['topics', item.topic], { partition: item.partition }),
-            'name',
-          ],
-          ...replicas,
-          ['Term', ({ term }) => count(term), 'number'],
-          ['End offset', ({ end_offset }) => count(end_offset), 'number'],
-          ['Size', (item) => bytes(item.bytes), 'number'],
-          [
-            'Actions',
-            (item) => [
-              item.healthy && moveReplicaButton(item),
-              item.healthy
-                ? item.replicas.length > 1 && actionButton('Move leader', () => moveLeader(item))
-                : button(item.leader ? 'Why unavailable?' : 'Why no leader?', () => explain(item), { kind: 'danger' }),
+      pagedTable(
+        { data: data && { ...data, items }, error },
+        {
+          label: 'Partitions',
+          id: (item) => `${item.topic}/${item.partition}`,
+          columns: [
+            ['Partition', (item) => partitionLink(item, { partition: item.partition }), 'wrap'],
+            ...replicas,
+            ['Term', ({ term }) => count(term), 'number'],
+            ['End offset', ({ end_offset }) => count(end_offset), 'number'],
+            ['Size', (item) => bytes(item.bytes), 'number'],
+            [
+              'Actions',
+              (item) => [
+                item.healthy && moveReplicaButton(item),
+                item.healthy
+                  ? item.replicas.length > 1 && actionButton('Move leader', () => moveLeader(item))
+                  : button(item.leader ? 'Why unavailable?' : 'Why no leader?', () => explain(item), {
+                      kind: 'danger',
+                    }),
+              ],
+              'actions',
             ],
-            'actions',
           ],
-        ],
-        filtered: q || state || broker,
-        empty: empty('partitions', 'No partitions yet', [
-          'Partitions appear when you ',
-          link('create a topic', ['topics']),
-          '.',
-        ]),
-      }),
+          filtered: q || state || broker,
+          empty: empty('partitions', 'No partitions yet', [
+            'Partitions appear when you ',
+            link('create a topic', ['topics']),
+            '.',
+          ]),
+        },
+      ),
     );
   },
 );

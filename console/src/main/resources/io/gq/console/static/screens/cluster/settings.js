@@ -83,7 +83,7 @@ export const BrokerSettings = component(
             (setting) => [
               setting.origin === 'set-config' && actionButton('Reset', () => changeSetting(broker, setting, true)),
               setting.needs_restart
-                ? muted('Needs restart')
+                ? muted('Set at startup')
                 : actionButton('Edit', () => changeSetting(broker, setting)),
             ],
             'actions',

@@ -40,7 +40,7 @@ const memberTable = (rows) =>
       ['Member', ({ id }) => code(id), 'name'],
       ['Client', ({ client_id }) => client_id, 'name'],
       ['Instance', ({ instance }) => code(instance), 'name'],
-      ['Host', ({ host }) => code(host)],
+      ['Host', ({ host }) => code(host.replace(/^\//, ''))],
       ['Topics', ({ topics }) => topics.join(', '), 'wrap'],
       ['Partitions', ({ partitions }) => count(partitions), 'number'],
     ],

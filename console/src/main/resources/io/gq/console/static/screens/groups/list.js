@@ -35,7 +35,7 @@ export function groupsScreen() {
       pagedTable(useApi('/groups', { q, after }, 5000), {
         label: 'Groups',
         id: ({ name }) => name,
-        columns: GROUP_COLUMNS.toSpliced(2, 0, ['Topics', ({ topics }) => count(topics), 'number']),
+        columns: GROUP_COLUMNS.toSpliced(2, 0, ['Subscribed topics', ({ topics }) => count(topics), 'number']),
         filtered: q,
         empty: noGroups(),
       }),

@@ -3,10 +3,11 @@ import { useApi } from '../../lib/resource.js';
 import { route } from '../../lib/router.js';
 import { actionButton } from '../../ui/action.js';
 import { Search } from '../../ui/filters.js';
-import { ago, badge, link, meter } from '../../ui/inline.js';
+import { ago, badge, meter } from '../../ui/inline.js';
 import { card, Heading, toolbar } from '../../ui/layout.js';
 import { empty, notice, paragraph } from '../../ui/states.js';
 import { pagedTable } from '../../ui/table.js';
+import { partitionLink } from '../cluster/partitions.js';
 import { cancelMove } from './replica-actions.js';
 import { rebalanceCluster, stopRebalance, undrain } from './scaling-actions.js';
 
@@ -41,11 +42,7 @@ export function movesScreen() {
         label: 'Moves',
         id: ({ topic, partition }) => `${topic}/${partition}`,
         columns: [
-          [
-            'Partition',
-            ({ topic, partition }) => link(`${topic}/${partition}`, ['topics', topic], { tab: 'partitions' }),
-            'name',
-          ],
+          ['Partition', (move) => partitionLink(move, { tab: 'partitions' }), 'name'],
           ['Brokers', ({ origin, target }) => `${origin.join(', ')} → ${target.join(', ')}`],
           ['State', ({ state }) => badge(words(state), TONES[state])],
           [

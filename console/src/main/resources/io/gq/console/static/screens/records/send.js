@@ -20,8 +20,10 @@ function newRecord({ key, value, headers }, original) {
   return {
     ...encoded('key', key, original?.key),
     ...encoded('value', value, original?.value),
-    headers: lines.map((line) => {
-      const kept = original?.headers.find((header) => headerLine(header) === line);
+    headers: lines.map((line, index) => {
+      const kept = [original?.headers[index], ...(original?.headers ?? [])].find(
+        (header) => header && headerLine(header) === line,
+      );
       const [name = '', text] = line.split(/=(.*)/s);
       return kept
         ? { name: kept.name, ...encoded('value', kept.value?.data ?? '', kept.value) }
