@@ -140,7 +140,7 @@ final class NodeServices {
                         storageService(),
                         topics,
                         cluster(),
-                        scaling(clients),
+                        scaling(),
                         producerIds(),
                         groups,
                         queues.groupProtocols(groups, queueService),
@@ -254,8 +254,8 @@ final class NodeServices {
                         .orElse(List.of()));
     }
 
-    private ScalingService scaling(PeerClients clients) {
-        BrokerReports reports = new BrokerReports(clients, state::heardLately, load::diskFull);
+    private ScalingService scaling() {
+        BrokerReports reports = new BrokerReports(replicas, state::heardLately, load::diskFull);
         return new NodeScaling(runtime, state, roster, reports)
                 .start(proposals, controller, replicas, changes, stopping);
     }

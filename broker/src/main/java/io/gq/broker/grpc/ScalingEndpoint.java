@@ -1,5 +1,7 @@
 package io.gq.broker.grpc;
 
+import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
 import io.gq.core.NodeId;
 import io.gq.core.service.ScalingService;
 import io.gq.proto.v1.CancelRebalanceRequest;
@@ -42,7 +44,7 @@ public final class ScalingEndpoint extends ScalingGrpc.ScalingImplBase {
         CancellableAnswers.answer(
                 out,
                 () -> scaling.drain(
-                        Connection.currentPrincipal(), new NodeId(request.getNodeId()), request.getValidateOnly()),
+                        Connection.currentPrincipal(), node(request.getNodeId()), request.getValidateOnly()),
                 ScalingEndpoint::plan);
     }
 
@@ -50,7 +52,7 @@ public final class ScalingEndpoint extends ScalingGrpc.ScalingImplBase {
     public void undrain(UndrainRequest request, StreamObserver<UndrainResponse> out) {
         CancellableAnswers.answer(
                 out,
-                () -> scaling.undrain(Connection.currentPrincipal(), new NodeId(request.getNodeId())),
+                () -> scaling.undrain(Connection.currentPrincipal(), node(request.getNodeId())),
                 done -> UndrainResponse.getDefaultInstance());
     }
 
@@ -59,7 +61,7 @@ public final class ScalingEndpoint extends ScalingGrpc.ScalingImplBase {
         CancellableAnswers.answer(
                 out,
                 () -> scaling.remove(
-                        Connection.currentPrincipal(), new NodeId(request.getNodeId()), request.getValidateOnly()),
+                        Connection.currentPrincipal(), node(request.getNodeId()), request.getValidateOnly()),
                 ScalingEndpoint::plan);
     }
 
@@ -123,6 +125,13 @@ public final class ScalingEndpoint extends ScalingGrpc.ScalingImplBase {
                 .setLeaders(load.leaders())
                 .setBytes(load.bytes())
                 .build();
+    }
+
+    private static NodeId node(int id) {
+        if (id < 1) {
+            throw new BrokerException(ErrorCode.INVALID_REQUEST, "node: " + id + " (expected: >= 1)");
+        }
+        return new NodeId(id);
     }
 
     private static List<Integer> ids(List<NodeId> nodes) {

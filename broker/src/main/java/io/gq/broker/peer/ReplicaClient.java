@@ -14,6 +14,8 @@ import io.gq.proto.v1.AdmitReplicaRequest;
 import io.gq.proto.v1.AdmitReplicaResponse;
 import io.gq.proto.v1.AppendFiringsRequest;
 import io.gq.proto.v1.AppendFiringsResponse;
+import io.gq.proto.v1.BrokerReport;
+import io.gq.proto.v1.BrokerReportRequest;
 import io.gq.proto.v1.DescribeReplicaRequest;
 import io.gq.proto.v1.DismissReplicaRequest;
 import io.gq.proto.v1.DismissReplicaResponse;
@@ -80,6 +82,13 @@ public final class ReplicaClient implements MemberChanges {
         CompletableFuture<TrustReplicaResponse> answer =
                 clients.call(node, HOLDING_TIMEOUT_MS, (stub, out) -> stub.trustReplica(request, out));
         return answer.thenAccept(r -> check(r.hasError(), r.getError()));
+    }
+
+    /** The sizes of the node's replicas, and whether it would found a cluster alone. */
+    public CompletableFuture<BrokerReport> report(NodeId node, Duration timeout) {
+        BrokerReportRequest request =
+                BrokerReportRequest.newBuilder().setClusterId(clusterId.get()).build();
+        return clients.call(node, timeout.toMillis(), (stub, out) -> stub.report(request, out));
     }
 
     /** The node's data directory is marked when it completes. */

@@ -1,12 +1,12 @@
 package io.gq.broker.scaling;
 
-import io.gq.broker.peer.PeerClients;
+import io.gq.broker.peer.ReplicaClient;
 import io.gq.controller.image.BrokerImage;
 import io.gq.controller.image.ClusterImage;
 import io.gq.core.GroupId;
 import io.gq.core.NodeId;
 import io.gq.proto.v1.BrokerReport;
-import io.gq.proto.v1.BrokerReportRequest;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -17,30 +17,27 @@ import java.util.stream.Collectors;
 /** Collects what planning needs from the brokers and the image does not hold. Thread-safe. */
 public final class BrokerReports {
 
-    private static final long TIMEOUT_MS = 5_000;
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    private final PeerClients clients;
+    private final ReplicaClient replicas;
     private final Predicate<NodeId> reachable;
     private final Predicate<NodeId> diskFull;
 
-    public BrokerReports(PeerClients clients, Predicate<NodeId> reachable, Predicate<NodeId> diskFull) {
-        this.clients = clients;
+    public BrokerReports(ReplicaClient replicas, Predicate<NodeId> reachable, Predicate<NodeId> diskFull) {
+        this.replicas = replicas;
         this.reachable = reachable;
         this.diskFull = diskFull;
     }
 
-    CompletableFuture<BrokerReport> of(ClusterImage image, NodeId node) {
-        BrokerReportRequest request =
-                BrokerReportRequest.newBuilder().setClusterId(image.clusterId()).build();
-        return clients.call(node, TIMEOUT_MS, (stub, out) -> stub.report(request, out));
+    CompletableFuture<BrokerReport> of(NodeId node) {
+        return replicas.report(node, TIMEOUT);
     }
 
     /** The size of each partition's largest replica among the brokers that respond. */
     CompletableFuture<Map<GroupId, Long>> sizes(ClusterImage image) {
         Map<GroupId, Long> sizes = new ConcurrentHashMap<>();
         return CompletableFuture.allOf(reachable(image).stream()
-                        .map(node -> of(image, node)
-                                .exceptionally(failure -> BrokerReport.getDefaultInstance())
+                        .map(node -> of(node).exceptionally(failure -> BrokerReport.getDefaultInstance())
                                 .thenAccept(report -> report.getReplicaBytesMap()
                                         .forEach(
                                                 (group, bytes) -> sizes.merge(GroupId.parse(group), bytes, Math::max))))

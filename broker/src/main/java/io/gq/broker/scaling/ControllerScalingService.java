@@ -118,7 +118,7 @@ public final class ControllerScalingService implements ScalingService {
         if (recorded.size() != 1 || !needsOtherVoters.test(recorded.get(0))) {
             return CompletableFuture.completedFuture(null);
         }
-        return reports.of(image, recorded.get(0)).thenAccept(report -> {
+        return reports.of(recorded.get(0)).thenAccept(report -> {
             if (report.getFoundsAlone()) {
                 throw new BrokerException(
                         ErrorCode.SCALING_REJECTED,

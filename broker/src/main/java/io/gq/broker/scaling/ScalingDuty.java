@@ -74,9 +74,9 @@ public final class ScalingDuty {
         if (!term.isCurrent()) {
             return;
         }
-        CompletableFuture<?> unused = CompletableFuture.supplyAsync(
-                        () -> step.apply(env.images().image()), env.executor())
-                .thenCompose(Function.identity())
+        CompletableFuture<?> unused = CompletableFuture.completedFuture(
+                        env.images().image())
+                .thenComposeAsync(step, env.executor())
                 .handle((progressed, failure) -> {
                     if (failure == null) {
                         return progressed ? Duration.ZERO : INTERVAL;

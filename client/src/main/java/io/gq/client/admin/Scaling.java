@@ -3,7 +3,6 @@ package io.gq.client.admin;
 import io.gq.client.internal.AnyBroker;
 import io.gq.client.internal.ClientRuntime;
 import io.gq.client.internal.ScalingCalls;
-import io.gq.proto.v1.BrokerGrpc;
 import io.gq.proto.v1.CancelRebalanceRequest;
 import io.gq.proto.v1.DescribeScalingRequest;
 import io.gq.proto.v1.DrainRequest;
@@ -100,7 +99,7 @@ public final class Scaling {
 
     private <Q> ScalingPlan submit(MethodDescriptor<Q, ScalingPlanResponse> method, Q request) {
         // The request may remove the only broker that this client knows.
-        runtime.metadata().anyBroker().remember(admin.plain(BrokerGrpc.getMetadataMethod(), AnyBroker.BROKERS_ONLY));
+        runtime.metadata().anyBroker().remember(admin.plain(ScalingCalls.METADATA, AnyBroker.BROKERS_ONLY));
         return ScalingPlan.of(admin.plain(method, request));
     }
 

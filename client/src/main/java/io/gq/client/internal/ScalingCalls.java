@@ -1,10 +1,13 @@
 package io.gq.client.internal;
 
+import io.gq.proto.v1.BrokerGrpc;
 import io.gq.proto.v1.CancelRebalanceRequest;
 import io.gq.proto.v1.CancelRebalanceResponse;
 import io.gq.proto.v1.DescribeScalingRequest;
 import io.gq.proto.v1.DescribeScalingResponse;
 import io.gq.proto.v1.DrainRequest;
+import io.gq.proto.v1.MetadataRequest;
+import io.gq.proto.v1.MetadataResponse;
 import io.gq.proto.v1.RebalanceRequest;
 import io.gq.proto.v1.ScalingGrpc;
 import io.gq.proto.v1.ScalingPlanResponse;
@@ -25,6 +28,8 @@ public final class ScalingCalls {
             ScalingGrpc.getRebalanceMethod();
     public static final MethodDescriptor<CancelRebalanceRequest, CancelRebalanceResponse> CANCEL_REBALANCE =
             ScalingGrpc.getCancelRebalanceMethod();
+
+    public static final MethodDescriptor<MetadataRequest, MetadataResponse> METADATA = BrokerGrpc.getMetadataMethod();
 
     private ScalingCalls() {}
 }

@@ -10,11 +10,12 @@ public final class RosterChanges {
 
     private RosterChanges() {}
 
-    public static ChangeRoster setVoters(List<NodeId> expected, List<NodeId> voters) {
+    /** @param voters the present ones; the command is rejected if they have changed */
+    public static ChangeRoster setVoters(List<NodeId> voters, List<NodeId> wanted) {
         return ChangeRoster.newBuilder()
                 .setSetVoters(ChangeRoster.Voters.newBuilder()
-                        .addAllExpected(AssignmentCodec.ids(expected))
-                        .addAllVoters(AssignmentCodec.ids(voters)))
+                        .addAllExpected(AssignmentCodec.ids(voters))
+                        .addAllVoters(AssignmentCodec.ids(wanted)))
                 .build();
     }
 

@@ -63,6 +63,7 @@ class ScalingTest {
         assertThat(replicas("logs")).containsOnly(List.of(1));
         admin("rebalance", "--min-replicas", "3", "--yes");
 
+        assertThat(rejected("drain", "0")).contains("INVALID_REQUEST");
         assertThat(rejected("drain", "1")).contains("Add a broker first");
         assertThat(client.admin()
                         .validateTopic(NewTopic.of("new", 1, 0))
