@@ -12,7 +12,9 @@ import java.util.stream.Stream;
 /** The broker's metric names as Prometheus sees them. They are read from the source because many meters are registered on first use. */
 final class MetricSurface {
 
-    private static final Pattern REGISTRATION = Pattern.compile("(counters?|timer|)\\(\\s*\"(gq_[a-z0-9_]+)\"");
+    /** {@code BrokerMetrics.total} reads a metric instead of registering one. */
+    private static final Pattern REGISTRATION =
+            Pattern.compile("(counters?|timer|)(?<!total)\\(\\s*\"(gq_[a-z0-9_]+)\"");
 
     private MetricSurface() {}
 

@@ -8,8 +8,8 @@ import time
 import unittest
 import uuid
 
-import gq_worker
-from gq_worker import ApiError, Job, Json, PermanentError, Queue, Worker
+import job_worker
+from job_worker import ApiError, Job, Json, PermanentError, Queue, Worker
 
 PATIENCE_S = 60
 
@@ -79,7 +79,7 @@ class WorkerTest(unittest.TestCase):
         with socket.socket() as stopped:
             stopped.bind(("127.0.0.1", 0))
             urls = ["--url", f"http://127.0.0.1:{stopped.getsockname()[1]}", "--url", self.url]
-            with subprocess.Popen([sys.executable, gq_worker.__file__, self.name, *urls]) as process:
+            with subprocess.Popen([sys.executable, job_worker.__file__, self.name, *urls]) as process:
                 try:
                     self.assertEqual(self.queue.wait(self.queue.enqueue(b"one two"), PATIENCE_S)["result"], "2")
                 finally:
