@@ -78,6 +78,12 @@ public final class QueueAdmin {
         if (present.isPresent()) {
             throw new BrokerException(ErrorCode.QUEUE_EXISTS, QueueControl.existsMessage(present.get()));
         }
+        if (queue.policy().jobs()
+                && image.topic(queue.topic())
+                        .filter(topic -> !"true".equals(topic.config().get("deduplication_enabled")))
+                        .isPresent()) {
+            throw QueueChecks.invalid("topic", queue.topic(), "one with deduplication_enabled=true, which jobs need");
+        }
     }
 
     private void check(QueuePolicy policy, String topic, int partitions) {

@@ -144,7 +144,11 @@ final class Coordinators {
         if (!resetting.add(group)) {
             throw Failures.conflict("Another reset of this group is in progress.");
         }
-        CompletableFuture<Void> done = Async.attempt(() -> groups().committed(principal, group)).exceptionally(failure -> { Failures.tolerate(failure, ErrorCode.UNKNOWN_GROUP); return List.of(); })
+        CompletableFuture<Void> done = Async.attempt(() -> groups().committed(principal, group))
+                .exceptionally(failure -> {
+                    Failures.tolerate(failure, ErrorCode.UNKNOWN_GROUP);
+                    return List.of();
+                })
                 .thenCompose(
                         committed -> groups().commit(principal, group, "", 0, offsets(request.changes(), committed)))
                 .thenAccept(Failures::throwFirst);

@@ -49,8 +49,8 @@ class JobScaleTest {
     @BeforeEach
     void startBrokers() {
         cluster.brokers()
-                .forEach(broker -> broker.launcher(List.of(
-                        "env", "_JAVA_OPTIONS=-Xms512m -Xmx1g -XX:-UseSerialGC -XX:+UseG1GC")));
+                .forEach(broker ->
+                        broker.launcher(List.of("env", "_JAVA_OPTIONS=-Xms512m -Xmx1g -XX:-UseSerialGC -XX:+UseG1GC")));
         cluster.startAll();
         cluster.awaitReady();
     }

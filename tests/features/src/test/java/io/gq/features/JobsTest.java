@@ -58,6 +58,16 @@ class JobsTest {
     }
 
     @Test
+    void shouldRejectAJobQueueOnATopicWithoutDeduplication(ClusterFixture cluster) {
+        new Topics(cluster).create("repeating", 1, 3);
+        try (GqClient client = GqClient.connect(cluster.bootstrap())) {
+            assertThatThrownBy(() -> client.queues()
+                            .create(NewQueue.builder("repeating").jobs(true).build()))
+                    .hasMessageContaining("deduplication_enabled=true");
+        }
+    }
+
+    @Test
     void shouldRejectARecurringJobInAPlainQueue(ClusterFixture cluster) {
         AdminTool tool = new AdminTool(cluster);
         var unused = tool.run("create-queue", "not-for-jobs", "--partitions", "1");

@@ -141,7 +141,9 @@ class KafkaRecordsTest {
     @Test
     void shouldApplyPrioritiesAndJobIdsAndProtectUnsettledRecords() {
         String topic = KafkaTestBroker.unusedName();
-        gq.queues().createWithTopic(NewQueue.builder(topic).jobs(true).priorities(true).build(), 1);
+        gq.queues()
+                .createWithTopic(
+                        NewQueue.builder(topic).jobs(true).priorities(true).build(), 1);
         try (var producer = TextClients.producer(address(), Map.of("linger.ms", 60_000));
                 var worker = gq.queueConsumer(topic).build()) {
             var sent = Stream.of(
