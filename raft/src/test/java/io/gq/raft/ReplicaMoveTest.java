@@ -26,7 +26,6 @@ import org.junit.jupiter.api.io.TempDir;
 final class ReplicaMoveTest {
 
     private static final Duration LONG = TestCluster.LONG;
-    private static final Runnable ALLOWED = () -> {};
 
     @TempDir
     Path directory;
@@ -45,7 +44,7 @@ final class ReplicaMoveTest {
             cluster.get(join(cluster, one, two, null));
             cluster.get(one.group(group).transferLeadership(two.self.node(), LONG));
             cluster.awaitLeader(group, two::equals);
-            cluster.get(two.group(group).retire(one.self.node(), List.of(two.self.node()), ALLOWED, LONG));
+            cluster.get(two.group(group).retire(one.self.node(), List.of(two.self.node()), () -> {}, LONG));
             await().atMost(LONG).ignoreExceptions().untilAsserted(() -> one.raft.delete(group, one));
 
             CompletableFuture<Void> back = join(cluster, two, one, throttle);
@@ -90,14 +89,14 @@ final class ReplicaMoveTest {
 
             List<NodeId> withAbsentNode = List.of(leader.self.node(), new NodeId(9));
             assertThatThrownBy(() ->
-                            cluster.get(leader.group(group).retire(moved.self.node(), withAbsentNode, ALLOWED, LONG)))
+                            cluster.get(leader.group(group).retire(moved.self.node(), withAbsentNode, () -> {}, LONG)))
                     .hasMessageContaining("only 1 of the remaining replicas");
             List<NodeId> others =
                     List.of(leader.self.node(), cluster.host(3).self.node());
             await().atMost(LONG)
                     .ignoreExceptions()
                     .untilAsserted(
-                            () -> cluster.get(leader.group(group).retire(moved.self.node(), others, ALLOWED, LONG)));
+                            () -> cluster.get(leader.group(group).retire(moved.self.node(), others, () -> {}, LONG)));
             assertThat(leader.group(group).members().contains(moved.self.node()))
                     .isFalse();
         }
@@ -158,6 +157,6 @@ final class ReplicaMoveTest {
     private CompletableFuture<Void> join(
             TestCluster cluster, TestCluster.Host leader, TestCluster.Host joining, @Nullable CopyThrottle limit) {
         joining.raft.openEmpty(group, cluster.get(leader.group(group).dismiss(joining.self.node(), LONG)), joining);
-        return leader.group(group).admit(joining.self, limit, ALLOWED, LONG);
+        return leader.group(group).admit(joining.self, limit, () -> {}, LONG);
     }
 }

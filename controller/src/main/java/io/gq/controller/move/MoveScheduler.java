@@ -74,7 +74,7 @@ public record MoveScheduler(
         List<Step> steps = running == null ? possible(partition) : List.of(running);
         if (steps.isEmpty()) {
             List<NodeId> deleting = assignment.target().stream()
-                    .filter(assignment.retired()::containsKey)
+                    .filter(node -> assignment.retired().containsKey(node))
                     .toList();
             return new Status(
                     deleting.stream().allMatch(alive) ? State.QUEUED : State.BLOCKED,
