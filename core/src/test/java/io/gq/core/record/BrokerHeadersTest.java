@@ -28,6 +28,31 @@ class BrokerHeadersTest {
         assertThat(BrokerHeaders.of(List.of(header("gq-dead-cause", "1")))).isEqualTo(BrokerHeaders.NONE);
     }
 
+    @Test
+    void shouldRecognizeEveryKindOfDelay() {
+        for (RecordHeader delay :
+                List.of(header("gq-deliver-at", "1"), header("gq-deliver-after", "1"), header("gq-every", "1000"))) {
+            assertThat(BrokerHeaders.delay(List.of(header("trace", "x"), delay)))
+                    .isTrue();
+            assertThat(BrokerHeaders.of(List.of(delay)).delayed()).isTrue();
+        }
+        assertThat(BrokerHeaders.delay(List.of(header("gq-priority", "1")))).isFalse();
+    }
+
+    @Test
+    void shouldRejectInvalidJobHeadersButIgnoreThemInTheLog() {
+        for (List<RecordHeader> headers : List.of(
+                List.of(header("gq-id", "")),
+                List.of(header("gq-id", "a" + (char) 0xfffd)),
+                List.of(header("gq-id", "a".repeat(231)), header("gq-every", "1000")),
+                List.of(header("gq-tags", "not a tag!")),
+                List.of(header("gq-retry", "1,".repeat(100) + "1")))) {
+            assertThatThrownBy(() -> BrokerHeaders.of(headers))
+                    .hasMessageStartingWith("header " + headers.get(0).key());
+            assertThat(BrokerHeaders.orNone(headers)).isEqualTo(BrokerHeaders.NONE);
+        }
+    }
+
     @ParameterizedTest
     @CsvSource({
         "gq-priority, 10, 0 to 9",

@@ -16,6 +16,22 @@ class RecordBatchesTest {
     private static final List<Compression> CODECS = List.of(Compression.values());
 
     @Test
+    void shouldKeepOffsetsAndSequenceOfAnEmptiedBatch() {
+        RecordBatchBuilder builder = new RecordBatchBuilder(Compression.GZIP, 1024);
+        builder.append(1, null, ByteBuffer.allocate(10), List.of());
+        builder.append(2, null, ByteBuffer.allocate(10), List.of());
+
+        RecordBatch empty = RecordBatch.at(
+                RecordBatches.emptied(builder.producer(7, (short) 1, 40).build()), 0);
+
+        empty.validate(RecordBatch.HEADER_BYTES);
+        assertThat(empty.records()).isEmpty();
+        assertThat(empty.nextOffset()).isEqualTo(2);
+        assertThat(empty.producerId()).isEqualTo(7);
+        assertThat(empty.baseSequence()).isEqualTo(40);
+    }
+
+    @Test
     void shouldWalkBatchesEndToEnd() {
         ByteBuffer log = log(5);
 
