@@ -8,7 +8,7 @@ usage() {
 usage: test-console.sh [--home DIR] [--port-offset P] [--only PATTERN] [--screenshots DIR]
 
 Unpacks the release archive, starts a temporary cluster from it and runs the browser tests in tests/console.
-Needs Node.js 20 and Chromium, either on the PATH or named by the environment variable CHROMIUM.
+Needs Linux namespaces, Node.js 20 and Chromium, either on the PATH or named by the environment variable CHROMIUM.
 
   --home DIR          Test this installation or built clone instead of the archive.
   --port-offset P     Add P to every port (default: 5000).

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { cli } from '#console/lib/cli.js';
 import { audit } from './support/audit.js';
 import { button, open, scenario, see } from './support/browser.js';
-import { background, eventually, origin, PORT_OFFSET } from './support/cluster.js';
+import { background, eventually, origin, PORT_OFFSET, shell } from './support/cluster.js';
 
 /** Starts a separate, empty broker. @param {import('node:test').TestContext} t @param {number} offset @param {string[]} set */
 async function startBroker(t, offset, set) {
@@ -13,16 +13,18 @@ async function startBroker(t, offset, set) {
   return { base, kill };
 }
 
-scenario('a listener on all addresses serves metrics, but no data', async (t) => {
-  const port = 8091 + PORT_OFFSET;
-  const { base } = await startBroker(t, 10, [
-    `listeners.http.bind=0.0.0.0:${port}`,
-    `listeners.http.advertised=127.0.0.1:${port}`,
-    'listeners.http.insecure=true',
-  ]);
-  assert.equal((await fetch(`${base}/metrics`)).status, 200);
-  assert.equal((await fetch(`${base}/api/v1/topics`)).status, 403);
-  assert.match(await (await fetch(`${base}/console/`)).text(), /Set http\.api/);
+scenario('a listener on all addresses serves metrics, but no data', async () => {
+  const set = ['bind=0.0.0.0:8081', 'advertised=127.0.0.1:8081', 'insecure=true'].map((s) => `listeners.http.${s}`);
+  const script = `
+    ip link set lo up
+    ${cli('gq dev', [], { dir: 'dev-exposed', set })} >&2 &
+    until curl -sf -o /dev/null 127.0.0.1:8081/health/ready; do sleep 0.2; done
+    for path in metrics api/v1/topics; do curl -s -o /dev/null -w '%{http_code} ' 127.0.0.1:8081/$path; done
+    curl -s 127.0.0.1:8081/console/`;
+  // In a network namespace of its own, the port is not exposed to this machine's network.
+  const user = process.getuid?.() === 0 ? '' : '--map-root-user';
+  const output = await shell(`timeout -s KILL 60 unshare ${user} --net --pid --kill-child --mount-proc sh`, script);
+  assert.match(output, /^200 403 .*Set http\.api/s);
 });
 
 scenario(
