@@ -133,7 +133,7 @@ public final class DelayedLoad implements AutoCloseable {
             LockSupport.parkNanos(LOOK_NS);
         }
         LockSupport.parkNanos(QUIET.toNanos()); // what comes twice comes now
-        return recorder.acknowledged() - recorder.seen();
+        return Math.max(0, recorder.acknowledged() - recorder.seen()); // unacknowledged records may arrive too
     }
 
     public DelayHistory history() {

@@ -46,6 +46,9 @@ public final class JobLoad implements AutoCloseable {
     private static final Duration LAST_ANSWERS = Duration.ofSeconds(45);
     private static final int STATUS_MAX = 1_000;
 
+    /** Every turn resends the unanswered jobs, so without a bound a long outage leaves more load than the brokers can take. */
+    private static final int UNANSWERED_MAX = 20;
+
     private final GqClient client;
     private final JobQueue jobs;
     private final QueueWorkers workers;
@@ -82,7 +85,7 @@ public final class JobLoad implements AutoCloseable {
 
     private void enqueue() {
         for (int number = 0; !stopping; ) {
-            for (int i = 0; i < AT_ONCE; i++, number++) {
+            for (int i = 0; i < AT_ONCE && due.size() < UNANSWERED_MAX; i++, number++) {
                 due.add(recorder.enqueue((number % UNWANTED_EVERY == 0 ? QueueWork.HOPELESS : "job-") + number));
             }
             turn();
@@ -92,7 +95,8 @@ public final class JobLoad implements AutoCloseable {
             turn();
         }
         if (!due.isEmpty()) {
-            errors.add(due.size() + " jobs could not be enqueued, " + due.get(0).id() + " among them");
+            errors.add(due.size() + " jobs could not be enqueued, " + due.get(0).id() + " among them; errors: "
+                    + transientErrors.stream().limit(5).toList());
         }
     }
 
