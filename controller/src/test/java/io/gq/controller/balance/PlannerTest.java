@@ -35,7 +35,7 @@ class PlannerTest {
                 .mapToObj(n -> new Broker(
                         new NodeId(n),
                         racks == 0 ? "" : "r" + random.nextInt(racks),
-                        n <= 3 ? Role.AVAILABLE : Role.values()[random.nextInt(4)]))
+                        n <= 3 ? Role.AVAILABLE : List.of(Role.values()).get(random.nextInt(4))))
                 .toList();
         List<Partition> partitions = Stream.generate(() -> new Partition(
                         "t" + random.nextInt(4),
