@@ -192,6 +192,27 @@ class PartitionQueueTest {
     }
 
     @Test
+    void shouldNotBlameTheRecordWhoseLeaseExpiresLast() {
+        queue = direct.serve(POLICY.withAttempts(POLICY.lease(), 1));
+        direct.append(1, 3);
+        for (String worker : List.of("ann", "bob", "ann")) {
+            assertThat(direct.lease(worker, 1)).hasSize(1);
+            clock.advance(Duration.ofSeconds(10));
+        }
+        for (int leased = 2; leased >= 0; leased--) {
+            queue.tick();
+            assertThat(queue.depth().leased()).isEqualTo(leased);
+            clock.advance(Duration.ofSeconds(10));
+        }
+
+        assertThat(queue.letters().uncopied(0, 9))
+                .as("only bob held his record alone")
+                .extracting(DeadLetter::offset)
+                .containsExactly(1L);
+        assertThat(queue.depth().ready()).isEqualTo(2);
+    }
+
+    @Test
     void shouldTryAgainLaterEachTimeAndGiveUpAtLast() {
         direct.append(1, 1);
         for (int attempt = 0; attempt < 3; attempt++) {

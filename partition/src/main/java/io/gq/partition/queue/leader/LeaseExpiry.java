@@ -9,11 +9,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
  * Decides what an expired lease means. The worker may have crashed on one of its records, but the others must not pay for that. So they all
  * become suspects, which workers process one at a time, and only a suspect, or a record that the worker held alone, loses an attempt.
+ * Used by one thread at a time.
  */
 final class LeaseExpiry {
 
@@ -27,7 +29,14 @@ final class LeaseExpiry {
 
     private static final List<Delivery.State> LEASED = List.of(Delivery.State.LEASED);
 
-    private LeaseExpiry() {}
+    /** The leases that a worker held beside one that expired. They expire one by one, so the last would seem to have been held alone. */
+    private Set<Holder> accompanied = Set.of();
+
+    private record Holder(String worker, long token) {
+        static Holder of(Lease lease) {
+            return new Holder(lease.worker(), lease.token());
+        }
+    }
 
     static boolean isDue(QueueView queue, long nowMs) {
         return queue.leases().stream().anyMatch(lease -> lease.untilMs() <= nowMs);
@@ -38,11 +47,22 @@ final class LeaseExpiry {
                 .collect(Collectors.groupingBy(Lease::worker, Collectors.summingLong(Lease::size)));
     }
 
-    static void expire(EntryDraft draft) {
+    void expire(EntryDraft draft) {
         List<Lease> expired = draft.view().leases().stream()
                 .filter(lease -> lease.untilMs() <= draft.nowMs)
                 .toList();
-        Map<String, Long> held = expired.isEmpty() ? Map.of() : heldByWorker(draft.view());
+        if (expired.isEmpty()) {
+            return;
+        }
+        Map<String, Long> held = heldByWorker(draft.view());
+        Set<String> holdingSeveral = expired.stream()
+                .map(Lease::worker)
+                .filter(worker -> held.get(worker) > 1)
+                .collect(Collectors.toSet());
+        accompanied = draft.view().leases().stream()
+                .map(Holder::of)
+                .filter(holder -> holdingSeveral.contains(holder.worker()) || accompanied.contains(holder))
+                .collect(Collectors.toSet());
         long records = 0;
         for (Lease lease : expired) {
             if (records >= RECORDS_MAX || !draft.hasCapacity()) {
@@ -53,9 +73,10 @@ final class LeaseExpiry {
         }
     }
 
-    private static QueueStep step(Lease lease, long held, EntryDraft draft) {
+    private QueueStep step(Lease lease, long held, EntryDraft draft) {
         boolean started = lease.kind() == Lease.Kind.SUSPECT_STARTED;
-        if (lease.size() == 1 && (started || (held == 1 && !lease.holdsSuspects()))) {
+        boolean alone = !accompanied.contains(Holder.of(lease));
+        if (lease.size() == 1 && (started || (alone && !lease.holdsSuspects()))) {
             Delivery delivery = Objects.requireNonNull(draft.view().delivery(lease.from(), LEASED));
             QueueStep failure = draft.failure(lease.from(), delivery, QueueStep.EXPIRED, Duration.ZERO, CAUSE);
             // The worker may have crashed on another partition's record, which must not kill this one.

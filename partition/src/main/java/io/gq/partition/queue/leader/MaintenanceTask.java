@@ -14,7 +14,7 @@ import java.util.function.Function;
  *
  * @param ages whether to check the ages of records and ended jobs too, which reads the disk
  */
-record MaintenanceTask(boolean ages) implements QueueTask<Boolean> {
+record MaintenanceTask(LeaseExpiry expiry, boolean ages) implements QueueTask<Boolean> {
 
     private static final long TICK_MS_MIN = 1_000;
     private static final long TICK_MS_MAX = 60_000;
@@ -40,7 +40,7 @@ record MaintenanceTask(boolean ages) implements QueueTask<Boolean> {
     @Override
     public Function<QueueResult, Boolean> draft(EntryDraft draft) {
         int before = draft.steps().size();
-        LeaseExpiry.expire(draft);
+        expiry.expire(draft);
         boolean more = ages && TtlScanner.scan(draft);
         more |= ages && sweep(draft);
         Optional<OffsetRange> outdated = draft.view().head().reindexing();

@@ -52,6 +52,7 @@ public final class QueueLeader {
     private final EntryPipeline pipeline;
     private final LetterLedger letters;
     private final DeliveryStats stats = new DeliveryStats();
+    private final LeaseExpiry expiry = new LeaseExpiry();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final AtomicInteger woken = new AtomicInteger();
     private final AtomicBoolean maintaining = new AtomicBoolean();
@@ -252,12 +253,13 @@ public final class QueueLeader {
             agesCheckedMs = nowMs;
             outside.reads().execute(this::refreshOldest);
         }
-        var unused = pipeline.submit(new MaintenanceTask(ages || continues)).whenComplete((more, failure) -> {
-            maintaining.set(false);
-            if (failure == null && more) {
-                maintain(true);
-            }
-        });
+        var unused = pipeline.submit(new MaintenanceTask(expiry, ages || continues))
+                .whenComplete((more, failure) -> {
+                    maintaining.set(false);
+                    if (failure == null && more) {
+                        maintain(true);
+                    }
+                });
     }
 
     /** All zero if the queue is not open. */
