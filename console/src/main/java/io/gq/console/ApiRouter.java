@@ -3,7 +3,6 @@ package io.gq.console;
 import static java.util.Objects.requireNonNullElse;
 
 import io.gq.console.http.Failures;
-import io.gq.console.http.Inputs;
 import io.gq.console.http.Problem;
 import io.gq.console.http.Routes;
 import io.gq.core.BrokerException;
@@ -37,7 +36,6 @@ final class ApiRouter {
     private static final Logger LOG = LoggerFactory.getLogger(ApiRouter.class);
     private static final Logger AUDIT = LoggerFactory.getLogger("io.gq.console.audit");
     private static final Pattern JSON_TYPE = Pattern.compile("(?i)application/(merge-patch\\+)?json\\s*(;.*)?");
-    private static final Pattern BAD_ESCAPE = Pattern.compile("%(?!\\p{XDigit}{2})");
     private static final int BODIES_BYTES_MAX = 32 << 20;
 
     private final Vertx vertx;
@@ -71,7 +69,7 @@ final class ApiRouter {
         if (request.path().endsWith("/")) {
             throw Failures.notFound("Path", request.path());
         }
-        Inputs.check(!BAD_ESCAPE.matcher(request.uri()).find(), "The URL has an invalid percent-encoding.");
+        Urls.checkEncoding(request.uri());
         if (router == null) {
             router = build();
         }

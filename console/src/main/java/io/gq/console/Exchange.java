@@ -36,7 +36,8 @@ final class Exchange implements Request {
         this.route = route;
         this.principal = principal;
         this.writable = writable;
-        for (Map.Entry<String, String> parameter : context.queryParams()) {
+        for (Map.Entry<String, String> parameter :
+                Urls.parameters(context.request().query())) {
             String name = parameter.getKey();
             if (!route.parameters().contains(name)) {
                 throw Failures.invalid(
@@ -46,6 +47,11 @@ final class Exchange implements Request {
             }
             Inputs.check(
                     query.put(name, parameter.getValue()) == null, "The query parameter " + name + " is repeated.");
+            // An unset variable in ?broker=$id must not extend a change to all brokers.
+            Inputs.check(
+                    AccessPolicy.reads(context.request())
+                            || !parameter.getValue().isEmpty(),
+                    "The query parameter " + name + " is empty.");
         }
         context.addEndHandler(ended -> closed.complete(null));
     }

@@ -51,7 +51,7 @@ class ApiAccessTest {
                 request -> completedFuture(
                         List.of(request.path("name"), request.principal().name(), request.query("q", ""))),
                 "q");
-        routes.change("DELETE", "/names/{name}", request -> completedFuture(null));
+        routes.change("DELETE", "/names/{name}", request -> completedFuture(null), "key");
         routes.data("/echo", request -> completedFuture(request.body(Echo.class).payload()));
         routes.get("/wait", request -> {
             waiting.complete(request);
@@ -181,6 +181,18 @@ class ApiAccessTest {
         assertThat(send("DELETE /api/v1/names/a", "{\"dry_run\":true}", HOST)).contains("\"status\":400");
         assertThat(send("DELETE /api/v1/names/a/", "", HOST)).contains("\"status\":404");
         assertThat(send("GET /api/v1/echo", "", HOST)).contains("\"status\":405");
+    }
+
+    @Test
+    void shouldReadAUrlExactlyOrRejectIt() throws IOException {
+        start(Access.WRITE, null);
+
+        assertThat(send("GET /api/v1/names/a?&q=a;b=c+Zo%C3%AB;", "", HOST)).contains("\"a;b=c Zoë;\"]");
+        assertThat(send("GET /api/v1/names/a?q=Zoë", "", HOST)).contains("400 Bad Request", "non-ASCII");
+        assertThat(send("GET /api/v1/names/Zo%EB", "", HOST)).contains("400 Bad Request", "not valid UTF-8");
+        assertThat(send("GET /api/v1/names/a?q", "", HOST)).contains("200 OK");
+        assertThat(send("DELETE /api/v1/names/a?key=", "", HOST)).contains("400 Bad Request", "key is empty");
+        assertThat(send("DELETE /api/v1/names/a?key=k", "", HOST)).contains("204 No Content");
     }
 
     @Test

@@ -25,6 +25,8 @@ record QueueFilter(
         if (ids != null) {
             Inputs.range("number of ids", ids.size(), 1, QueueService.PAGE_MAX);
         }
+        Inputs.check(
+                !"".equals(cause) && !"".equals(q), "The filter's cause or q is empty. Omit it to match all items.");
         if (state != null) {
             Inputs.oneOf(
                     "state",
