@@ -367,7 +367,8 @@ http:
   # URL path of the metrics.
   metrics_path: /metrics
   # What the REST API (/api/v1) and the web console (/console/) allow: off, read or write. auto is write if the http
-  # listener binds to a loopback address, and otherwise off. Health checks and metrics are not affected.
+  # listener binds to a loopback address, and otherwise off. It is also off if all gRPC listeners require client
+  # certificates and the http listener does not. Health checks and metrics are not affected.
   api: auto
   # Host names by which the API and the console may be addressed, such as a proxy's. IP addresses, localhost and the
   # listener's own hosts are always allowed.

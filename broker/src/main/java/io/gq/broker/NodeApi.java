@@ -91,7 +91,10 @@ final class NodeApi implements AutoCloseable {
         hosts.add(listener.bind().host());
         hosts.add(listener.advertised().host());
         HttpSettings.Access access = switch (config.http().api()) {
-            case AUTO -> listener.bind().loopback() ? HttpSettings.Access.WRITE : HttpSettings.Access.OFF;
+            case AUTO ->
+                listener.bind().loopback() && !bypassesCertificates(config, listener)
+                        ? HttpSettings.Access.WRITE
+                        : HttpSettings.Access.OFF;
             case OFF -> HttpSettings.Access.OFF;
             case READ -> HttpSettings.Access.READ;
             case WRITE -> HttpSettings.Access.WRITE;
@@ -102,7 +105,7 @@ final class NodeApi implements AutoCloseable {
                         files.keyFile(),
                         files.caFile(),
                         files.clientAuth() != ListenerTls.ClientAuth.NONE,
-                        files.clientAuth() == ListenerTls.ClientAuth.REQUIRED))
+                        requiresCertificate(listener)))
                 .orElse(null);
         return new HttpSettings(
                 new Address(listener.bind().host(), listener.bind().port()),
@@ -111,6 +114,17 @@ final class NodeApi implements AutoCloseable {
                 hosts,
                 config.server().connectionsMax(),
                 new Authenticator(Set.copyOf(config.peerIdentities()))::principal);
+    }
+
+    /** Whether the HTTP listener accepts anonymous callers although no gRPC listener does. */
+    private static boolean bypassesCertificates(BrokerConfig config, Listener http) {
+        return !requiresCertificate(http) && config.grpcListeners().stream().allMatch(NodeApi::requiresCertificate);
+    }
+
+    private static boolean requiresCertificate(Listener listener) {
+        return listener.tls()
+                .filter(tls -> tls.clientAuth() == ListenerTls.ClientAuth.REQUIRED)
+                .isPresent();
     }
 
     /** Created on first use, to keep it out of the startup time. */

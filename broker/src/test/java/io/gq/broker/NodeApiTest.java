@@ -69,6 +69,33 @@ class NodeApiTest {
     }
 
     @Test
+    void shouldNotBypassClientCertificatesByDefault() throws Exception {
+        TestCertificates certificates = TestCertificates.make(folder, "ada");
+        BiFunction<List<String>, String, HttpSettings.Access> withTls = (listeners, setting) -> {
+            Stream<String> tls = listeners.stream()
+                    .flatMap(name -> Stream.of(
+                            "listeners." + name + ".protocol=tls",
+                            "listeners." + name + ".tls.cert_file=" + certificates.certFile("ada"),
+                            "listeners." + name + ".tls.key_file=" + certificates.keyFile("ada"),
+                            "listeners." + name + ".tls.ca_file=" + certificates.caFile()));
+            String[] settings = Stream.concat(tls, Stream.of("peer_identities=ada", setting))
+                    .toArray(String[]::new);
+            return NodeApi.settings(config(settings)).access();
+        };
+        List<String> grpc = List.of("grpc");
+        List<String> both = List.of("grpc", "http");
+
+        assertThat(withTls.apply(grpc, "http.enabled=true")).isEqualTo(HttpSettings.Access.OFF);
+        assertThat(withTls.apply(both, "listeners.http.tls.client_auth=optional"))
+                .isEqualTo(HttpSettings.Access.OFF);
+        assertThat(withTls.apply(both, "http.enabled=true")).isEqualTo(HttpSettings.Access.WRITE);
+        assertThat(withTls.apply(grpc, "http.api=write")).isEqualTo(HttpSettings.Access.WRITE);
+        assertThat(withTls.apply(grpc, "listeners.grpc.tls.client_auth=optional"))
+                .isEqualTo(HttpSettings.Access.WRITE);
+        assertThat(withTls.apply(grpc, "listeners.local.bind=127.0.0.1:9099")).isEqualTo(HttpSettings.Access.WRITE);
+    }
+
+    @Test
     void shouldAuthorizeAForwardedCallAsItsCallerOnABrokerWithoutHttp() throws Exception {
         TestCertificates certificates = TestCertificates.make(folder, "ada");
         int grpc = Ports.free();

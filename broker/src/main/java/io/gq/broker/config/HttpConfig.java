@@ -11,7 +11,7 @@ import java.util.List;
 public record HttpConfig(
         boolean enabled, boolean metricsEnabled, String metricsPath, Api api, List<String> allowedHosts) {
 
-    /** What the REST API and the console allow. AUTO is WRITE on a loopback address, and otherwise OFF. */
+    /** What the REST API and the console allow. AUTO is WRITE on loopback unless that bypasses mutual TLS, and otherwise OFF. */
     public enum Api {
         AUTO,
         OFF,
