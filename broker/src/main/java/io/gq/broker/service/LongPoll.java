@@ -81,14 +81,17 @@ final class LongPoll {
         List<Fetched> fetched = new ArrayList<>(replicas.size());
         int bytes = 0;
         boolean trouble = false;
+        boolean backlog = false;
         for (int i = 0; i < replicas.size(); i++) {
             Fetched one =
                     read(query.partitions().get(i), replicas.get(i), Math.max(0, query.bytesMax() - bytes), bytes == 0);
             bytes += one.batches().remaining();
             trouble |= one.error() != null;
+            // New records cannot enlarge a read that stopped at a limit.
+            backlog |= one.batches().hasRemaining() && one.nextOffset() < one.highWatermark();
             fetched.add(one);
         }
-        if (trouble || expired || bytes >= Math.max(1, query.bytesMin())) {
+        if (trouble || backlog || expired || bytes >= Math.max(1, query.bytesMin())) {
             done.complete(fetched);
             return true;
         }

@@ -3,6 +3,7 @@ package io.gq.it.kafka;
 import static io.gq.it.kafka.RecordRequests.batch;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertTimeout;
 
 import io.gq.core.record.BrokerHeaders;
 import io.gq.core.record.Compression;
@@ -11,6 +12,7 @@ import io.gq.core.record.RecordBatchBuilder;
 import io.gq.core.record.RecordHeader;
 import io.gq.it.cluster.RawKafkaClient;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
@@ -134,6 +136,16 @@ class KafkaProtocolTest {
             client.send(topic.fetch(0, 0).setMaxBytes(bytesMax), 18);
             assertThat(fetchedSizes()).containsExactly(size, 0);
         }
+    }
+
+    @Test
+    void shouldNotWaitForMinimumBytesWhileAPartitionHasABacklog() {
+        RecordRequests topic = RecordRequests.of(KafkaTestBroker.topic(1));
+        topic.append(client, 0, zeros(Compression.NONE, 600_000));
+        topic.append(client, 0, zeros(Compression.NONE, 600_000));
+        client.send(topic.fetch(0).setMinBytes(1 << 20).setMaxWaitMs(30_000), 18);
+        assertThat(assertTimeout(Duration.ofSeconds(25), this::fetchedSizes))
+                .containsExactly(zeros(Compression.NONE, 600_000).remaining());
     }
 
     private List<Integer> fetchedSizes() {
