@@ -41,19 +41,14 @@ final class QueueTopics {
             if (e.code() != ErrorCode.TOPIC_EXISTS) {
                 throw e;
             }
-            checkDeduplication(queue, ErrorCode.TOPIC_EXISTS);
-        }
-    }
-
-    /** Rejects a job queue whose topic would accept the same job twice. */
-    void checkDeduplication(NewQueue queue, ErrorCode code) {
-        if (queue.jobs() && !"true".equals(config(queue.topic()).get(DEDUPLICATION))) {
-            throw new GqException(
-                    code,
-                    "Topic " + queue.topic()
-                            + " exists without deduplication, which jobs need. Enable it with: gq-admin alter-topic "
-                            + queue.topic() + " --config " + DEDUPLICATION + "=true --config " + WINDOW + "="
-                            + JobEncoding.WINDOW_MS);
+            if (queue.jobs() && !"true".equals(config(queue.topic()).get(DEDUPLICATION))) {
+                throw new GqException(
+                        ErrorCode.TOPIC_EXISTS,
+                        "Topic " + queue.topic()
+                                + " exists without deduplication, which jobs need. Enable it with: gq-admin alter-topic "
+                                + queue.topic() + " --config " + DEDUPLICATION + "=true --config " + WINDOW + "="
+                                + JobEncoding.WINDOW_MS);
+            }
         }
     }
 

@@ -56,14 +56,9 @@ public final class Queues {
     /**
      * Creates a queue over an existing topic. The queue receives every record that is written after this returns.
      *
-     * @throws GqException UNKNOWN_TOPIC, QUEUE_EXISTS, or INVALID_REQUEST, also if a job queue's topic lacks deduplication
+     * @throws GqException UNKNOWN_TOPIC, QUEUE_EXISTS or INVALID_REQUEST
      */
     public QueueDescription create(NewQueue queue) {
-        new QueueTopics(runtime, timeout).checkDeduplication(queue, ErrorCode.INVALID_REQUEST);
-        return createQueue(queue);
-    }
-
-    private QueueDescription createQueue(NewQueue queue) {
         QueueInfo created =
                 calls.create(QueueMessages.request(queue).build(), timeout).getQueue();
         // A 0.2.0 broker responds before the partitions have opened the queue.
@@ -79,7 +74,7 @@ public final class Queues {
      */
     public QueueDescription createWithTopic(NewQueue queue, int partitions) {
         new QueueTopics(runtime, timeout).ensure(queue, partitions);
-        return createQueue(queue);
+        return create(queue);
     }
 
     /** Changes a queue's settings without affecting its records. Running workers need no restart. */

@@ -67,7 +67,6 @@ class LeasesTest {
     @BeforeEach
     void createQueue() {
         cluster.createTopic("work", 1);
-        cluster.alterTopic("work", Map.of("deduplication_enabled", "true"));
         runtime.metadata().topic("work", LONG).join();
         new Queues(runtime)
                 .create(NewQueue.builder("work")

@@ -7,7 +7,6 @@ import io.gq.client.GqClient;
 import io.gq.client.GqException;
 import io.gq.client.fake.FakeCluster;
 import io.gq.core.ErrorCode;
-import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -32,20 +31,6 @@ class QueuesTest {
         cluster.loseAnswers(1);
         queues.delete("billing");
         assertThat(queues.list()).isEmpty();
-    }
-
-    @Test
-    void shouldRejectAJobQueueUntilItsTopicHasDeduplication() {
-        cluster.createTopic("mails", 1);
-        NewQueue mails = NewQueue.builder("mails").jobs(true).build();
-
-        GqException rejected = catchThrowableOfType(GqException.class, () -> queues.create(mails));
-        assertThat(rejected.code()).isEqualTo(ErrorCode.INVALID_REQUEST);
-        assertThat(rejected.getMessage()).contains("deduplication_enabled=true");
-        assertThat(queues.list()).isEmpty();
-
-        cluster.alterTopic("mails", Map.of("deduplication_enabled", "true"));
-        assertThat(queues.create(mails).jobs()).isTrue();
     }
 
     @Test
