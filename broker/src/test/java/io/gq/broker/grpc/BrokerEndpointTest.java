@@ -194,7 +194,8 @@ class BrokerEndpointTest {
             await().untilAsserted(() -> {
                 ListenableFuture<FetchResponse> again =
                         BrokerGrpc.newFutureStub(channel).fetch(fetch(partition("logs", 0, 0)));
-                Poll poll = f.services.polls.poll(200, TimeUnit.MILLISECONDS);
+                await().until(() -> again.isDone() || !f.services.polls.isEmpty());
+                Poll poll = f.services.polls.poll();
                 assertThat(poll).isNotNull();
                 answer(poll, 10);
                 assertThat(again.get(10, TimeUnit.SECONDS).getPartitions(0).hasError())
