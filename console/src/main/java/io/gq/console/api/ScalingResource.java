@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 /** Drains and removes brokers, and rebalances the cluster. The controller carries out the changes. */
 record ScalingResource(Cluster cluster) {
 
+    private static final String REBALANCE = "rebalance";
+
     private record Status(List<Broker> brokers, boolean rebalancing, int moves) {}
 
     private record Broker(
@@ -29,11 +31,11 @@ record ScalingResource(Cluster cluster) {
             int replicas,
             @Nullable String blocked) {}
 
-    private record Move(String topic, int partition, List<Integer> from, List<Integer> to, long bytes) {}
+    record Move(String topic, int partition, List<Integer> from, List<Integer> to, long bytes) {}
 
-    private record LoadChange(int broker, ScalingService.Load before, ScalingService.Load after) {}
+    record LoadChange(int broker, ScalingService.Load before, ScalingService.Load after) {}
 
-    private record Plan(String action, List<Move> moves, List<LoadChange> brokers) {
+    record Plan(String action, List<Move> moves, List<LoadChange> brokers) {
 
         static Plan of(String action, ScalingService.Plan plan) {
             return new Plan(
@@ -51,10 +53,34 @@ record ScalingResource(Cluster cluster) {
                             .toList());
         }
 
-        /** The moves without their sizes, which change with every write. */
-        Set<Move> placements() {
+        /**
+         * Whether approving this plan also approves the current one. Destinations, and the partitions that a rebalance chooses, are not
+         * compared: they depend on sizes, which change with every write.
+         */
+        boolean covers(Plan current) {
+            return current.action.equals(action)
+                    && nodes().equals(current.nodes())
+                    && replicaCount() == current.replicaCount()
+                    && ((action.equals(REBALANCE) && !partitions().isEmpty())
+                            || partitions().containsAll(current.partitions()));
+        }
+
+        private Set<Integer> nodes() {
+            return Inputs.required("approved.brokers", brokers).stream()
+                    .map(LoadChange::broker)
+                    .collect(Collectors.toSet());
+        }
+
+        private long replicaCount() {
+            return brokers.stream()
+                    .mapToLong(load -> Inputs.required("approved.brokers.after", load.after())
+                            .replicas())
+                    .sum();
+        }
+
+        private Set<String> partitions() {
             return Inputs.required("approved.moves", moves).stream()
-                    .map(move -> new Move(move.topic(), move.partition(), move.from(), move.to(), 0))
+                    .map(move -> move.topic() + "-" + move.partition())
                     .collect(Collectors.toSet());
         }
     }
@@ -110,7 +136,7 @@ record ScalingResource(Cluster cluster) {
         Rebalance body = request.body(Rebalance.class);
         return change(
                 new BrokerChange(body.dryRun(), body.approved()),
-                "rebalance",
+                REBALANCE,
                 dryRun -> scaling().rebalance(request.principal(), body.replicasMin(), dryRun));
     }
 
@@ -124,7 +150,7 @@ record ScalingResource(Cluster cluster) {
             if (approved == null) {
                 return completedFuture(new Response(200, current));
             }
-            if (!action.equals(approved.action()) || !current.placements().equals(approved.placements())) {
+            if (!approved.covers(current)) {
                 throw Failures.conflict("The approved plan differs from the current one. Request a new plan.");
             }
             return service.apply(false).thenApply(started -> new Response(202, Plan.of(action, started)));
