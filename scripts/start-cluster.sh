@@ -193,7 +193,7 @@ for node in $nodes; do
   printf 'broker%s  gRPC 127.0.0.1:%s  Kafka %s  HTTP http://127.0.0.1:%s/health/ready  log %s\n' \
     "$node" "$(grpc_port "$node")" "$(kafka_address "$node")" "$(http_port "$node")" "$DIR/logs/broker$node.log"
 done
-printf 'console  http://127.0.0.1:%s/console/\n' "$(http_port 1)"
+printf 'console  http://127.0.0.1:%s/console/\n' "$(http_port "${nodes%% *}")"
 archive_classes "$bootstrap"
 printf 'ready after %s s; bootstrap %s\n' "$((SECONDS - begin))" "$bootstrap"
 if [ "$OFFSET" -ne 0 ]; then echo "export GQ_BOOTSTRAP=$bootstrap # for gq and gq-admin"; fi
