@@ -5,6 +5,7 @@ import io.gq.controller.image.ClusterImage;
 import io.gq.controller.image.PartitionImage;
 import io.gq.controller.image.TopicImage;
 import io.gq.controller.membership.Drains;
+import io.gq.controller.move.MoveScheduler;
 import io.gq.core.NodeId;
 import io.gq.core.service.ScalingService.Member;
 import io.gq.core.service.ScalingService.State;
@@ -73,6 +74,10 @@ public final class DrainProgress {
                 if (awaited.isPresent()) {
                     return name + " is moving to broker " + awaited.get()
                             + ", which is down. Start or remove that broker.";
+                }
+                Optional<String> blocked = MoveScheduler.blocked(image, full, partition);
+                if (blocked.isPresent()) {
+                    return name + " cannot move: " + blocked.get() + ".";
                 }
                 if (partition.target().contains(node) && partition.target().containsAll(withSpace)) {
                     return name + " cannot move, because the brokers that could take it are out of disk space.";

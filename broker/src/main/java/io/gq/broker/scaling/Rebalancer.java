@@ -66,7 +66,7 @@ final class Rebalancer {
                             },
                             env.executor());
         }
-        Map<GroupId, List<NodeId>> targets = execution.next(image);
+        Map<GroupId, List<NodeId>> targets = execution.next(image, conditions);
         if (!targets.isEmpty()) {
             return term.propose(
                     env.proposals().move(image, MoveCommands.replaceTargets(image, targets)),

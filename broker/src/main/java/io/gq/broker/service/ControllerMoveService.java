@@ -5,6 +5,7 @@ import io.gq.broker.peer.ControllerClient;
 import io.gq.broker.peer.ReplicaClient;
 import io.gq.controller.ControllerProposals;
 import io.gq.controller.Proposal;
+import io.gq.controller.balance.ClusterPlan;
 import io.gq.controller.image.Assignment;
 import io.gq.controller.image.ClusterImage;
 import io.gq.controller.image.ClusterImage.GroupImage;
@@ -191,6 +192,13 @@ public final class ControllerMoveService implements MoveService {
                 throw new BrokerException(
                         ErrorCode.INVALID_REQUEST,
                         "partitions: " + count + " (expected: <= " + TARGETS_MAX + " in one request)");
+            }
+            for (SetReplicaTargets.Target target :
+                    command.getSetReplicaTargets().getTargetsList()) {
+                boolean cancels = target.getReplicasCount() == 0;
+                if (!cancels) {
+                    ClusterPlan.checkReplicaCount(image, GroupId.parse(target.getGroupId()), target.getReplicasCount());
+                }
             }
             Proposal proposal = proposals.move(image, command);
             return controller

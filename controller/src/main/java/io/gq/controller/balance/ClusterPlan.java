@@ -6,7 +6,9 @@ import io.gq.controller.image.PartitionImage;
 import io.gq.controller.image.TopicImage;
 import io.gq.controller.membership.Drains;
 import io.gq.controller.membership.VoterSelection;
+import io.gq.core.BrokerException;
 import io.gq.core.CoordinatorTopic;
+import io.gq.core.ErrorCode;
 import io.gq.core.GroupId;
 import io.gq.core.NodeId;
 import io.gq.core.TopicPartition;
@@ -82,6 +84,20 @@ public record ClusterPlan(Map<GroupId, ScalingService.Move> moves, List<ScalingS
                         .map(node -> new ScalingService.Share(
                                 node, before.getOrDefault(node, none), after.getOrDefault(node, none)))
                         .toList());
+    }
+
+    /** Rejects a lower replica count that the next plan would raise again, possibly after the replicas were deleted. */
+    public static void checkReplicaCount(ClusterImage image, GroupId id, int count) {
+        ClusterImage.GroupImage group = image.group(id).orElseThrow();
+        int min = replicasMin(image, group.topic());
+        if (count < min && count < group.partition().target().size()) {
+            String reason = min == image.roster().rebalance().replicasMin()
+                    ? "until the active rebalance ends or is cancelled"
+                    : "while that many brokers are available";
+            throw new BrokerException(
+                    ErrorCode.INVALID_REPLICAS,
+                    "Topic " + group.topic().name() + " needs at least " + min + " replicas " + reason + ".");
+        }
     }
 
     static List<Planner.Broker> brokers(ClusterImage image, Conditions conditions) {

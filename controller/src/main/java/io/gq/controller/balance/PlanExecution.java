@@ -3,6 +3,7 @@ package io.gq.controller.balance;
 import io.gq.controller.image.ClusterImage;
 import io.gq.controller.image.PartitionImage;
 import io.gq.controller.membership.Drains;
+import io.gq.controller.move.MoveScheduler;
 import io.gq.core.GroupId;
 import io.gq.core.NodeId;
 import io.gq.core.service.ScalingService;
@@ -73,16 +74,17 @@ public final class PlanExecution {
     }
 
     /** The targets to propose now. They are returned again until an image shows them. */
-    public Map<GroupId, List<NodeId>> next(ClusterImage image) {
+    public Map<GroupId, List<NodeId>> next(ClusterImage image, ClusterPlan.Conditions conditions) {
         if (waiting.isEmpty()) {
             return Map.of();
         }
-        // Moves that wait for a broker must not hold up the others.
+        // Blocked moves must not hold up the others.
         long free = (long) MOVES_PER_BROKER * image.brokers().size()
                 - partitions(image)
                         .filter(partition -> partition.isMoving()
                                 && Drains.hasQuorum(image, partition)
-                                && Drains.awaited(image, partition).isEmpty())
+                                && MoveScheduler.blocked(image, conditions.full(), partition)
+                                        .isEmpty())
                         .count();
         Map<GroupId, List<NodeId>> targets = new LinkedHashMap<>();
         for (Map.Entry<GroupId, ScalingService.Move> entry : waiting.entrySet()) {

@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -38,6 +39,16 @@ public record MoveScheduler(
                         .filter(PartitionImage::isMoving)
                         .map(partition -> new ClusterImage.GroupImage(topic, partition)))
                 .toList();
+    }
+
+    /** Why a partition's move cannot continue even if the partition has a leader; empty if it can, or if there is no move. */
+    public static Optional<String> blocked(ClusterImage image, Set<NodeId> full, PartitionImage partition) {
+        if (!partition.isMoving()) {
+            return Optional.empty();
+        }
+        Optional<NodeId> leader = Optional.of(partition.replicas().get(0));
+        Status status = new MoveScheduler(image::isAlive, full::contains, group -> leader).status(partition);
+        return status.state() == State.BLOCKED ? Optional.of(status.detail()) : Optional.empty();
     }
 
     /** @param concurrentMax the number of copies that a broker may take part in, and separately the number of removals */

@@ -14,6 +14,7 @@ import io.gq.controller.image.ClusterImage;
 import io.gq.controller.image.ClusterImageCodec;
 import io.gq.controller.image.PartitionImage;
 import io.gq.controller.move.MoveCommands;
+import io.gq.controller.move.MoveScheduler;
 import io.gq.core.CoordinatorTopic;
 import io.gq.core.ErrorCode;
 import io.gq.core.Feature;
@@ -40,6 +41,7 @@ class RosterControlTest {
     private final TestCluster cluster = new TestCluster(1);
     private final PlanExecution execution = new PlanExecution();
     private Set<NodeId> lost = Set.of();
+    private Set<NodeId> full = Set.of();
 
     @Test
     void shouldRejectChangesAndStoreNoRosterBelowLevelThree() {
@@ -187,6 +189,42 @@ class RosterControlTest {
         assertThat(VoterSelection.choose(cluster.image, lost)).isEqualTo(nodes(1, 2, 5));
     }
 
+    @Test
+    void shouldContinueADrainWhileOtherMovesWaitForAFullDisk() {
+        found(3, 1, 2, 3);
+        cluster.create("t", 100, 3);
+        cluster.register(4, 1);
+        change(RosterChanges.drain(THREE));
+        assertThat(startMoves()).isEqualTo(16);
+
+        full = Set.of(FOUR);
+        cluster.register(5, 1);
+
+        assertThat(startMoves()).isEqualTo(20);
+        assertThat(cluster.topic("t").partitions().stream()
+                        .flatMap(partition -> MoveScheduler.blocked(cluster.image, full, partition).stream()))
+                .hasSize(16)
+                .containsOnly("the disk of broker 4 is full");
+    }
+
+    @Test
+    void shouldRejectAReplicaCountThatThePlannerWouldRaiseAgain() {
+        found(3, 1, 2, 3);
+        GroupId plain = cluster.create("t", 1, 3).partitions().get(0).group();
+        GroupId single = cluster.create("single", 1, 1).partitions().get(0).group();
+        GroupId shard =
+                cluster.create(CoordinatorTopic.NAME, 1, 3).partitions().get(0).group();
+
+        ClusterPlan.checkReplicaCount(cluster.image, plain, 1);
+        assertThatThrownBy(() -> ClusterPlan.checkReplicaCount(cluster.image, shard, 2))
+                .hasMessageContaining("at least 3 replicas while");
+
+        change(RosterChanges.beginRebalance(3));
+        ClusterPlan.checkReplicaCount(cluster.image, single, 1);
+        assertThatThrownBy(() -> ClusterPlan.checkReplicaCount(cluster.image, plain, 1))
+                .hasMessageContaining("active rebalance");
+    }
+
     private void found(int brokers, int... voters) {
         cluster.take(cluster.proposals.foundCluster(cluster.image, TestCluster.CLUSTER_ID, Feature.SCALING.level()));
         change(RosterChanges.setVoters(List.of(), nodes(voters)));
@@ -205,11 +243,11 @@ class RosterControlTest {
     }
 
     private int startMoves() {
-        ClusterPlan.Conditions conditions = new ClusterPlan.Conditions(lost, Set.of());
+        ClusterPlan.Conditions conditions = new ClusterPlan.Conditions(lost, full);
         if (execution.needsPlan(cluster.image, conditions)) {
             execution.plan(cluster.image, conditions, Map.of());
         }
-        Map<GroupId, List<NodeId>> targets = execution.next(cluster.image);
+        Map<GroupId, List<NodeId>> targets = execution.next(cluster.image, conditions);
         cluster.take(cluster.proposals.move(cluster.image, MoveCommands.replaceTargets(cluster.image, targets)));
         return targets.size();
     }
