@@ -3,6 +3,9 @@
 set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
+# Beside gRPC with TLS, a plaintext Kafka listener would bypass the client certificates.
+serves_kafka() { [ "${GQ_LISTENERS_GRPC_PROTOCOL:-}" != tls ] || [ -n "${GQ_LISTENERS_KAFKA_PROTOCOL:-}" ]; }
+
 usage() {
   cat <<'U'
 usage: start-cluster.sh [--nodes N] [--dir DIR] [--clean] [--port-offset P] [--timeout S]
@@ -100,7 +103,9 @@ start_node() {
       --set "listeners.http.bind=127.0.0.1:$(http_port "$node")"
     )
   fi
-  flags+=(--set listeners.kafka.api=kafka --set "listeners.kafka.bind=127.0.0.1:$(kafka_port "$node")")
+  if serves_kafka; then
+    flags+=(--set listeners.kafka.api=kafka --set "listeners.kafka.bind=127.0.0.1:$(kafka_port "$node")")
+  fi
   if [ -n "$join" ]; then flags+=(--set "join=$join"); fi
   # its own session where that is possible: a Ctrl-C meant for this script does not reach the broker
   local detach=()
@@ -184,6 +189,7 @@ while :; do
 done
 
 kafka_address() {
+  serves_kafka || { echo off; return; }
   if [ "$(kafka_port "$1")" -eq 0 ]; then echo "(see the log)"; else echo "127.0.0.1:$(kafka_port "$1")"; fi
 }
 
