@@ -192,7 +192,10 @@ class Worker:
         if error is not None:
             cause = _encodable(f"{type(error).__name__}: {error}"[:CAUSE_MAX])
             return "fail", {"cause": cause, "retry": not isinstance(error, PermanentError)}
-        result = _encodable(running.result() or "")
+        returned: object = running.result()
+        if returned is not None and not isinstance(returned, str):
+            return "fail", {"cause": f"the handler returned {type(returned).__name__} instead of str", "retry": False}
+        result = _encodable(returned or "")
         if len(result.encode("utf-16-le")) > 2 * RESULT_MAX:  # the broker counts UTF-16 code units
             return "fail", {"cause": f"the result is longer than {RESULT_MAX} characters", "retry": False}
         return "complete", {"result": result}

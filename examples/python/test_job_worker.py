@@ -49,6 +49,10 @@ class WorkerTest(unittest.TestCase):
             job = self.finish(Worker(self.queue, handler), self.queue.enqueue(payload))
             self.assertEqual((job["state"], job["attempts"]), ("dead", 1))
 
+    def test_fails_a_job_whose_result_is_not_text(self) -> None:
+        worker = Worker(self.queue, lambda _: {"words": 1})  # type: ignore[arg-type, return-value]
+        self.assertEqual(self.finish(worker, self.queue.enqueue(b""))["state"], "dead")
+
     def test_extends_the_lease_and_reports_progress(self) -> None:
         def handler(job: Job) -> str:
             job.progress = "half"
