@@ -22,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -64,13 +65,17 @@ final class MetricsSample {
                     .atMost(TIMEOUT)
                     .until(() -> !consumer.poll(POLL).isEmpty());
             consumer.commit();
-            await().atMost(TIMEOUT)
-                    .untilAsserted(() -> assertThat(absent(registered, get(metrics)))
-                            .as("metrics missing from the scrape; use their feature in MetricsSample")
-                            .isEmpty());
             System.gc(); // the pause timer appears with the first collection
-            await().atMost(TIMEOUT).until(() -> get(metrics).contains("jvm_gc_pause"));
-            return get(metrics);
+            // The checked scrape is returned, because a leader change removes some metrics from later ones.
+            AtomicReference<String> scrape = new AtomicReference<>("");
+            await().atMost(TIMEOUT).untilAsserted(() -> {
+                scrape.set(get(metrics));
+                assertThat(absent(registered, scrape.get()))
+                        .as("metrics missing from the scrape; use their feature in MetricsSample")
+                        .isEmpty();
+                assertThat(scrape.get()).contains("jvm_gc_pause");
+            });
+            return scrape.get();
         }
     }
 
