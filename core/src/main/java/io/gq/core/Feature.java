@@ -31,6 +31,8 @@ public enum Feature {
     REPLICA_MOVES(3),
     /** Joining, draining, removing and rebalancing brokers: the roster in the controller's log. */
     SCALING(3),
+    /** Users, credentials, ACLs, quotas, tenants and the security mode in the controller's log. */
+    SECURITY(3),
     /** Queue, job and delay tables that are read from the state store, and the commands and queue operations that depend on them. */
     STORED_TABLES(3);
 

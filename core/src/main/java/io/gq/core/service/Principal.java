@@ -1,9 +1,36 @@
 package io.gq.core.service;
 
-/** Who calls. Every call carries one and passes one authorizer. */
-public record Principal(String type, String name) {
+/**
+ * Who calls, and from where. Every call carries one and passes one authorizer.
+ *
+ * @param type {@link #USER} or {@link #BROKER}
+ * @param tokenId empty unless the method is TOKEN
+ */
+public record Principal(String type, String name, LoginMethod method, String tokenId, Origin origin) {
 
-    public static final Principal ANONYMOUS = new Principal("user", "anonymous");
+    public static final String USER = "user";
+    public static final String BROKER = "broker";
+
+    private static final String ANONYMOUS_NAME = "anonymous";
+
+    public static final Principal ANONYMOUS = anonymous(Origin.UNKNOWN);
+
+    /** The holder of a certificate, or the anonymous user, at an unknown address. */
+    public Principal(String type, String name) {
+        this(type, name, name.equals(ANONYMOUS_NAME) ? LoginMethod.NONE : LoginMethod.CERTIFICATE, "", Origin.UNKNOWN);
+    }
+
+    public static Principal anonymous(Origin origin) {
+        return new Principal(USER, ANONYMOUS_NAME, LoginMethod.NONE, "", origin);
+    }
+
+    public boolean isAnonymous() {
+        return method == LoginMethod.NONE;
+    }
+
+    public boolean isBroker() {
+        return type.equals(BROKER);
+    }
 
     @Override
     public String toString() {

@@ -1,0 +1,17 @@
+package io.gq.core.security;
+
+import java.util.Locale;
+
+/** How a cluster treats its callers. The controller stores it. */
+public enum SecurityMode {
+    /** Any caller may use topics, groups and the cluster. Credentials are verified if they are presented. */
+    OPEN,
+    /** As {@link #OPEN}, but the calls that {@link #ENFORCED} would reject are reported. */
+    OBSERVE,
+    /** Every caller must log in, and may do only what an ACL allows. */
+    ENFORCED;
+
+    public String label() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}
