@@ -3,6 +3,7 @@ package io.gq.broker.wire;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.quota.ThrottledException;
 import io.gq.proto.v1.Error;
 import io.gq.proto.v1.LeaderHint;
 import io.grpc.Metadata;
@@ -66,7 +67,10 @@ public final class ErrorMapping {
                 .setOutcomeUnknown(code.kind() == ErrorCode.Kind.UNKNOWN_OUTCOME)
                 .setHint(code.hint());
         if (code == ErrorCode.THROTTLED) {
-            error.setRetryAfterMs(THROTTLED_RETRY_MS);
+            error.setRetryAfterMs(
+                    e instanceof ThrottledException quota
+                            ? (int) quota.retryAfter().toMillis()
+                            : THROTTLED_RETRY_MS);
         }
         leader.ifPresent(error::setLeader);
         return error.build();

@@ -113,6 +113,12 @@ final class FetchFailures {
                 partition.topicPartition,
                 reason.code(),
                 reason.getMessage());
+        if (reason.code() == ErrorCode.THROTTLED && !reason.retryAfter().isZero()) {
+            // The replica is healthy, and has said when to return.
+            partition.notBeforeNanos = now() + reason.retryAfter().toNanos();
+            wakeLater(partition);
+            return;
+        }
         partition.turnAway(now());
         long wait = Math.max(partition.backoff.nextNanos(), reason.retryAfter().toNanos());
         partition.notBeforeNanos = now() + wait;

@@ -126,7 +126,13 @@ public final class ClientRuntime implements AutoCloseable {
                     throw failure;
                 }
                 metadata.requestRefresh();
-                pause(Math.min(backoff.nextNanos(), remaining), failure);
+                pause(
+                        Math.min(
+                                Math.max(
+                                        backoff.nextNanos(),
+                                        failure.retryAfter().toNanos()),
+                                remaining),
+                        failure);
             }
         }
     }

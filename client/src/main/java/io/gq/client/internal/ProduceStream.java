@@ -18,12 +18,17 @@ public final class ProduceStream {
 
     private static final int ANSWERS_AHEAD = 64;
     private static final int READY_BYTES = 1 << 20;
+    private static final Metadata.Key<String> THROTTLE_MS =
+            Metadata.Key.of("gq-throttle-ms", Metadata.ASCII_STRING_MARSHALLER);
 
     private final ClientCall<ProduceRequest, ProduceResponse> call;
 
     /** Who hears of the stream. Must not wait. */
     public interface Listener {
         void answered(ProduceResponse answer);
+
+        /** The broker will not read the stream for this long, because of a quota. */
+        void throttled(int ms);
 
         /** The stream takes requests again. */
         void ready();
@@ -72,7 +77,18 @@ public final class ProduceStream {
         }
 
         @Override
+        public void onHeaders(Metadata headers) {
+            String ms = headers.get(THROTTLE_MS);
+            if (ms != null) {
+                listener.throttled(Integer.parseInt(ms));
+            }
+        }
+
+        @Override
         public void onMessage(ProduceResponse answer) {
+            if (answer.getThrottleMs() > 0) {
+                listener.throttled(answer.getThrottleMs());
+            }
             listener.answered(answer);
             call.request(1);
         }

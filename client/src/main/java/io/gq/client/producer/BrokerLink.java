@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +35,8 @@ final class BrokerLink {
     private final int node;
     private final ClientRuntime runtime;
     private final Executor loop;
+    private final Throttling producerThrottling;
+    private final Throttling throttling = new Throttling();
     private final Map<Long, Attempt> unanswered = new HashMap<>();
     private final Set<PartitionSender> waiting = new LinkedHashSet<>();
     private @Nullable ProduceStream stream;
@@ -47,10 +50,15 @@ final class BrokerLink {
     /** One send of one batch. */
     record Attempt(PartitionSender sender, ProducerBatch batch, int generation, int numbering) {}
 
-    BrokerLink(int node, ClientRuntime runtime, Executor loop) {
+    BrokerLink(int node, ClientRuntime runtime, Executor loop, Throttling producerThrottling) {
         this.node = node;
         this.runtime = runtime;
         this.loop = loop;
+        this.producerThrottling = producerThrottling;
+    }
+
+    Throttling throttling() {
+        return throttling;
     }
 
     /** True where a request may be sent now. If not, the caller is called back: when it may be, or when the broker cannot be reached. */
@@ -130,6 +138,15 @@ final class BrokerLink {
             @Override
             public void answered(ProduceResponse answer) {
                 loop.execute(() -> BrokerLink.this.answered(number, answer));
+            }
+
+            @Override
+            public void throttled(int ms) {
+                long untilNanos = runtime.outside().nanoTime().getAsLong() + TimeUnit.MILLISECONDS.toNanos(ms);
+                loop.execute(() -> {
+                    throttling.extendTo(untilNanos);
+                    producerThrottling.extendTo(untilNanos);
+                });
             }
 
             @Override

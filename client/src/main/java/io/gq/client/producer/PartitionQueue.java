@@ -161,6 +161,16 @@ final class PartitionQueue {
         }
     }
 
+    /** Postpones the deadlines if one is due, which keeps the usual call from visiting every batch. */
+    synchronized void postponeDeadlines(long nowNanos, Throttling throttling) {
+        if (floorSet && nowNanos - deadlineFloor >= 0) {
+            closed.forEach(batch -> batch.postponeDeadline(throttling));
+            if (open != null) {
+                open.postponeDeadline(throttling);
+            }
+        }
+    }
+
     /** Takes out what is past its deadline, or everything. */
     synchronized List<ProducerBatch> removeExpired(long nowNanos, boolean everything) {
         if (!everything && (!floorSet || nowNanos - deadlineFloor < 0)) {

@@ -45,6 +45,7 @@ final class PartitionSender {
     private final SequenceNumbers numbers = new SequenceNumbers();
     private final SendTarget target;
     private final SendTimer timer;
+    private final Throttling throttling = new Throttling();
     private boolean advancing;
     private boolean advanceAgain;
 
@@ -266,7 +267,13 @@ final class PartitionSender {
     }
 
     private void expire(long now) {
+        // The batches of a failing partition still expire while the broker throttles other partitions.
+        if (target.node() != 0 && !target.isTroubled()) {
+            throttling.extendTo(host.link(target.node()).throttling());
+        }
+        queue.postponeDeadlines(now, throttling);
         for (ProducerBatch batch : inFlight.unanswered()) {
+            batch.postponeDeadline(throttling);
             if (!batch.done && now - batch.deadlineNanos >= 0 && inFlight.contains(batch)) {
                 if (batch.mayBeAppended()) {
                     inFlight.remove(batch);
@@ -290,7 +297,8 @@ final class PartitionSender {
             return; // it is about to be resent; without idempotence only the former leader's response can complete it
         }
         long patience = target.patienceNanos(requestTimeoutNanos);
-        if (now - first.sentNanos < patience) {
+        long silentSince = host.link(first.sentTo).throttling().timeoutStart(first.sentNanos);
+        if (now - silentSince < patience) {
             return;
         }
         if (currentTarget) {
@@ -299,7 +307,7 @@ final class PartitionSender {
         GqException reason = new GqException(
                 ErrorCode.TIMEOUT,
                 "broker " + first.sentTo + " did not respond within " + patience / 1_000_000 + " ms");
-        if (!host.link(first.sentTo).abandonIfSilentSince(first.sentNanos)) {
+        if (!host.link(first.sentTo).abandonIfSilentSince(silentSince)) {
             openOutcome(new BrokerLink.Attempt(this, first, first.generation, first.numbering), reason);
         }
     }
@@ -383,6 +391,7 @@ final class PartitionSender {
         batch.sends++;
         batch.sentNanos = now;
         batch.sentTo = target.node();
+        batch.postponeDeadline(throttling);
         long left = Math.min(batch.deadlineNanos - now, requestTimeoutNanos / 4 * 3);
         host.link(target.node())
                 .send(

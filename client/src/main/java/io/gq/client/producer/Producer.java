@@ -22,8 +22,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  * <p>With idempotence (the default), retries cause neither duplicates nor reordering: the records of a partition are
  * stored in the order of the {@link #send} calls. If a future fails with {@link GqException#outcomeUnknown()}, the
  * record may be in the log or appear there later. Any other failure means that it was not and will not be written.
+ *
+ * <p>While a broker throttles the producer because of a quota, sends slow down instead of failing: the delivery timeout
+ * and {@link ProducerConfig#blockMax} count from the end of the throttling.
  *
  * <p>This class is thread-safe. Callbacks attached to the futures run on a single thread, so a slow callback delays
  * other callbacks but does not delay sending.
@@ -45,6 +50,7 @@ public final class Producer implements AutoCloseable {
 
     private final ClientRuntime runtime;
     private final ProducerConfig config;
+    private final Throttling throttling = new Throttling();
     private final BufferMemory memory;
     private final StickyRoundRobin sticky;
     private final LoopThread loop;
@@ -62,13 +68,21 @@ public final class Producer implements AutoCloseable {
     private Producer(ClientRuntime runtime, ProducerConfig config) {
         this.runtime = runtime;
         this.config = config;
-        this.memory = new BufferMemory(config.bufferBytes());
+        this.memory = new BufferMemory(
+                config.bufferBytes(), throttling, runtime.outside().nanoTime());
         this.sticky = new StickyRoundRobin(runtime.outside().random());
         this.loop = new LoopThread(runtime.outside().threads().named("gq-producer"));
         this.callbacks = LoopThread.callbacks(runtime.outside().threads().named("gq-producer-callbacks"));
         this.failures = new FailureLog(runtime.outside().nanoTime());
         this.sender = new Sender(
-                runtime, config, loop, callbacks, batch -> memory.give(batch.reservedBytes()), failures, this::end);
+                runtime,
+                config,
+                loop,
+                callbacks,
+                batch -> memory.give(batch.reservedBytes()),
+                failures,
+                throttling,
+                this::end);
         runtime.adopt(this);
     }
 
@@ -129,10 +143,30 @@ public final class Producer implements AutoCloseable {
         return memory.used();
     }
 
-    /** Closes the producer, waiting up to 30 s for pending records. */
+    private void awaitFlush(long timeoutNanos, Throttling extension) {
+        LongSupplier nanoTime = runtime.outside().nanoTime();
+        long startNanos = nanoTime.getAsLong();
+        Future<?> flushed = flushed();
+        for (long left = timeoutNanos; left > 0; ) {
+            try {
+                flushed.get(left, TimeUnit.NANOSECONDS);
+                return;
+            } catch (TimeoutException e) {
+                boolean throttled = extension.timeoutStart(startNanos) != startNanos;
+                left = throttled ? extension.remainingNanos(startNanos, timeoutNanos, nanoTime.getAsLong()) : 0;
+            } catch (ExecutionException e) {
+                throw new IllegalStateException(e); // the futures of batches do not fail
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                return;
+            }
+        }
+    }
+
+    /** Closes the producer, waiting up to 30 s for pending records, counted from the end of any throttling. */
     @Override
     public void close() {
-        close(CLOSE_WAIT);
+        close(CLOSE_WAIT, throttling);
     }
 
     /**
@@ -141,19 +175,17 @@ public final class Producer implements AutoCloseable {
      * block the completions that it waits for.
      */
     public void close(Duration timeout) {
+        close(timeout, new Throttling());
+    }
+
+    private void close(Duration timeout, Throttling extension) {
         synchronized (this) {
             if (closing) {
                 return;
             }
             closing = true;
         }
-        try {
-            flushed().get(timeout.toNanos(), TimeUnit.NANOSECONDS);
-        } catch (TimeoutException | ExecutionException e) {
-            // what is left fails below
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        awaitFlush(timeout.toNanos(), extension);
         GqException reason = new GqException(ErrorCode.SHUTTING_DOWN, "the producer is closed");
         end(reason);
         sender.abort(reason);

@@ -32,7 +32,7 @@ final class ProducerBatch {
 
     final TopicPartition topicPartition;
     final long createdNanos;
-    final long deadlineNanos;
+    long deadlineNanos;
     final long timeoutNanos;
     /** Readers get its records later. */
     final boolean delayed;
@@ -106,6 +106,11 @@ final class ProducerBatch {
         }
         timestamps[index] = timestampMs;
         reservedBytes += bytes;
+    }
+
+    /** Restarts the delivery timeout at the end of the throttling. */
+    void postponeDeadline(Throttling throttling) {
+        deadlineNanos = throttling.timeoutStart(createdNanos) + timeoutNanos;
     }
 
     /**

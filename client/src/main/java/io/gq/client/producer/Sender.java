@@ -45,6 +45,7 @@ final class Sender implements SenderHost {
     private final Executor callbacks;
     private final Done done;
     private final FailureLog failures;
+    private final Throttling throttling;
     private final Consumer<GqException> onFatal;
     private final Map<PartitionQueue, PartitionSender> senders = new HashMap<>();
     private final Map<Integer, BrokerLink> links = new HashMap<>();
@@ -72,6 +73,7 @@ final class Sender implements SenderHost {
             Executor callbacks,
             Done done,
             FailureLog failures,
+            Throttling throttling,
             Consumer<GqException> onFatal) {
         this.runtime = runtime;
         this.config = config;
@@ -79,6 +81,7 @@ final class Sender implements SenderHost {
         this.callbacks = callbacks;
         this.done = done;
         this.failures = failures;
+        this.throttling = throttling;
         this.onFatal = onFatal;
         runtime.metadata().listen(metadataListener);
     }
@@ -137,7 +140,7 @@ final class Sender implements SenderHost {
 
     @Override
     public BrokerLink link(int node) {
-        return links.computeIfAbsent(node, n -> new BrokerLink(n, runtime, loop));
+        return links.computeIfAbsent(node, n -> new BrokerLink(n, runtime, loop, throttling));
     }
 
     @Override

@@ -9,26 +9,23 @@ final class Throttling {
     private volatile boolean seen;
 
     void extendTo(long nanos) {
-        if (!seen || nanos - untilNanos > 0) {
-            untilNanos = nanos;
-            seen = true;
-        }
-    }
-
-    /** Replaces the estimate, which is too late if the quota was raised. */
-    void endAt(long nanos) {
-        untilNanos = nanos;
+        untilNanos = timeoutStart(nanos);
         seen = true;
     }
 
-    void follow(Throttling other) {
+    void extendTo(Throttling other) {
         if (other.seen) {
-            endAt(other.untilNanos);
+            extendTo(other.untilNanos);
         }
     }
 
     /** Returns the time from which a timeout counts that would otherwise start at {@code startNanos}. */
     long timeoutStart(long startNanos) {
         return seen && untilNanos - startNanos > 0 ? untilNanos : startNanos;
+    }
+
+    /** Returns what is left of a timeout, or 0 if it has expired. */
+    long remainingNanos(long startNanos, long timeoutNanos, long nowNanos) {
+        return Math.max(0, timeoutNanos - (nowNanos - timeoutStart(startNanos)));
     }
 }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class BufferMemoryTest {
 
-    private final BufferMemory memory = new BufferMemory(100);
+    private final BufferMemory memory = new BufferMemory(100, new Throttling(), System::nanoTime);
 
     @Test
     void shouldRefuseForCertainWhenNoRoomComesInTime() {

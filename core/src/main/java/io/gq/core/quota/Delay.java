@@ -22,7 +22,9 @@ public interface Delay {
 
     /** Returns a delay that ends when both have ended. */
     default Delay and(Delay other) {
-        return equals(NONE) ? other : other.equals(NONE) ? this : () -> Math.max(remainingNanos(), other.remainingNanos());
+        return equals(NONE)
+                ? other
+                : other.equals(NONE) ? this : () -> Math.max(remainingNanos(), other.remainingNanos());
     }
 
     /** Returns a delay that also ends when the condition holds, such as when the client has gone. */

@@ -92,7 +92,8 @@ public final class RateLimiter {
         if (nanos > delayMax.toNanos()) {
             metrics.throttled();
             throw new ThrottledException(
-                    "The quota " + name + " is exceeded (" + BigDecimal.valueOf(rate).stripTrailingZeros().toPlainString()
+                    "The quota " + name + " is exceeded ("
+                            + BigDecimal.valueOf(rate).stripTrailingZeros().toPlainString()
                             + " per second on each broker).",
                     Duration.ofMillis(Math.min(nanos / 1_000_000 + 1, BACKOFF_MAX.toMillis())));
         }
