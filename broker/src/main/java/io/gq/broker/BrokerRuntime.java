@@ -3,6 +3,7 @@ package io.gq.broker;
 import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.config.LiveConfig;
 import io.gq.broker.metrics.BrokerMetrics;
+import io.gq.broker.tls.Certificates;
 import io.gq.core.NodeId;
 import io.gq.core.time.Scheduler;
 import java.security.SecureRandom;
@@ -28,7 +29,8 @@ record BrokerRuntime(
         Supplier<UUID> ids,
         RuntimeThreads threads,
         Scheduler scheduler,
-        BrokerMetrics metrics) {
+        BrokerMetrics metrics,
+        Certificates certificates) {
 
     /** The real ones. */
     static BrokerRuntime create(BrokerConfig config) {
@@ -46,13 +48,24 @@ record BrokerRuntime(
                 UUID::randomUUID,
                 threads,
                 threads.scheduler(),
-                BrokerMetrics.create(config));
+                BrokerMetrics.create(config),
+                new Certificates(config, InstantSource.system()));
     }
 
     /** The same, but for what time it is and when something is due. */
     BrokerRuntime withTime(MovableTime time) {
         return new BrokerRuntime(
-                config, live, time::instant, time::nanoTime, time.nanoTime(), random, ids, threads, time, metrics);
+                config,
+                live,
+                time::instant,
+                time::nanoTime,
+                time.nanoTime(),
+                random,
+                ids,
+                threads,
+                time,
+                metrics,
+                certificates);
     }
 
     NodeId node() {

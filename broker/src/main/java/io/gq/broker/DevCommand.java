@@ -138,7 +138,7 @@ final class DevCommand implements Callable<Integer> {
         if (config.http().enabled()) {
             Listener http = config.listener(Listener.HTTP);
             String url = (http.tls().isPresent() ? "https://" : "http://") + http.advertised();
-            if (NodeApi.settings(config).access() != HttpSettings.Access.OFF) {
+            if (NodeApi.access(config) != HttpSettings.Access.OFF) {
                 out.println("  console  " + url + "/console/");
             }
             out.println("  metrics  " + url + config.http().metricsPath());

@@ -52,7 +52,7 @@ final class FrontDoors {
         Listener listener = config.listener(Listener.HTTP);
         try {
             http = HttpListener.start(
-                    NodeApi.settings(config),
+                    NodeApi.settings(config, runtime.certificates()),
                     new MonitoringPages(
                             runtime.threads().calls(),
                             health,
@@ -83,6 +83,7 @@ final class FrontDoors {
         open(new GrpcFrontDoor(
                 runtime.nanoClock(),
                 runtime.live(),
+                runtime.certificates(),
                 threads.serving(),
                 authorizer,
                 runtime.metrics().frontDoor(),

@@ -1,6 +1,5 @@
 package io.gq.broker;
 
-import io.gq.broker.config.Listener;
 import io.gq.broker.data.DataDirectory;
 import io.gq.broker.grpc.TlsContexts;
 import io.gq.broker.host.ClusterMember;
@@ -265,8 +264,7 @@ final class Joining {
 
     /** How this node talks to other brokers' gRPC listeners; empty for plaintext. */
     private Optional<SslContext> peerTls() {
-        Listener listener = addresses.peerListener();
-        return listener.tls().map(tls -> TlsContexts.client(listener.name(), tls));
+        return runtime.certificates().of(addresses.peerListener()).map(TlsContexts::client);
     }
 
     /**

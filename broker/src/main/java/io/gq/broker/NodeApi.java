@@ -15,14 +15,17 @@ import io.gq.broker.security.Authenticator;
 import io.gq.broker.security.Authorizer;
 import io.gq.broker.security.Operation;
 import io.gq.broker.security.Resource;
+import io.gq.broker.tls.Certificates;
 import io.gq.console.HttpListener;
 import io.gq.console.HttpSettings;
 import io.gq.console.api.RestApi;
 import io.gq.console.cluster.Backend;
 import io.gq.core.service.Address;
 import io.gq.core.service.OperationsService;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +42,9 @@ final class NodeApi implements AutoCloseable {
     NodeApi(BrokerRuntime runtime, NodeState state, DiskGuard disk, NodeServices node, Authorizer authorizer) {
         this.authorizer = authorizer;
         Executor workers = runtime.threads().api();
-        Listener grpc = runtime.config().grpcListeners().get(0);
+        Optional<SslContext> tls = runtime.certificates()
+                .of(runtime.config().grpcListeners().get(0))
+                .map(TlsContexts::client);
         BrokerMetrics metrics = runtime.metrics();
         RateHistory history = new RateHistory(
                 runtime.clock(),
@@ -65,11 +70,7 @@ final class NodeApi implements AutoCloseable {
                 runtime.node(),
                 state.images(),
                 state::heardLately,
-                () -> new PeerClients(
-                        state.peers(),
-                        runtime.nanoClock(),
-                        workers,
-                        grpc.tls().map(tls -> TlsContexts.client(grpc.name(), tls))),
+                () -> new PeerClients(state.peers(), runtime.nanoClock(), workers, tls),
                 runtime.config().server().callsPerConnectionMax());
         backend = new Backend(
                 node.services(),
@@ -85,12 +86,9 @@ final class NodeApi implements AutoCloseable {
         endpoint = new ForwardingEndpoint(state.images(), () -> api().cluster(), workers);
     }
 
-    static HttpSettings settings(BrokerConfig config) {
+    static HttpSettings.Access access(BrokerConfig config) {
         Listener listener = config.listener(Listener.HTTP);
-        List<String> hosts = new ArrayList<>(config.http().allowedHosts());
-        hosts.add(listener.bind().host());
-        hosts.add(listener.advertised().host());
-        HttpSettings.Access access = switch (config.http().api()) {
+        return switch (config.http().api()) {
             case AUTO ->
                 listener.bind().loopback() && !bypassesCertificates(config, listener)
                         ? HttpSettings.Access.WRITE
@@ -99,18 +97,24 @@ final class NodeApi implements AutoCloseable {
             case READ -> HttpSettings.Access.READ;
             case WRITE -> HttpSettings.Access.WRITE;
         };
-        HttpSettings.Tls tls = listener.tls()
+    }
+
+    static HttpSettings settings(BrokerConfig config, Certificates certificates) {
+        Listener listener = config.listener(Listener.HTTP);
+        List<String> hosts = new ArrayList<>(config.http().allowedHosts());
+        hosts.add(listener.bind().host());
+        hosts.add(listener.advertised().host());
+        HttpSettings.Tls tls = certificates
+                .of(listener)
                 .map(files -> new HttpSettings.Tls(
-                        files.certFile(),
-                        files.keyFile(),
-                        files.caFile(),
-                        files.clientAuth() != ListenerTls.ClientAuth.NONE,
+                        files,
+                        listener.tls().orElseThrow().clientAuth() != ListenerTls.ClientAuth.NONE,
                         requiresCertificate(listener)))
                 .orElse(null);
         return new HttpSettings(
                 new Address(listener.bind().host(), listener.bind().port()),
                 tls,
-                access,
+                access(config),
                 hosts,
                 config.server().connectionsMax(),
                 new Authenticator(Set.copyOf(config.peerIdentities()))::principal);

@@ -16,6 +16,7 @@ import io.gq.core.service.FetchService;
 import io.gq.core.service.FrontDoor;
 import io.gq.core.service.Principal;
 import io.gq.core.service.Services;
+import io.gq.core.tls.TlsFiles;
 import io.gq.kafka.KafkaFrontDoor;
 import io.gq.kafka.api.KafkaConfig;
 import io.gq.kafka.api.KafkaEnvironment;
@@ -37,7 +38,7 @@ final class NodeKafka {
             BrokerRuntime runtime, LocalMember member, Authorizer authorizer, Services services) {
         List<KafkaListener> listeners = runtime.config().listeners().stream()
                 .filter(Listener::kafka)
-                .map(listener -> listener(runtime.config(), authorizer, listener))
+                .map(listener -> listener(runtime, authorizer, listener))
                 .toList();
         if (listeners.isEmpty()) {
             return Optional.empty();
@@ -69,14 +70,17 @@ final class NodeKafka {
                 config.topics().retention());
     }
 
-    private static KafkaListener listener(BrokerConfig config, Authorizer authorizer, Listener listener) {
+    private static KafkaListener listener(BrokerRuntime runtime, Authorizer authorizer, Listener listener) {
+        BrokerConfig config = runtime.config();
         Authenticator authenticator = new Authenticator(Set.copyOf(config.peerIdentities()));
         ServerConfig server = config.server();
         return new KafkaListener(
                 listener.name(),
                 new Address(listener.bind().host(), listener.bind().port()),
                 new Address(listener.advertised().host(), listener.advertised().port()),
-                listener.tls().map(NodeKafka::tls),
+                runtime.certificates()
+                        .of(listener)
+                        .map(files -> tls(files, listener.tls().orElseThrow())),
                 new ConnectionLimits(
                         server.connectionsMax(),
                         config.kafka().requestBytesMax().toIntExact(),
@@ -89,11 +93,8 @@ final class NodeKafka {
                 });
     }
 
-    private static KafkaListener.Tls tls(ListenerTls tls) {
+    private static KafkaListener.Tls tls(TlsFiles files, ListenerTls tls) {
         return new KafkaListener.Tls(
-                tls.certFile(),
-                tls.keyFile(),
-                tls.caFile(),
-                KafkaListener.ClientAuth.valueOf(tls.clientAuth().name()));
+                files, KafkaListener.ClientAuth.valueOf(tls.clientAuth().name()));
     }
 }

@@ -4,8 +4,10 @@ import io.gq.broker.config.LoggingConfig;
 import io.gq.broker.config.PartitionJsonEncoder;
 import io.gq.broker.metadata.ImageHolder;
 import io.gq.broker.metrics.BrokerMetrics;
+import io.gq.broker.metrics.CertificateGauges;
 import io.gq.broker.metrics.ReplicationGauges;
 import io.gq.broker.metrics.TopicMeters;
+import io.gq.broker.tls.Certificates;
 import io.gq.core.TopicPartition;
 import java.util.Map;
 
@@ -16,6 +18,7 @@ final class NodeMonitoring {
 
     static void register(BrokerRuntime runtime, NodeState state) {
         BrokerMetrics metrics = runtime.metrics();
+        watchCertificates(runtime);
         new TopicMeters(state.hosted()).register(metrics);
         new ReplicationGauges(runtime.node(), state.hosted(), state.images(), state.member(), state::heardLately)
                 .register(metrics);
@@ -41,5 +44,14 @@ final class NodeMonitoring {
                     .map(group -> new TopicPartition(
                             group.topic().name(), group.partition().partition())));
         }
+    }
+
+    private static void watchCertificates(BrokerRuntime runtime) {
+        Certificates certificates = runtime.certificates();
+        CertificateGauges.register(runtime.metrics(), certificates, runtime.clock());
+        runtime.scheduler()
+                .every(
+                        Certificates.RELOAD_INTERVAL,
+                        () -> runtime.threads().disk().execute(certificates::reload));
     }
 }

@@ -129,6 +129,7 @@ final class NodeStorage {
                         runtime.threads().calls(),
                         runtime.threads().disk(),
                         runtime.threads().raftIo(),
+                        runtime.certificates(),
                         tableMemory,
                         new PartitionMeters(runtime.metrics()),
                         new DelayedDispatcher.Outside(

@@ -56,14 +56,13 @@ class NodeApiTest {
 
     @Test
     void shouldEnableTheApiByDefaultOnlyOnLoopback() {
-        Function<String, HttpSettings.Access> exposed = setting -> NodeApi.settings(config(
-                        "listeners.http.bind=0.0.0.0:8081",
-                        "listeners.http.advertised=127.0.0.1:8081",
-                        "insecure=true",
-                        setting))
-                .access();
+        Function<String, HttpSettings.Access> exposed = setting -> NodeApi.access(config(
+                "listeners.http.bind=0.0.0.0:8081",
+                "listeners.http.advertised=127.0.0.1:8081",
+                "insecure=true",
+                setting));
 
-        assertThat(NodeApi.settings(config()).access()).isEqualTo(HttpSettings.Access.WRITE);
+        assertThat(NodeApi.access(config())).isEqualTo(HttpSettings.Access.WRITE);
         assertThat(exposed.apply("http.enabled=true")).isEqualTo(HttpSettings.Access.OFF);
         assertThat(exposed.apply("http.api=read")).isEqualTo(HttpSettings.Access.READ);
     }
@@ -80,7 +79,7 @@ class NodeApiTest {
                             "listeners." + name + ".tls.ca_file=" + certificates.caFile()));
             String[] settings = Stream.concat(tls, Stream.of("peer_identities=ada", setting))
                     .toArray(String[]::new);
-            return NodeApi.settings(config(settings)).access();
+            return NodeApi.access(config(settings));
         };
         List<String> grpc = List.of("grpc");
         List<String> both = List.of("grpc", "http");

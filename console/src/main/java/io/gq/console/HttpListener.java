@@ -11,17 +11,16 @@ import io.gq.core.service.Principal;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.file.FileSystemOptions;
-import io.vertx.core.http.ClientAuth;
 import io.vertx.core.http.HttpConnection;
+import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.net.PemKeyCertOptions;
-import io.vertx.core.net.PemTrustOptions;
 import io.vertx.core.net.SocketAddress;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketException;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -91,40 +90,28 @@ public final class HttpListener {
     }
 
     private void listen(InetSocketAddress address) {
-        port = vertx.createHttpServer(options())
-                .connectionHandler(this::admit)
-                .exceptionHandler(HttpListener::logFailure)
-                .requestHandler(this::handle)
-                .listen(SocketAddress.inetSocketAddress(address))
-                .toCompletionStage()
-                .toCompletableFuture()
-                .join()
-                .actualPort();
-        LOG.info(
-                "listening listener=http address={} api={}",
-                new Address(settings.bind().host(), port),
-                settings.access());
-    }
-
-    private HttpServerOptions options() {
         HttpServerOptions options = new HttpServerOptions()
                 .setHttp2ClearTextEnabled(false)
                 .setHandle100ContinueAutomatically(true)
                 .setMaxInitialLineLength(LINE_BYTES_MAX)
                 .setMaxHeaderSize(LINE_BYTES_MAX)
                 .setIdleTimeout(IDLE_TIMEOUT_S);
-        HttpSettings.Tls tls = settings.tls();
-        if (tls != null) {
-            ClientAuth optional = tls.wantClientAuth() ? ClientAuth.REQUEST : ClientAuth.NONE;
-            options.setSsl(true)
-                    .setUseAlpn(false)
-                    .setClientAuth(tls.needClientAuth() ? ClientAuth.REQUIRED : optional)
-                    .setKeyCertOptions(new PemKeyCertOptions()
-                            .setCertPath(tls.certFile().toString())
-                            .setKeyPath(tls.keyFile().toString()));
-            tls.caFile().ifPresent(ca -> options.setTrustOptions(new PemTrustOptions().addCertPath(ca.toString())));
-        }
-        return options;
+        Optional<HttpTls> tls = Optional.ofNullable(settings.tls()).map(HttpTls::new);
+        tls.ifPresent(present -> present.configure(options));
+        HttpServer server = vertx.createHttpServer(options)
+                .connectionHandler(this::admit)
+                .exceptionHandler(HttpListener::logFailure)
+                .requestHandler(this::handle)
+                .listen(SocketAddress.inetSocketAddress(address))
+                .toCompletionStage()
+                .toCompletableFuture()
+                .join();
+        tls.ifPresent(present -> present.updateOnReload(server));
+        port = server.actualPort();
+        LOG.info(
+                "listening listener=http address={} api={}",
+                new Address(settings.bind().host(), port),
+                settings.access());
     }
 
     private void admit(HttpConnection connection) {

@@ -2,7 +2,7 @@ package io.gq.console;
 
 import io.gq.core.service.Address;
 import io.gq.core.service.Principal;
-import java.nio.file.Path;
+import io.gq.core.tls.TlsFiles;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +30,6 @@ public record HttpSettings(
         WRITE
     }
 
-    /** PEM files, and whether clients are asked for a certificate and must present one. */
-    public record Tls(
-            Path certFile, Path keyFile, Optional<Path> caFile, boolean wantClientAuth, boolean needClientAuth) {}
+    /** The certificate, and whether clients are asked for one and must present one. */
+    public record Tls(TlsFiles files, boolean wantClientAuth, boolean needClientAuth) {}
 }

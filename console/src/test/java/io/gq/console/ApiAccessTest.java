@@ -3,7 +3,6 @@ package io.gq.console;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -14,6 +13,7 @@ import io.gq.console.http.Routes;
 import io.gq.core.service.Address;
 import io.gq.core.service.HealthReport;
 import io.gq.core.service.Principal;
+import io.gq.core.tls.TlsFiles;
 import io.gq.testing.TestCertificates;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -22,10 +22,10 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -245,14 +245,8 @@ class ApiAccessTest {
     @Test
     void shouldIdentifyTheCallerByItsCertificate(@TempDir Path folder) throws Exception {
         TestCertificates certificates = TestCertificates.make(folder, "ada");
-        Path certificate = certificates.certFile("ada");
-        assertThatThrownBy(() -> start(
-                        Access.READ, new HttpSettings.Tls(certificate, certificate, Optional.empty(), false, false)))
-                .hasMessageContaining("listeners.http.tls");
-        start(
-                Access.READ,
-                new HttpSettings.Tls(
-                        certificate, certificates.keyFile("ada"), Optional.of(certificates.caFile()), true, true));
+        TlsFiles files = certificates.files("ada");
+        start(Access.READ, new HttpSettings.Tls(files, true, true));
 
         HttpRequest request = HttpRequest.newBuilder(
                         URI.create("https://127.0.0.1:" + listener.port() + "/api/v1/names/a"))
@@ -263,5 +257,16 @@ class ApiAccessTest {
                         .send(request, HttpResponse.BodyHandlers.ofString())
                         .body())
                 .contains("CN=ada");
+
+        TestCertificates renewed =
+                TestCertificates.make(Files.createDirectory(folder.resolve("renewed")), "ada", "bob");
+        renewed.copyOver(certificates);
+        files.reload((current, replacement) -> {});
+        HttpClient bob =
+                HttpClient.newBuilder().sslContext(renewed.context("bob")).build();
+        await().ignoreExceptions()
+                .until(() -> bob.send(request, HttpResponse.BodyHandlers.ofString())
+                        .body()
+                        .contains("bob"));
     }
 }

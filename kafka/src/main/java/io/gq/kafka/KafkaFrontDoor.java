@@ -40,6 +40,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -157,13 +158,13 @@ public final class KafkaFrontDoor implements FrontDoor {
     private final class Acceptor extends ChannelInitializer<Channel> {
         private final KafkaListener listener;
         private final CompletableFuture<ApiRegistry> apis;
-        private final Optional<SslContext> tls;
+        private final Optional<Supplier<SslContext>> tls;
         private final AtomicInteger open = new AtomicInteger();
 
         Acceptor(KafkaListener listener, CompletableFuture<ApiRegistry> apis) {
             this.listener = listener;
             this.apis = apis;
-            this.tls = listener.loadTls();
+            this.tls = listener.tls().map(KafkaListener.Tls::contexts);
         }
 
         @Override
@@ -188,7 +189,7 @@ public final class KafkaFrontDoor implements FrontDoor {
             });
             KafkaConnection connection = new KafkaConnection(shared, apis.join(), listener, channel);
             tls.ifPresent(context -> {
-                SslHandler handler = context.newHandler(channel.alloc());
+                SslHandler handler = context.get().newHandler(channel.alloc());
                 handler.setHandshakeTimeoutMillis(limits.handshakeTimeout().toMillis());
                 channel.pipeline().addLast(handler);
             });

@@ -1,16 +1,14 @@
 package io.gq.raft;
 
+import io.gq.core.tls.TlsMaterial;
 import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.util.List;
 import java.util.function.Predicate;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509TrustManager;
 
@@ -25,16 +23,12 @@ final class MemberTrust extends X509ExtendedTrustManager {
         this.member = member;
     }
 
-    static MemberTrust of(List<X509Certificate> authorities, Predicate<X509Certificate> member)
+    static MemberTrust of(TlsMaterial material, Predicate<X509Certificate> member)
             throws IOException, GeneralSecurityException {
-        KeyStore anchors = KeyStore.getInstance(KeyStore.getDefaultType());
-        anchors.load(null, null);
-        for (int i = 0; i < authorities.size(); i++) {
-            anchors.setCertificateEntry("authority-" + i, authorities.get(i));
+        if (material.authorities().isEmpty()) {
+            throw new GeneralSecurityException("a Raft listener requires ca_file");
         }
-        TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
-        factory.init(anchors);
-        for (TrustManager manager : factory.getTrustManagers()) {
+        for (TrustManager manager : material.trustManagers().getTrustManagers()) {
             if (manager instanceof X509TrustManager found) {
                 return new MemberTrust(found, member);
             }

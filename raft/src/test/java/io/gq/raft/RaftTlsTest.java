@@ -1,10 +1,7 @@
 package io.gq.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.gq.core.BrokerException;
-import io.gq.core.ErrorCode;
 import io.gq.core.GroupId;
 import io.gq.testing.TestCertificates;
 import java.io.IOException;
@@ -91,27 +88,13 @@ final class RaftTlsTest {
         }
     }
 
-    @Test
-    void shouldNameTheFilesWhenTheyAreOfNoUse() throws IOException {
-        Path junk = Files.writeString(directory.resolve("junk.pem"), "junk");
-        RaftTls noKey = new RaftTls(ours.certFile("broker1"), junk, ours.caFile(), RaftTlsTest::member);
-        RaftTls noAuthority = new RaftTls(ours.certFile("broker1"), ours.keyFile("broker1"), junk, RaftTlsTest::member);
-
-        for (RaftTls tls : List.of(noKey, noAuthority)) {
-            assertThatThrownBy(() -> cluster(id -> Optional.of(tls)).close())
-                    .isInstanceOfSatisfying(
-                            BrokerException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_CONFIG))
-                    .hasMessageContaining("junk.pem");
-        }
-    }
-
     private TestCluster cluster(IntFunction<Optional<RaftTls>> tls) throws IOException {
         return new TestCluster(
                 directory, TestCluster.quickConfig(), 3, (host, group, machine) -> new ToyMachine(machine), tls);
     }
 
     private static RaftTls tls(String name) {
-        return new RaftTls(ours.certFile(name), ours.keyFile(name), ours.caFile(), RaftTlsTest::member);
+        return new RaftTls(ours.files(name), RaftTlsTest::member);
     }
 
     private static boolean member(X509Certificate certificate) {

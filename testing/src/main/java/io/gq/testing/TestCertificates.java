@@ -1,7 +1,9 @@
 package io.gq.testing;
 
+import io.gq.core.tls.TlsFiles;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -10,6 +12,7 @@ import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -83,6 +86,19 @@ public final class TestCertificates {
 
     public Path caFile() {
         return dir.resolve("ca.crt");
+    }
+
+    public TlsFiles files(String name) {
+        return new TlsFiles(name, certFile(name), keyFile(name), Optional.of(caFile()));
+    }
+
+    /** Replaces the PEM files in another set with those of the same names in this one. */
+    public void copyOver(TestCertificates other) throws IOException {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(dir, "*.{crt,key}")) {
+            for (Path file : files) {
+                Files.write(other.dir.resolve(file.getFileName()), Files.readAllBytes(file));
+            }
+        }
     }
 
     /** For a connection of the JDK's own that trusts all of these certificates and shows one of them. */

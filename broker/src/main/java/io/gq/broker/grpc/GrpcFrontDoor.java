@@ -8,6 +8,7 @@ import io.gq.broker.config.LiveConfig;
 import io.gq.broker.config.ServerConfig;
 import io.gq.broker.security.Authenticator;
 import io.gq.broker.security.Authorizer;
+import io.gq.broker.tls.Certificates;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.service.Address;
@@ -62,6 +63,7 @@ public final class GrpcFrontDoor implements FrontDoor {
     private final LongSupplier nanoTime;
     private final BrokerConfig config;
     private final LiveConfig live;
+    private final Certificates certificates;
     private final Executor executor;
     private final FrontDoorMetrics metrics;
     private final BrokerEndpoint clients;
@@ -82,6 +84,7 @@ public final class GrpcFrontDoor implements FrontDoor {
     public GrpcFrontDoor(
             LongSupplier nanoTime,
             LiveConfig live,
+            Certificates certificates,
             Executor executor,
             Authorizer authorizer,
             FrontDoorMetrics metrics,
@@ -91,6 +94,7 @@ public final class GrpcFrontDoor implements FrontDoor {
         this.nanoTime = nanoTime;
         this.config = live.current();
         this.live = live;
+        this.certificates = certificates;
         this.executor = executor;
         this.gate = new CallGate(authorizer, metrics);
         this.metrics = metrics;
@@ -209,7 +213,10 @@ public final class GrpcFrontDoor implements FrontDoor {
                 .initialFlowControlWindow(FLOW_CONTROL_WINDOW_BYTES)
                 .addService(health.getHealthService())
                 .addService(ProtoReflectionServiceV1.newInstance());
-        listener.tls().ifPresent(tls -> builder.sslContext(TlsContexts.server(listener.name(), tls)));
+        certificates
+                .of(listener)
+                .ifPresent(files -> builder.sslContext(
+                        TlsContexts.server(files, listener.tls().orElseThrow().clientAuth())));
         services.forEach(builder::addService);
         builder.callExecutor(new ServerCallExecutorSupplier() {
             @Override

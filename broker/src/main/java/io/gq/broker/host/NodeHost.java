@@ -2,13 +2,13 @@ package io.gq.broker.host;
 
 import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.config.Listener;
-import io.gq.broker.config.ListenerTls;
 import io.gq.broker.config.RaftSettings;
 import io.gq.broker.config.StorageConfig;
 import io.gq.broker.metadata.ImageHolder;
 import io.gq.broker.metadata.PeerTable;
 import io.gq.broker.peer.PeerSnapshots;
 import io.gq.broker.security.Authenticator;
+import io.gq.broker.tls.Certificates;
 import io.gq.controller.image.TopicImage;
 import io.gq.controller.topic.TopicConfig;
 import io.gq.controller.topic.TopicConfig.Durability;
@@ -17,6 +17,7 @@ import io.gq.core.GroupId;
 import io.gq.core.PeerId;
 import io.gq.core.io.StorageFiles;
 import io.gq.core.time.Scheduler;
+import io.gq.core.tls.TlsFiles;
 import io.gq.partition.CheckpointScheduler;
 import io.gq.partition.PartitionMachineFactory;
 import io.gq.partition.PartitionMetrics;
@@ -99,6 +100,7 @@ public final class NodeHost implements AutoCloseable {
             Executor background,
             Executor disk,
             IoThreads io,
+            Certificates certificates,
             TableMemory tableMemory,
             PartitionMetrics metrics,
             DelayedDispatcher.Outside deliveries) {}
@@ -175,6 +177,7 @@ public final class NodeHost implements AutoCloseable {
                     self,
                     dataDir.resolve("controller/raft"),
                     config,
+                    env.certificates(),
                     config.listener(Listener.CONTROLLER),
                     controllerRaft(config.raft()),
                     raftEnvironment(book, snapshots, controllerEvents, env));
@@ -182,7 +185,7 @@ public final class NodeHost implements AutoCloseable {
             RaftEnvironment partitions = raftEnvironment(book, snapshots, partitionEvents, env);
             Map<Durability, RaftHost> partitionRafts = new EnumMap<>(Durability.class);
             for (Durability durability : Durability.values()) {
-                RaftHost raft = partitionRaft(durability, self, dataDir, config, partitions);
+                RaftHost raft = partitionRaft(durability, self, dataDir, config, env.certificates(), partitions);
                 started.add(raft);
                 partitionRafts.put(durability, raft);
             }
@@ -202,7 +205,12 @@ public final class NodeHost implements AutoCloseable {
     }
 
     private static RaftHost partitionRaft(
-            Durability durability, PeerId self, Path dataDir, BrokerConfig config, RaftEnvironment environment)
+            Durability durability,
+            PeerId self,
+            Path dataDir,
+            BrokerConfig config,
+            Certificates certificates,
+            RaftEnvironment environment)
             throws IOException {
         RaftConfig raftConfig = partitionRaft(config.raft());
         return switch (durability) {
@@ -212,6 +220,7 @@ public final class NodeHost implements AutoCloseable {
                         self,
                         dataDir.resolve("raft"),
                         config,
+                        certificates,
                         config.listener(Listener.RAFT),
                         raftConfig,
                         environment);
@@ -221,6 +230,7 @@ public final class NodeHost implements AutoCloseable {
                         self,
                         dataDir.resolve(REPLICATED),
                         config,
+                        certificates,
                         config.listener(Listener.RAFT_REPLICATED),
                         raftConfig.withoutSyncedLog(),
                         environment);
@@ -352,6 +362,7 @@ public final class NodeHost implements AutoCloseable {
             PeerId self,
             Path directory,
             BrokerConfig config,
+            Certificates certificates,
             Listener listener,
             RaftConfig raftConfig,
             RaftEnvironment environment)
@@ -364,16 +375,14 @@ public final class NodeHost implements AutoCloseable {
                         directory,
                         listener.bind().host(),
                         listener.bind().port(),
-                        listener.tls().map(tls -> raftTls(tls, authenticator))),
+                        certificates.of(listener).map(files -> raftTls(files, authenticator))),
                 raftConfig,
                 environment);
     }
 
-    private static RaftTls raftTls(ListenerTls tls, Authenticator authenticator) {
+    private static RaftTls raftTls(TlsFiles files, Authenticator authenticator) {
         return new RaftTls(
-                tls.certFile(),
-                tls.keyFile(),
-                tls.caFile().orElseThrow(), // BrokerConfig has seen to it
+                files,
                 certificate ->
                         authenticator.principal(Optional.of(certificate)).type().equals(Authenticator.BROKER));
     }

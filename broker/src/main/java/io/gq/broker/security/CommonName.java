@@ -7,12 +7,12 @@ import javax.security.auth.x500.X500Principal;
  * The common name of a certificate's subject. Reads the RFC 2253 form by itself: the JDK's own parser is part of its naming library,
  * which stays out of the broker.
  */
-final class CommonName {
+public final class CommonName {
 
     private CommonName() {}
 
     /** Empty where there is none, where there are several, or where it holds bytes that are no text. */
-    static Optional<String> of(X500Principal subject) {
+    public static Optional<String> of(X500Principal subject) {
         String name = subject.getName(X500Principal.RFC2253);
         Optional<String> found = Optional.empty();
         int at = 0;

@@ -7,6 +7,7 @@ import io.gq.broker.config.TestFlags;
 import io.gq.broker.security.Authorizer;
 import io.gq.broker.security.AuthorizingServices;
 import io.gq.broker.security.FakeTopics;
+import io.gq.broker.tls.Certificates;
 import io.gq.core.service.Address;
 import io.gq.core.service.GroupProtocols;
 import io.gq.core.service.ProcessBudgets;
@@ -14,6 +15,7 @@ import io.gq.core.service.Services;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -78,6 +80,7 @@ final class FrontDoorFixture implements AutoCloseable {
         door = new GrpcFrontDoor(
                 System::nanoTime,
                 live,
+                new Certificates(config, InstantSource.system()),
                 executor,
                 authorizer,
                 FrontDoorMetrics.NONE,

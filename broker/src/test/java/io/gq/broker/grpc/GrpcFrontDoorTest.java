@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
-import io.gq.broker.config.ListenerTls;
 import io.gq.broker.security.Authorizer;
 import io.gq.broker.security.Operation;
 import io.gq.broker.wire.ErrorMapping;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.service.Principal;
+import io.gq.core.tls.TlsFiles;
 import io.gq.proto.v1.BrokerGrpc;
 import io.gq.proto.v1.HelloRequest;
 import io.gq.testing.TestCertificates;
@@ -29,7 +29,6 @@ import io.grpc.reflection.v1.ServiceResponse;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import java.nio.file.Path;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -133,7 +132,7 @@ class GrpcFrontDoorTest {
     @Test
     void shouldKnowTheCallerByItsCertificateWhenTlsIsRequired(@TempDir Path dir) throws Exception {
         TestCertificates certificates = TestCertificates.make(dir, "server", "broker2", "alice");
-        ListenerTls broker2 = tls(certificates, "broker2");
+        TlsFiles broker2 = certificates.files("broker2");
         AtomicReference<Principal> seen = new AtomicReference<>();
         Authorizer recording = (principal, operation, resource) -> {
             seen.set(principal);
@@ -148,28 +147,12 @@ class GrpcFrontDoorTest {
                 "peer_identities=broker1,broker2")) {
             helloOverTls(f, broker2);
             assertThat(seen.get()).isEqualTo(new Principal("broker", "broker2"));
-            helloOverTls(f, tls(certificates, "alice"));
+            helloOverTls(f, certificates.files("alice"));
             assertThat(seen.get()).isEqualTo(new Principal("user", "alice"));
             seen.set(null);
             assertThatThrownBy(() -> hello(f.channel())).isInstanceOf(StatusRuntimeException.class);
             assertThat(seen).hasNullValue();
         }
-    }
-
-    @Test
-    void shouldNameTheListenerWhenItsCertificateIsUnusable(@TempDir Path dir) throws Exception {
-        Path junk = java.nio.file.Files.writeString(dir.resolve("junk.pem"), "junk");
-        ListenerTls tls = new ListenerTls(junk, junk, Optional.empty(), ListenerTls.ClientAuth.NONE);
-        assertThatThrownBy(() -> TlsContexts.server("grpc", tls)).hasMessageContaining("listeners.grpc.tls");
-        assertThatThrownBy(() -> TlsContexts.client("grpc", tls)).hasMessageContaining("listeners.grpc.tls");
-    }
-
-    private static ListenerTls tls(TestCertificates certificates, String name) {
-        return new ListenerTls(
-                certificates.certFile(name),
-                certificates.keyFile(name),
-                Optional.of(certificates.caFile()),
-                ListenerTls.ClientAuth.REQUIRED);
     }
 
     private static void hello(ManagedChannel channel) {
@@ -178,10 +161,10 @@ class GrpcFrontDoorTest {
                 .hello(HelloRequest.getDefaultInstance());
     }
 
-    private static void helloOverTls(FrontDoorFixture f, ListenerTls tls) {
+    private static void helloOverTls(FrontDoorFixture f, TlsFiles tls) {
         ManagedChannel channel = NettyChannelBuilder.forAddress(
                         "localhost", f.address().port())
-                .sslContext(TlsContexts.client("grpc", tls))
+                .sslContext(TlsContexts.client(tls))
                 .build();
         try {
             hello(channel);

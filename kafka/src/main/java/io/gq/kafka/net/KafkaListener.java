@@ -1,16 +1,16 @@
 package io.gq.kafka.net;
 
 import io.gq.core.BrokerException;
-import io.gq.core.ErrorCode;
 import io.gq.core.service.Address;
 import io.gq.core.service.Principal;
+import io.gq.core.tls.TlsFiles;
+import io.gq.core.tls.TlsMaterial;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
-import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
 import java.util.function.Function;
-import javax.net.ssl.SSLException;
+import java.util.function.Supplier;
 
 /**
  * A port that speaks Kafka's protocol.
@@ -34,29 +34,21 @@ public record KafkaListener(
         REQUIRED
     }
 
-    /** PEM files. Without a CA file, the system trust store verifies clients. */
-    public record Tls(Path certFile, Path keyFile, Optional<Path> caFile, ClientAuth clientAuth) {}
+    /** Without a CA file, the system trust store verifies clients. */
+    public record Tls(TlsFiles files, ClientAuth clientAuth) {
 
-    /** @throws BrokerException INVALID_CONFIG if the PEM files cannot be loaded */
-    public Optional<SslContext> loadTls() {
-        return tls.map(this::load);
-    }
-
-    private SslContext load(Tls files) {
-        try {
-            SslContextBuilder builder = SslContextBuilder.forServer(
-                            files.certFile().toFile(), files.keyFile().toFile())
+        /** Returns the context for each new connection, which follows the files when they are reloaded. */
+        public Supplier<SslContext> contexts() {
+            return files.context(material -> SslContextBuilder.forServer(material.key(), material.chain())
+                    .trustManager(material.trustManagers())
+                    .sessionTimeout(TlsMaterial.SESSION_TIMEOUT.toSeconds())
                     .clientAuth(
-                            switch (files.clientAuth()) {
+                            switch (clientAuth) {
                                 case NONE -> io.netty.handler.ssl.ClientAuth.NONE;
                                 case OPTIONAL -> io.netty.handler.ssl.ClientAuth.OPTIONAL;
                                 case REQUIRED -> io.netty.handler.ssl.ClientAuth.REQUIRE;
-                            });
-            files.caFile().ifPresent(ca -> builder.trustManager(ca.toFile()));
-            return builder.build();
-        } catch (SSLException | IllegalArgumentException e) {
-            throw new BrokerException(
-                    ErrorCode.INVALID_CONFIG, "cannot load the PEM files of listeners." + name + ".tls: " + e, e);
+                            })
+                    .build());
         }
     }
 }

@@ -3,22 +3,23 @@ package io.gq.raft.transport;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslContext;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
- * How connections are made safe; without contexts they are plain.
+ * Supplies the TLS context for each new connection. Without contexts, connections are plaintext.
  *
  * @param server demands a certificate of who connects
  */
-public record PeerTls(Optional<SslContext> client, Optional<SslContext> server) {
+public record PeerTls(Optional<Supplier<SslContext>> client, Optional<Supplier<SslContext>> server) {
 
     /** Plaintext. */
     public static final PeerTls NONE = new PeerTls(Optional.empty(), Optional.empty());
 
     void addClient(Channel channel) {
-        client.ifPresent(context -> channel.pipeline().addLast(context.newHandler(channel.alloc())));
+        client.ifPresent(context -> channel.pipeline().addLast(context.get().newHandler(channel.alloc())));
     }
 
     void addServer(Channel channel) {
-        server.ifPresent(context -> channel.pipeline().addLast(context.newHandler(channel.alloc())));
+        server.ifPresent(context -> channel.pipeline().addLast(context.get().newHandler(channel.alloc())));
     }
 }

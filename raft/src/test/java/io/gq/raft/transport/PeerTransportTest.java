@@ -8,6 +8,7 @@ import io.gq.core.NodeId;
 import io.gq.raft.PeerRpcType;
 import io.gq.testing.TestCertificates;
 import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -443,19 +444,19 @@ final class PeerTransportTest {
     }
 
     private static PeerTls tls(TestCertificates certificates, String name) throws Exception {
-        return new PeerTls(
-                Optional.of(SslContextBuilder.forClient()
-                        .keyManager(
-                                certificates.certFile(name).toFile(),
-                                certificates.keyFile(name).toFile())
-                        .trustManager(certificates.caFile().toFile())
-                        .endpointIdentificationAlgorithm(null)
-                        .build()),
-                Optional.of(SslContextBuilder.forServer(
-                                certificates.certFile(name).toFile(),
-                                certificates.keyFile(name).toFile())
-                        .trustManager(certificates.caFile().toFile())
-                        .clientAuth(ClientAuth.REQUIRE)
-                        .build()));
+        SslContext client = SslContextBuilder.forClient()
+                .keyManager(
+                        certificates.certFile(name).toFile(),
+                        certificates.keyFile(name).toFile())
+                .trustManager(certificates.caFile().toFile())
+                .endpointIdentificationAlgorithm(null)
+                .build();
+        SslContext server = SslContextBuilder.forServer(
+                        certificates.certFile(name).toFile(),
+                        certificates.keyFile(name).toFile())
+                .trustManager(certificates.caFile().toFile())
+                .clientAuth(ClientAuth.REQUIRE)
+                .build();
+        return new PeerTls(Optional.of(() -> client), Optional.of(() -> server));
     }
 }

@@ -2,6 +2,7 @@ package io.gq.features;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.gq.client.ClientTls;
 import io.gq.client.GqClient;
@@ -53,7 +54,7 @@ class TlsClusterTest {
             cluster.brokers().forEach(broker -> speakTls(broker, ours));
             cluster.startAll();
 
-            assertRoundTrip(cluster, trusted(ours, ours));
+            assertRoundTrip(cluster, trusted(ours, ours), "logs");
             assertRefused(cluster, GqClient.builder());
             assertRefused(cluster, trusted(ours, foreign));
             for (BrokerProcess broker : cluster.brokers()) {
@@ -62,7 +63,26 @@ class TlsClusterTest {
                     assertAdmitsBrokersOnly(port, ours, broker.node());
                 }
             }
+            assertRotates(cluster, ours);
         }
+    }
+
+    /** The restarted broker trusts only the new certificates, so the others must present them on their outgoing connections too. */
+    private void assertRotates(ClusterFixture cluster, TestCertificates inUse) throws Exception {
+        TestCertificates renewed = TestCertificates.make(
+                Files.createDirectory(keys.resolve("renewed")), "broker1", "broker2", "broker3", "alice");
+        renewed.copyOver(inUse);
+        for (BrokerProcess broker : cluster.brokers()) {
+            BrokerPorts ports = broker.ports();
+            for (int port : List.of(ports.raft(), ports.replicated(), ports.controller())) {
+                await().atMost(Duration.ofSeconds(60))
+                        .ignoreExceptions()
+                        .untilAsserted(() -> assertAdmitsBrokersOnly(port, renewed, broker.node()));
+            }
+        }
+        cluster.brokers().get(2).kill();
+        cluster.startAll();
+        assertRoundTrip(cluster, trusted(renewed, renewed), "renewed");
     }
 
     private static void speakTls(BrokerProcess broker, TestCertificates certificates) {
@@ -81,16 +101,16 @@ class TlsClusterTest {
                 .tls(ClientTls.trusting(brokers.caFile()).showing(client.certFile("alice"), client.keyFile("alice")));
     }
 
-    private static void assertRoundTrip(ClusterFixture cluster, GqClient.Builder builder) {
+    private static void assertRoundTrip(ClusterFixture cluster, GqClient.Builder builder, String topic) {
         try (GqClient client = builder.bootstrap(cluster.bootstrap()).build();
                 Producer producer = client.producer().build();
                 Consumer consumer = client.consumer().build()) {
-            client.admin().createTopic(NewTopic.of("logs", 3, 3));
+            client.admin().createTopic(NewTopic.of(topic, 3, 3));
             for (int i = 0; i < 100; i++) {
-                var unused = producer.send(ProducerRecord.ofText("logs", "key-" + i, Integer.toString(i)));
+                var unused = producer.send(ProducerRecord.ofText(topic, "key-" + i, Integer.toString(i)));
             }
             producer.flush();
-            consumer.assignTopics(List.of("logs"));
+            consumer.assignTopics(List.of(topic));
             TreeSet<Integer> read = new TreeSet<>();
             long deadline = System.nanoTime() + Duration.ofSeconds(30).toNanos();
             while (read.size() < 100 && System.nanoTime() - deadline < 0) {

@@ -12,6 +12,7 @@ import io.gq.client.producer.Producer;
 import io.gq.client.producer.ProducerRecord;
 import io.gq.client.queue.NewQueue;
 import io.gq.docs.Words;
+import io.gq.testing.TestCertificates;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -20,7 +21,9 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
@@ -50,7 +53,8 @@ final class MetricsSample {
         List<String> registered = registered();
         String address = "127.0.0.1:" + freePort();
         URI metrics = URI.create("http://" + address + "/metrics");
-        List<String> settings = List.of("http.enabled=true", "listeners.http.bind=" + address, "groups.shards=1");
+        List<String> settings = new ArrayList<>(tlsListener(home));
+        settings.addAll(List.of("http.enabled=true", "listeners.http.bind=" + address, "groups.shards=1"));
         try (EmbeddedBroker broker = EmbeddedBroker.start(home, settings);
                 GqClient client = GqClient.connect(broker.bootstrap());
                 Admin admin = client.admin();
@@ -76,6 +80,21 @@ final class MetricsSample {
                 assertThat(scrape.get()).contains("jvm_gc_pause");
             });
             return scrape.get();
+        }
+    }
+
+    private static List<String> tlsListener(Path home) throws IOException, InterruptedException {
+        try {
+            TestCertificates certificates =
+                    TestCertificates.make(Files.createDirectories(home.resolve("keys")), "sample");
+            return List.of(
+                    "listeners.secure.bind=127.0.0.1:0",
+                    "listeners.secure.protocol=tls",
+                    "listeners.secure.tls.cert_file=" + certificates.certFile("sample"),
+                    "listeners.secure.tls.key_file=" + certificates.keyFile("sample"),
+                    "listeners.secure.tls.ca_file=" + certificates.caFile());
+        } catch (GeneralSecurityException e) {
+            throw new IOException(e);
         }
     }
 

@@ -1,0 +1,121 @@
+package io.gq.broker.tls;
+
+import io.gq.broker.config.BrokerConfig;
+import io.gq.broker.config.Listener;
+import io.gq.broker.security.CommonName;
+import io.gq.core.BrokerException;
+import io.gq.core.tls.TlsFiles;
+import io.gq.core.tls.TlsMaterial;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The certificates of a broker's listeners, which it also presents on its connections to other brokers. Thread-safe. */
+public final class Certificates {
+
+    public static final Duration RELOAD_INTERVAL = Duration.ofSeconds(10);
+
+    private static final Logger LOG = LoggerFactory.getLogger(Certificates.class);
+
+    /** @param rejected whether the files on disk are unusable, so that older ones are still in use */
+    public record Status(String listener, Instant expiry, boolean rejected) {}
+
+    /** A listener's files have changed. There is an error if they were rejected. */
+    public record Change(String listener, Optional<BrokerException> error) {}
+
+    private final BrokerConfig config;
+    private final InstantSource clock;
+    private final Map<String, TlsFiles> loaded = new ConcurrentHashMap<>();
+    private final Map<String, String> rejections = new ConcurrentHashMap<>();
+
+    public Certificates(BrokerConfig config, InstantSource clock) {
+        this.config = config;
+        this.clock = clock;
+    }
+
+    /**
+     * Returns empty for a plaintext listener.
+     *
+     * @throws BrokerException INVALID_CONFIG if the files are unusable when they are first read
+     */
+    public Optional<TlsFiles> of(Listener listener) {
+        return listener.tls()
+                .map(tls -> loaded.computeIfAbsent(
+                        listener.name(),
+                        name -> new TlsFiles(
+                                "listeners." + name + ".tls", tls.certFile(), tls.keyFile(), tls.caFile())));
+    }
+
+    public List<Status> status() {
+        return loaded.entrySet().stream()
+                .map(entry -> new Status(
+                        entry.getKey(), entry.getValue().current().expiry(), rejections.containsKey(entry.getKey())))
+                .toList();
+    }
+
+    /** Puts changed files into use. Rejected files are tried again each time, but reported once. Blocks on the disk. */
+    public synchronized List<Change> reload() {
+        return loaded.entrySet().stream()
+                .flatMap(entry -> reload(entry.getKey(), entry.getValue()).stream())
+                .toList();
+    }
+
+    private Optional<Change> reload(String listener, TlsFiles files) {
+        try {
+            boolean changed = files.reload((current, next) -> verify(config.listener(listener), current, next));
+            rejections.remove(listener);
+            if (!changed) {
+                return Optional.empty();
+            }
+            LOG.info(
+                    "certificate reloaded listener={} subject={} expires={}",
+                    listener,
+                    files.current(),
+                    files.current().expiry());
+            return Optional.of(new Change(listener, Optional.empty()));
+        } catch (BrokerException e) {
+            String reason = String.valueOf(e.getMessage());
+            if (reason.equals(rejections.put(listener, reason))) {
+                return Optional.empty();
+            }
+            LOG.warn("keeping the previous certificate listener={} reason={}", listener, reason);
+            return Optional.of(new Change(listener, Optional.of(e)));
+        }
+    }
+
+    @SuppressWarnings("JavaUtilDate") // certificates offer no other type
+    private void verify(Listener listener, TlsMaterial current, TlsMaterial next) throws GeneralSecurityException {
+        Instant now = clock.instant();
+        Instant start = next.certificate().getNotBefore().toInstant();
+        if (now.isBefore(start)) {
+            throw new GeneralSecurityException("the certificate is not valid before " + start);
+        }
+        if (now.isAfter(next.expiry())) {
+            throw new GeneralSecurityException("the certificate or its authority expired at " + next.expiry());
+        }
+        if (!listener.raft() && !listener.equals(config.grpcListeners().get(0))) {
+            return;
+        }
+        // Such a mistake would go unnoticed until the next reconnect, and then cut this broker off.
+        if (isPeer(current) && !isPeer(next)) {
+            throw new GeneralSecurityException("the common name of " + next + " is not in peer_identities");
+        }
+        if (current.trustsItself() && !next.trustsItself()) {
+            throw new GeneralSecurityException(
+                    "the certificate is not signed by ca_file, or is not valid for client authentication");
+        }
+    }
+
+    private boolean isPeer(TlsMaterial material) {
+        return CommonName.of(material.certificate().getSubjectX500Principal())
+                .filter(config.peerIdentities()::contains)
+                .isPresent();
+    }
+}
