@@ -115,6 +115,10 @@ public enum ErrorCode {
     BROKER_REMOVED(2221, Kind.FATAL, "to add this machine again, start it with join and an empty data_dir"),
     BROKER_DRAINING(2222, Kind.RETRIABLE, "retry; the replicas are then placed on other brokers"),
 
+    // 2500: half messages.
+    UNKNOWN_HALF_MESSAGE(2500, Kind.NOT_FOUND, "see gq-admin list-half-messages"),
+    HALF_MESSAGE_DECIDED(2501, Kind.FATAL, "the first decision is final; prepare a new half message"),
+
     // 1900: defects of ours.
     INTERNAL(1900, Kind.UNKNOWN_OUTCOME, "check the broker's log and report the error as a bug");
 

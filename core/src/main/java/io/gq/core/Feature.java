@@ -33,6 +33,8 @@ public enum Feature {
     SCALING(3),
     /** Users, credentials, ACLs, quotas, tenants and the security mode in the controller's log. */
     SECURITY(3),
+    /** Half messages: their changes in appends, the command for their checks, and their rows. */
+    HALF_MESSAGES(3),
     /** Queue, job and delay tables that are read from the state store, and the commands and queue operations that depend on them. */
     STORED_TABLES(3);
 

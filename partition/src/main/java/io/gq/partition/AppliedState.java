@@ -8,11 +8,14 @@ import io.gq.core.replication.LogPosition;
 import io.gq.core.replication.Outcome;
 import io.gq.partition.delay.DelayChanges;
 import io.gq.partition.delay.DelayedBatch;
+import io.gq.partition.half.HalfChange;
 import io.gq.partition.log.CommittedEntries;
 import io.gq.partition.log.SegmentedLog;
 import io.gq.partition.producer.AppendedBatch;
 import io.gq.partition.producer.ProducerStateTable;
 import java.nio.ByteBuffer;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,6 +89,7 @@ final class AppliedState {
                 yield Outcome.DONE;
             }
             case DELAY -> changeDelays(((PartitionCommand.Delay) command).changes(), log.startOffset());
+            case HALF -> Outcome.done(tables.halfMessages().apply(((PartitionCommand.Half) command).command()));
             case IDS -> {
                 tables.ids().apply(((PartitionCommand.Ids) command).command(), lastTimestampMs, log.startOffset());
                 yield Outcome.DONE;
@@ -117,6 +121,7 @@ final class AppliedState {
         // The batches are in the log and cannot be rejected; the appender checked the version.
         append.delayChanges().forEach(changes -> tables.delays().apply(changes, logStart));
         delay(append);
+        append.halfChanges().forEach(this::changeHalfMessage);
         if (tables.upgraded()) {
             tables.ids().adopt(append.contents().batches(), append.timestampMs()); // in flight during the upgrade
             tables.ids().apply(append.ids(), append.baseOffset(), append.timestampMs());
@@ -141,26 +146,39 @@ final class AppliedState {
         }
     }
 
+    private void changeHalfMessage(HalfChange change) {
+        tables.halfMessages().apply(change, lastTimestampMs);
+        if (!change.appendsRecords()) {
+            tables.queues().passed(change.offset(), change.offset() + 1);
+        }
+    }
+
     private Outcome trim(PartitionCommand.Trim trim, SegmentedLog log) {
         if (trim.guarded() && trim.startOffset() > holdOffset()) {
             return Outcome.rejected(
                     ErrorCode.RECORDS_IN_USE,
-                    "A queue or a delayed delivery still needs the record at offset " + holdOffset() + ".");
+                    "A queue, a delayed delivery or a half message still needs the record at offset " + holdOffset()
+                            + ".");
         }
         log.trim(trim.startOffset());
         tables.producers().expire(trim.producersBeforeMs());
         tables.queues().trimmed(log.startOffset());
         tables.delays().trimmed(log.startOffset());
+        tables.halfMessages().trimmed(log.startOffset(), lastTimestampMs);
         tables.level2Contents().trimmed(log.startOffset());
         tables.ids().trimmed(log.startOffset());
         return Outcome.done(ByteBuffer.allocate(Long.BYTES).putLong(0, log.startOffset()));
     }
 
-    /** Returns the first offset that a queue has not settled or that stores a delayed record. */
+    /** Returns the first offset that a queue has not settled or that stores a delayed record or a half message. */
     private long holdOffset() {
-        return Math.min(
-                tables.queues().firstUnsettled().orElse(Long.MAX_VALUE),
-                tables.delays().firstOffset().orElse(Long.MAX_VALUE));
+        return Stream.of(
+                        tables.queues().firstUnsettled(),
+                        tables.delays().firstOffset(),
+                        tables.halfMessages().firstOffset())
+                .flatMapToLong(OptionalLong::stream)
+                .min()
+                .orElse(Long.MAX_VALUE);
     }
 
     private Outcome changeDelays(DelayChanges changes, long logStart) {

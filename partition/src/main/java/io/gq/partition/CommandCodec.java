@@ -7,6 +7,8 @@ import io.gq.partition.content.IdChanges;
 import io.gq.partition.content.IdCommand;
 import io.gq.partition.delay.DelayChanges;
 import io.gq.partition.delay.Delays;
+import io.gq.partition.half.HalfChange;
+import io.gq.partition.half.HalfCommand;
 import io.gq.partition.level2.QueueCommands;
 import io.gq.partition.queue.QueueCommand;
 import io.gq.partition.table.Decoder;
@@ -32,12 +34,14 @@ import org.jspecify.annotations.Nullable;
  *   APPEND_MORE (5), APPEND_MORE_INLINE (6): as APPEND, then {@link Delays} and {@link Contents}, then the payload of the second
  *   CANCEL (7): timestampMs i64, offset i64, {@link Delays}
  *   From feature level 3:
- *   APPEND_3 (8), APPEND_3_INLINE (9): as APPEND, then {@link Delays}, {@link IdChanges}, a list of {@link DelayChanges}, then the payload of the second
+ *   APPEND_3 (8), APPEND_3_INLINE (9): as APPEND, then {@link Delays}, {@link IdChanges}, a list of {@link DelayChanges},
+ *               a list of {@link HalfChange}, then the payload of the second
  *   TRIM_GUARDED (13): as TRIM
  *   IDS   (10): timestampMs i64, {@link IdCommand}
  *   DELAY (12): timestampMs i64, {@link DelayChanges}
  *   QUEUE_3 (11): timestampMs i64, {@link QueueCommand}
  *   ASSIGN (14): timestampMs i64, epoch i64, a list of node ids
+ *   HALF (30): timestampMs i64, {@link HalfCommand}
  * </pre>
  */
 public final class CommandCodec {
@@ -66,7 +70,8 @@ public final class CommandCodec {
         QUEUE_3(11),
         DELAY(12),
         TRIM_GUARDED(13),
-        ASSIGN(14);
+        ASSIGN(14),
+        HALF(30);
 
         private final byte code;
 
@@ -119,6 +124,7 @@ public final class CommandCodec {
             case CANCEL -> encode((PartitionCommand.Cancel) command);
             case ASSIGN -> encode(Form.ASSIGN, command, ((PartitionCommand.Assign) command).assignment()::encode);
             case DELAY -> encode(Form.DELAY, command, ((PartitionCommand.Delay) command).changes()::encode);
+            case HALF -> encode(Form.HALF, command, ((PartitionCommand.Half) command).command()::encode);
             case IDS -> encode(Form.IDS, command, ((PartitionCommand.Ids) command).command()::encode);
         };
     }
@@ -173,6 +179,7 @@ public final class CommandCodec {
         if (append.level3()) {
             append.ids().encode(ids);
             ids.list(append.delayChanges(), DelayChanges::encode);
+            ids.list(append.halfChanges(), HalfChange::encode);
             bytes += append.delays().sizeInBytes() + ids.size();
         } else if (append.more()) {
             bytes += append.delays().sizeInBytes() + append.contents().sizeInBytes();
@@ -216,8 +223,7 @@ public final class CommandCodec {
             Form form = Form.of(kind);
             if (version != VERSION || form == null) {
                 throw new MalformedCommandException(
-                        "command: version " + version + ", kind " + kind + " (expected: version 1, kind 1 to "
-                                + Form.values().length + ")",
+                        "command: version " + version + ", kind " + kind + " (expected: version 1, a known kind)",
                         true);
             }
             PartitionCommand decoded = switch (form) {
@@ -233,6 +239,7 @@ public final class CommandCodec {
                 case APPEND_3_INLINE -> inline(level3(append(in), in), in);
                 case ASSIGN -> new PartitionCommand.Assign(in.getLong(), LoggedAssignment.decode(new Decoder(in)));
                 case DELAY -> new PartitionCommand.Delay(in.getLong(), DelayChanges.decode(new Decoder(in)));
+                case HALF -> new PartitionCommand.Half(in.getLong(), HalfCommand.decode(new Decoder(in)));
                 case IDS -> new PartitionCommand.Ids(in.getLong(), IdCommand.decode(new Decoder(in)));
             };
             if (in.hasRemaining()) {
@@ -266,7 +273,8 @@ public final class CommandCodec {
 
     private static PartitionCommand.Append level3(PartitionCommand.Append append, ByteBuffer in) {
         PartitionCommand.Append extended = append.with(Delays.decode(in), IdChanges.decode(new Decoder(in)))
-                .with(new Decoder(in).list(DelayChanges::decode));
+                .with(new Decoder(in).list(DelayChanges::decode))
+                .withHalfChanges(new Decoder(in).list(HalfChange::decode));
         if (!extended.level3()) {
             throw new IllegalArgumentException("a level-3 append that changes no table");
         }

@@ -5,6 +5,8 @@ import io.gq.partition.content.IdChanges;
 import io.gq.partition.content.IdCommand;
 import io.gq.partition.delay.DelayChanges;
 import io.gq.partition.delay.Delays;
+import io.gq.partition.half.HalfChange;
+import io.gq.partition.half.HalfCommand;
 import io.gq.partition.log.StoredEntry;
 import io.gq.partition.queue.QueueCommand;
 import java.nio.ByteBuffer;
@@ -25,7 +27,8 @@ public sealed interface PartitionCommand {
         CANCEL,
         ASSIGN,
         DELAY,
-        IDS
+        IDS,
+        HALF
     }
 
     Kind kind();
@@ -53,6 +56,7 @@ public sealed interface PartitionCommand {
      * @param ids replaces {@code contents} at feature level 3
      * @param delays which batches hold records that wait, from this entry on
      * @param delayChanges what the leader's own batches change in the delay index, at feature level 3
+     * @param halfChanges which batches prepare or decide half messages, at feature level 3
      * @param payload where the command carries it; null where it is stored beside the Raft log
      */
     record Append(
@@ -68,12 +72,14 @@ public sealed interface PartitionCommand {
             Contents contents,
             IdChanges ids,
             List<DelayChanges> delayChanges,
+            List<HalfChange> halfChanges,
             @Nullable ByteBuffer payload)
             implements PartitionCommand {
 
         public Append {
             batches = List.copyOf(batches);
             delayChanges = List.copyOf(delayChanges);
+            halfChanges = List.copyOf(halfChanges);
         }
 
         @Override
@@ -104,32 +110,38 @@ public sealed interface PartitionCommand {
                     Contents.NONE,
                     IdChanges.NONE,
                     List.of(),
+                    List.of(),
                     null);
         }
 
         /** The same with its payload in the command. */
         public Append inline(ByteBuffer bytes) {
-            return with(delays, contents, ids, delayChanges, bytes);
+            return with(delays, contents, ids, delayChanges, halfChanges, bytes);
         }
 
         /** The same with what it says of records that wait and of contents. */
         public Append with(Delays changed, Contents taken) {
-            return with(changed, taken, IdChanges.NONE, List.of(), payload);
+            return with(changed, taken, IdChanges.NONE, List.of(), List.of(), payload);
         }
 
         /** Adds delays and identities at feature level 3. */
         public Append with(Delays changed, IdChanges newIds) {
-            return with(changed, Contents.NONE, newIds, delayChanges, payload);
+            return with(changed, Contents.NONE, newIds, delayChanges, halfChanges, payload);
         }
 
         /** Adds changes of the delay index at feature level 3. */
         public Append with(List<DelayChanges> changes) {
-            return with(delays, contents, ids, changes, payload);
+            return with(delays, contents, ids, changes, halfChanges, payload);
+        }
+
+        /** Adds changes of half messages at feature level 3. */
+        public Append withHalfChanges(List<HalfChange> changes) {
+            return with(delays, contents, ids, delayChanges, changes, payload);
         }
 
         @Override
         public boolean level3() {
-            return !ids.isEmpty() || !delayChanges.isEmpty();
+            return !ids.isEmpty() || !delayChanges.isEmpty() || !halfChanges.isEmpty();
         }
 
         private Append with(
@@ -137,6 +149,7 @@ public sealed interface PartitionCommand {
                 Contents taken,
                 IdChanges newIds,
                 List<DelayChanges> changes,
+                List<HalfChange> halves,
                 @Nullable ByteBuffer bytes) {
             return new Append(
                     timestampMs,
@@ -151,6 +164,7 @@ public sealed interface PartitionCommand {
                     taken,
                     newIds,
                     changes,
+                    halves,
                     bytes);
         }
 
@@ -244,6 +258,19 @@ public sealed interface PartitionCommand {
         @Override
         public Kind kind() {
             return Kind.IDS;
+        }
+
+        @Override
+        public boolean level3() {
+            return true;
+        }
+    }
+
+    /** Schedules the checks of half messages, or forgets old decisions. */
+    record Half(long timestampMs, HalfCommand command) implements PartitionCommand {
+        @Override
+        public Kind kind() {
+            return Kind.HALF;
         }
 
         @Override

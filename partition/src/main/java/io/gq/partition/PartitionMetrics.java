@@ -1,6 +1,7 @@
 package io.gq.partition;
 
 import io.gq.core.ErrorCode;
+import io.gq.partition.half.HalfEvent;
 
 /** What a partition counts. Called from many threads; must be quick. */
 public interface PartitionMetrics {
@@ -25,6 +26,9 @@ public interface PartitionMetrics {
      * @param lateMs after the first of them was due
      */
     default void delivered(int records, long lateMs) {}
+
+    /** Something happened to half messages of a partition that this broker leads. */
+    default void halfMessages(HalfEvent event, int count) {}
 
     /** A checkpoint became durable. */
     default void checkpointed() {}

@@ -20,6 +20,7 @@ import io.gq.partition.content.IdTable;
 import io.gq.partition.content.JobStates;
 import io.gq.partition.content.KnownIds;
 import io.gq.partition.delay.DelayTable;
+import io.gq.partition.half.HalfMessageTable;
 import io.gq.partition.level2.ContentTable;
 import io.gq.partition.log.DiskFlusher;
 import io.gq.partition.log.LastWrites;
@@ -276,6 +277,11 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
     /** Records that wait for their time, as of the applied state. */
     public DelayTable delays() {
         return tables.delays();
+    }
+
+    /** Half messages as of the applied state. */
+    public HalfMessageTable halfMessages() {
+        return tables.halfMessages();
     }
 
     /** Identities and batch contents as of the applied state, at either feature level. */

@@ -8,6 +8,7 @@ import io.gq.partition.content.IdTable;
 import io.gq.partition.content.JobStates;
 import io.gq.partition.content.KnownIds;
 import io.gq.partition.delay.DelayTable;
+import io.gq.partition.half.HalfMessageTable;
 import io.gq.partition.level2.BatchDelayTable;
 import io.gq.partition.level2.ContentTable;
 import io.gq.partition.level2.QueueCheckpoints;
@@ -50,6 +51,7 @@ final class PartitionTables {
     private final ContentTable contents;
     private final JobStates jobs = new PartitionJobs(this);
     private final IdTable ids;
+    private final HalfMessageTable halfMessages;
     private final List<PartitionTable> all = new ArrayList<>();
     private volatile boolean upgraded;
     private volatile LoggedAssignment assignment = LoggedAssignment.NONE;
@@ -76,6 +78,7 @@ final class PartitionTables {
         contents = new ContentTable(group, store);
         add(contents);
         ids = new IdTable(rows, jobs);
+        halfMessages = new HalfMessageTable(rows);
         for (PartitionTable table : more) {
             add(table);
         }
@@ -113,6 +116,10 @@ final class PartitionTables {
 
     DelayTable delays() {
         return delays;
+    }
+
+    HalfMessageTable halfMessages() {
+        return halfMessages;
     }
 
     KnownIds contents() {
@@ -172,6 +179,7 @@ final class PartitionTables {
                 : LoggedAssignment.decode(new Decoder(ByteBuffer.wrap(assigned)));
         delays.reload();
         ids.reload();
+        halfMessages.reload();
         if (upgraded) {
             queues.reload(rows);
         }

@@ -12,6 +12,7 @@ import io.gq.partition.content.IdCommand;
 import io.gq.partition.delay.DelayChanges;
 import io.gq.partition.delay.DelayedBatch;
 import io.gq.partition.delay.Delays;
+import io.gq.partition.half.HalfCommand;
 import io.gq.partition.queue.OffsetRange;
 import io.gq.partition.queue.QueueCommand;
 import io.gq.partition.queue.QueueStep;
@@ -102,6 +103,7 @@ class CommandCodecTest {
             case CANCEL -> CANCEL;
             case DELAY -> new PartitionCommand.Delay(1, DelayChanges.BARRIER);
             case ASSIGN -> new PartitionCommand.Assign(1, new LoggedAssignment(2, List.of(new NodeId(3))));
+            case HALF -> new PartitionCommand.Half(1, new HalfCommand.Forget(2, 3));
             case IDS -> new PartitionCommand.Ids(1, new IdCommand.Sweep(2, 3));
         };
         assertThat(command.kind()).isEqualTo(kind);

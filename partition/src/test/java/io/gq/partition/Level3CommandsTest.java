@@ -135,7 +135,7 @@ class Level3CommandsTest {
                 + "00000003 00000003 00000004 01 00"
                 + "00000004 00000005 00 01" + QUEUE_HEX + LETTER_HEX + "00"
                 + "00000005 00000006 00 01" + QUEUE_HEX + LETTER_HEX + "01" + CONTENT_HEX
-                + "00000000";
+                + "00000000 00000000";
 
         assertEncoding(append, "0108" + body);
         assertEncoding(append.inline(ByteBuffer.allocate(100)), "0109" + body + "00".repeat(100));

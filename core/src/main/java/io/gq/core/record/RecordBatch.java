@@ -84,6 +84,11 @@ public final class RecordBatch {
         return LENGTH_PREFIX_BYTES + buffer.getInt(start + BATCH_LENGTH_AT);
     }
 
+    /** Returns a view of the whole batch, which shares its bytes. */
+    public ByteBuffer bytes() {
+        return buffer.slice(start, sizeInBytes());
+    }
+
     public int leaderEpoch() {
         return buffer.getInt(start + LEADER_EPOCH_AT);
     }

@@ -17,6 +17,7 @@ import io.gq.partition.content.RecordIds;
 import io.gq.partition.delay.DelayChanges;
 import io.gq.partition.delay.Delays;
 import io.gq.partition.delay.TimedBatch;
+import io.gq.partition.half.HalfChange;
 import io.gq.partition.producer.AppendedBatch;
 import io.gq.partition.producer.SequenceCheck;
 import java.nio.ByteBuffer;
@@ -196,6 +197,19 @@ public final class PartitionAppender implements AutoCloseable {
             if (machine.leaderTerm() != term || !machine.delays().isCurrent(changes)) {
                 throw new BrokerException(ErrorCode.NOT_READY, "The delayed records have changed; try again.");
             }
+        });
+    }
+
+    /**
+     * Appends a batch that prepares or decides a half message. Needs feature level 3.
+     *
+     * @param batch without a producer id; exempt from the topic's size limit and deduplication
+     * @param check throws unless the change fits the applied state; runs when the batch gets its place
+     */
+    public CompletableFuture<Appended> changeHalfMessage(ByteBuffer batch, HalfChange change, Runnable check) {
+        return append(WaitingBatch.changingHalfMessage(batch, change), () -> {
+            checkBrokerBatch(batch);
+            check.run();
         });
     }
 

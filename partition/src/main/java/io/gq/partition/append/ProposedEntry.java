@@ -9,6 +9,7 @@ import io.gq.partition.content.Contents;
 import io.gq.partition.delay.DelayChanges;
 import io.gq.partition.delay.DelayedBatch;
 import io.gq.partition.delay.Delays;
+import io.gq.partition.half.HalfChange;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,12 +70,14 @@ final class ProposedEntry {
         List<DelayedBatch> begun = new ArrayList<>();
         List<DelayChanges> delayChanges = new ArrayList<>();
 
+        List<HalfChange> halfChanges = new ArrayList<>();
         long offset = baseOffset;
         int bytes = 0;
         for (WaitingBatch batch : batches) {
             descriptors.add(batch.assign(offset, session.term(), logAppendTime ? timestampMs : Appended.NO_TIME));
             batch.changes(offset, ended, begun);
             batch.delayChanges().ifPresent(delayChanges::add);
+            batch.halfChange().ifPresent(halfChanges::add);
             offset += batch.offsets();
             bytes += batch.sizeInBytes();
         }
@@ -92,7 +95,9 @@ final class ProposedEntry {
                 descriptors);
         Delays delays = new Delays(ended, begun);
         append = level3
-                ? append.with(delays, EntryIds.changes(batches)).with(delayChanges)
+                ? append.with(delays, EntryIds.changes(batches))
+                        .with(delayChanges)
+                        .withHalfChanges(halfChanges)
                 : append.with(delays, new Contents(forgetBeforeMs, EntryIds.level2Contents(batches)));
         return bytes > inlineBytesMax
                 ? new Encoded(CommandCodec.encode(append), payload)

@@ -11,6 +11,7 @@ import io.gq.partition.delay.DelayChanges;
 import io.gq.partition.delay.DelayedBatch;
 import io.gq.partition.delay.Delays;
 import io.gq.partition.delay.TimedBatch;
+import io.gq.partition.half.HalfChange;
 import io.gq.partition.producer.AppendedBatch;
 import io.gq.partition.table.Encoder;
 import java.nio.ByteBuffer;
@@ -46,7 +47,8 @@ final class WaitingBatch {
 
     private boolean deadLetter;
     private @Nullable DelayChanges delayChanges;
-    private int delayChangesBytes;
+    private @Nullable HalfChange halfChange;
+    private int changeBytes;
     private IdChanges.@Nullable Redrive redrive;
     private long placedAt = -1;
     private final List<Waiter> waiters = new ArrayList<>(1);
@@ -95,7 +97,15 @@ final class WaitingBatch {
     static WaitingBatch changingDelays(ByteBuffer bytes, List<RecordIds.Id> ids, DelayChanges changes) {
         WaitingBatch batch = new WaitingBatch(bytes, null, ids);
         batch.delayChanges = changes;
-        batch.delayChangesBytes = changes.encode(new Encoder()).size();
+        batch.changeBytes = changes.encode(new Encoder()).size();
+        return batch;
+    }
+
+    /** The payload, the committed records or the rollback of a half message. */
+    static WaitingBatch changingHalfMessage(ByteBuffer bytes, HalfChange change) {
+        WaitingBatch batch = new WaitingBatch(bytes, null, List.of());
+        batch.halfChange = change;
+        batch.changeBytes = change.encode(new Encoder()).size();
         return batch;
     }
 
@@ -128,6 +138,11 @@ final class WaitingBatch {
     /** Valid once the batch has its offset. */
     Optional<DelayChanges> delayChanges() {
         return Optional.ofNullable(delayChanges).map(changes -> changes.assigned(placedAt));
+    }
+
+    /** Valid once the batch has its offset. */
+    Optional<HalfChange> halfChange() {
+        return Optional.ofNullable(halfChange).map(change -> change.at(placedAt));
     }
 
     /** Whether records in it are read by position, which is quickest at the start of an entry. */
@@ -164,7 +179,7 @@ final class WaitingBatch {
         return BATCH_BYTES
                 + places * Contents.PLACED_BYTES
                 + delays * DELAY_BYTES
-                + delayChangesBytes
+                + changeBytes
                 + (redrive == null ? 0 : IdChanges.REDRIVE_BYTES);
     }
 

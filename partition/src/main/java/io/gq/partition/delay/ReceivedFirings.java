@@ -2,6 +2,7 @@ package io.gq.partition.delay;
 
 import io.gq.partition.table.Decoder;
 import io.gq.partition.table.Encoder;
+import io.gq.partition.table.OrderedRows;
 import io.gq.partition.table.Rows;
 import java.util.List;
 

@@ -1,9 +1,5 @@
-package io.gq.partition.delay;
+package io.gq.partition.table;
 
-import io.gq.partition.table.Decoder;
-import io.gq.partition.table.Encoder;
-import io.gq.partition.table.Row;
-import io.gq.partition.table.Rows;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * The rows under one prefix, for indexes that are consumed from the front. It remembers where the first row is, so that
  * scans do not step over the tombstones before it. Guarded by the monitor of the rows.
  */
-final class OrderedRows {
+public final class OrderedRows {
 
     private final Rows rows;
     private final byte[] prefix;
@@ -20,28 +16,28 @@ final class OrderedRows {
     /** No row has a smaller key. */
     private byte[] floor;
 
-    OrderedRows(Rows rows, byte[] prefix) {
+    public OrderedRows(Rows rows, byte[] prefix) {
         this.rows = rows;
         this.prefix = prefix;
         this.end = Rows.after(prefix);
         this.floor = prefix;
     }
 
-    Encoder key() {
+    public Encoder key() {
         return new Encoder(prefix);
     }
 
     /** Returns the number that follows the prefix in the first key; {@code Long.MAX_VALUE} if there are no rows. */
-    long first() {
+    public long first() {
         List<Row> first = scan(key(), 1);
         return first.isEmpty() ? Long.MAX_VALUE : new Decoder(first.get(0).key(), prefix.length).i64();
     }
 
-    byte @Nullable [] get(Encoder key) {
+    public byte @Nullable [] get(Encoder key) {
         return rows.get(key.toArray());
     }
 
-    void insert(Encoder key, byte[] value) {
+    public void insert(Encoder key, byte[] value) {
         byte[] bytes = key.toArray();
         rows.insert(bytes, value);
         if (Arrays.compareUnsigned(bytes, floor) < 0) {
@@ -49,16 +45,16 @@ final class OrderedRows {
         }
     }
 
-    void delete(Encoder key) {
+    public void delete(Encoder key) {
         rows.delete(key.toArray());
     }
 
-    List<Row> scan(Encoder from, int max) {
+    public List<Row> scan(Encoder from, int max) {
         return scan(from.toArray(), end, max);
     }
 
     /** Returns the first rows whose number after the prefix is below the limit. */
-    List<Row> below(long limit, int max) {
+    public List<Row> below(long limit, int max) {
         return scan(prefix, key().i64(Math.max(0, limit)).toArray(), max);
     }
 
@@ -74,7 +70,7 @@ final class OrderedRows {
         return found;
     }
 
-    void reload() {
+    public void reload() {
         floor = prefix;
     }
 }
