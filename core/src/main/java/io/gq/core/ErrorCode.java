@@ -86,6 +86,16 @@ public enum ErrorCode {
     INVALID_PATTERN(2022, Kind.FATAL, "use a regular expression in RE2 syntax"),
     STALE_MEMBER_EPOCH(2023, Kind.FATAL, "retry with the member's current epoch, or rejoin the group"),
 
+    // 2400: transactions.
+    INVALID_TRANSACTION_STATE(2400, Kind.FATAL, "abort the transaction and start a new one"),
+    TRANSACTION_COMPLETING(2401, Kind.RETRIABLE, "the previous transaction is still being completed; try again"),
+    TRANSACTION_ABORTED(
+            2402, Kind.FATAL, "abort the transaction and repeat it; if it timed out, raise the transaction timeout"),
+    UNKNOWN_TRANSACTIONAL_ID(2403, Kind.NOT_FOUND, "the id is unknown or has expired; initialize the producer again"),
+    INVALID_TRANSACTION_TIMEOUT(2404, Kind.FATAL, "use a transaction timeout of at most 24 hours"),
+    UNSUPPORTED_IN_TRANSACTION(2405, Kind.FATAL, "write these records outside a transaction, or to another topic"),
+    UNSTABLE_OFFSETS(2406, Kind.RETRIABLE, "an incomplete transaction has staged these offsets; try again"),
+
     // 1700: queues.
     UNKNOWN_QUEUE(1700, Kind.NOT_FOUND, "see gq-admin list-queues"),
     QUEUE_EXISTS(1701, Kind.FATAL, "choose another name or use the existing queue"),

@@ -31,6 +31,8 @@ public enum Feature {
     REPLICA_MOVES(3),
     /** Joining, draining, removing and rebalancing brokers: the roster in the controller's log. */
     SCALING(3),
+    /** Transactions: their commands in the coordinator's log, and transactional batches and markers in partitions. */
+    TRANSACTIONS(3),
     /** Users, credentials, ACLs, quotas, tenants and the security mode in the controller's log. */
     SECURITY(3),
     /** Half messages: their changes in appends, the command for their checks, and their rows. */

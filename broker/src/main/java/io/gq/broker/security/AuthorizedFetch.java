@@ -30,7 +30,8 @@ record AuthorizedFetch(Permissions permissions, FetchService service) implements
                                         Duration.ZERO, // the refusals are to be told without waiting for records
                                         query.bytesMin(),
                                         query.bytesMax(),
-                                        query.level())));
+                                        query.level(),
+                                        query.isolation())));
     }
 
     @Override

@@ -46,6 +46,20 @@ public final class RecordBatches {
      * @throws CorruptBatchException where it is not
      */
     public static RecordBatch checkProduced(ByteBuffer buffer, int sizeMax) {
+        return check(buffer, sizeMax, false);
+    }
+
+    /** Like {@link #checkProduced}, for a batch that must have the transactional attribute and a producer id. */
+    public static RecordBatch checkTransactional(ByteBuffer buffer, int sizeMax) {
+        RecordBatch batch = check(buffer, sizeMax, true);
+        if (!batch.transactional() || !batch.hasProducerId()) {
+            throw new CorruptBatchException(
+                    "A batch in a transaction must have the transactional attribute and a producer id.");
+        }
+        return batch;
+    }
+
+    private static RecordBatch check(ByteBuffer buffer, int sizeMax, boolean transactional) {
         RecordBatch batch = RecordBatch.at(buffer, buffer.position());
         batch.validate(sizeMax);
         if (batch.sizeInBytes() != buffer.remaining()) {
@@ -57,7 +71,10 @@ public final class RecordBatches {
                     "recordsCount: " + batch.recordsCount() + " (expected: " + (batch.lastOffsetDelta() + 1L) + ")");
         }
         int unknown = batch.attributes()
-                & ~(Compression.ATTRIBUTE_MASK | RecordBatch.LOG_APPEND_TIME_BIT | RecordBatch.ASKS_BIT);
+                & ~(Compression.ATTRIBUTE_MASK
+                        | RecordBatch.LOG_APPEND_TIME_BIT
+                        | RecordBatch.ASKS_BIT
+                        | (transactional ? RecordBatch.TRANSACTIONAL_BIT : 0));
         if (unknown != 0) {
             throw new CorruptBatchException("attributes: 0x" + Integer.toHexString(batch.attributes() & 0xffff)
                     + " (expected: codec and timestamp type only)");
@@ -67,6 +84,12 @@ public final class RecordBatches {
                     + batch.baseSequence() + " (expected: >= 0 with a producer id)");
         }
         return batch;
+    }
+
+    /** Sets the transactional attribute of the batch at the buffer's position. {@link #stampProducer} must follow, to set the CRC. */
+    public static void markTransactional(ByteBuffer buffer) {
+        int at = buffer.position() + RecordBatch.ATTRIBUTES_AT;
+        buffer.putShort(at, (short) (buffer.getShort(at) | RecordBatch.TRANSACTIONAL_BIT));
     }
 
     /**

@@ -19,9 +19,21 @@ public interface FetchService {
     CompletableFuture<List<Listed>> listOffsets(Principal principal, List<OffsetQuery> queries, ReadLevel level);
 
     /** @param bytesMax over all partitions; one batch is returned where there is one, however large */
-    record FetchQuery(List<PartitionQuery> partitions, Duration waitMax, int bytesMin, int bytesMax, ReadLevel level) {
+    record FetchQuery(
+            List<PartitionQuery> partitions,
+            Duration waitMax,
+            int bytesMin,
+            int bytesMax,
+            ReadLevel level,
+            Isolation isolation) {
         public FetchQuery {
             partitions = List.copyOf(partitions);
+        }
+
+        /** Reads at {@link Isolation#READ_COMMITTED}. */
+        public FetchQuery(
+                List<PartitionQuery> partitions, Duration waitMax, int bytesMin, int bytesMax, ReadLevel level) {
+            this(partitions, waitMax, bytesMin, bytesMax, level, Isolation.READ_COMMITTED);
         }
     }
 
@@ -30,15 +42,28 @@ public interface FetchService {
             TopicSpec topic, int partition, long offset, int bytesMax, int recordsMax, long highWatermarkSeen) {}
 
     /**
-     * @param batches whole record batches, end to end; read-only
+     * @param batches whole record batches, end to end; read-only. Transaction markers are replaced by empty batches.
+     * @param lastStableOffset the first offset of the oldest open transaction, or the high watermark if none is open
      * @param nextOffset where to go on
      */
     record Fetched(
             ByteBuffer batches,
             long highWatermark,
+            long lastStableOffset,
             long logStartOffset,
             long nextOffset,
-            @Nullable BrokerException error) {}
+            @Nullable BrokerException error) {
+
+        /** For a partition without open transactions. */
+        public Fetched(
+                ByteBuffer batches,
+                long highWatermark,
+                long logStartOffset,
+                long nextOffset,
+                @Nullable BrokerException error) {
+            this(batches, highWatermark, highWatermark, logStartOffset, nextOffset, error);
+        }
+    }
 
     /** Which offset is asked for. */
     sealed interface At {
@@ -52,7 +77,14 @@ public interface FetchService {
         record MaxTimestamp() implements At {}
     }
 
-    record OffsetQuery(TopicSpec topic, int partition, At at) {}
+    /** @param isolation at {@link Isolation#READ_COMMITTED}, the partition ends at its last stable offset */
+    record OffsetQuery(TopicSpec topic, int partition, At at, Isolation isolation) {
+
+        /** Looks up to the high watermark. */
+        public OffsetQuery(TopicSpec topic, int partition, At at) {
+            this(topic, partition, at, Isolation.READ_UNCOMMITTED);
+        }
+    }
 
     /** @param timestampMs of the record found by timestamp, else -1 */
     record Listed(
