@@ -10,6 +10,7 @@ import io.gq.client.producer.Producer;
 import io.gq.client.queue.QueueConsumer;
 import io.gq.client.queue.Queues;
 import io.gq.client.schedule.Schedules;
+import io.gq.client.transaction.Transactions;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -74,6 +75,11 @@ public final class GqClient implements AutoCloseable {
     /** Returns the API for inspecting consumer groups and resetting their offsets. */
     public Groups groups() {
         return new Groups(runtime);
+    }
+
+    /** Returns the API for listing and aborting transactions. To run one, see {@link Producer.Builder#buildTransactional}. */
+    public Transactions transactions() {
+        return new Transactions(runtime);
     }
 
     /** Returns the API for managing queues. */

@@ -86,7 +86,10 @@ final class FetchCalls {
         List<OffsetQuery> queries = new ArrayList<>();
         for (ListOffsetsPartition p : checkCount(request.getPartitionsList())) {
             queries.add(new OffsetQuery(
-                    Requests.topic(p.getTopic()), Requests.partition(p.getPartition()), Requests.at(p)));
+                    Requests.topic(p.getTopic()),
+                    Requests.partition(p.getPartition()),
+                    Requests.at(p),
+                    Requests.isolation(request.getIsolation())));
         }
         Answers.whenDone(
                 service.listOffsets(connection.principal(), queries, level(request.getReadLevel())),
@@ -141,7 +144,8 @@ final class FetchCalls {
                         "max_bytes",
                         request.getMaxBytes(),
                         Math.min(config.responseBytesMax().bytes(), FetchService.ANSWER_BYTES_MAX)),
-                level(request.getReadLevel()));
+                level(request.getReadLevel()),
+                Requests.isolation(request.getIsolation()));
     }
 
     private void send(

@@ -5,10 +5,12 @@ import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.TopicId;
 import io.gq.core.service.FetchService;
+import io.gq.core.service.Isolation;
 import io.gq.core.service.ReadLevel;
 import io.gq.core.service.TopicSpec;
 import io.gq.proto.v1.ListOffsetsPartition;
 import io.gq.proto.v1.TopicRef;
+import io.gq.proto.v1.TransactionIsolation;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.UUID;
@@ -38,6 +40,14 @@ final class Requests {
             case READ_LEVEL_LINEARIZABLE -> ReadLevel.LINEARIZABLE;
             case READ_LEVEL_LEADER -> ReadLevel.LEADER;
             case UNRECOGNIZED -> throw invalid("read_level", "unknown", "committed, linearizable or leader");
+        };
+    }
+
+    static Isolation isolation(TransactionIsolation isolation) {
+        return switch (isolation) {
+            case TRANSACTION_ISOLATION_READ_COMMITTED -> Isolation.READ_COMMITTED;
+            case TRANSACTION_ISOLATION_READ_UNCOMMITTED -> Isolation.READ_UNCOMMITTED;
+            case UNRECOGNIZED -> throw invalid("isolation", "unknown", "read committed or read uncommitted");
         };
     }
 

@@ -10,7 +10,9 @@ import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;
 import io.gq.core.record.Record;
 import io.gq.core.service.FetchService.At;
+import io.gq.core.service.Isolation;
 import io.gq.core.service.ReadLevel;
+import io.gq.proto.v1.CommitGroupOffsetsRequest;
 import io.gq.proto.v1.GroupSubscription;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -56,7 +58,7 @@ public final class Consumer implements AutoCloseable {
         this.groupConfig = groupConfig;
         this.start = new StartPoint(
                 config.start(), groupConfig.startAgo(), runtime.outside().clock());
-        this.fetcher = new Fetcher(runtime, config, groupConfig.rack());
+        this.fetcher = new Fetcher(runtime, config, groupConfig.isolation(), groupConfig.rack());
         runtime.adopt(this);
     }
 
@@ -221,7 +223,7 @@ public final class Consumer implements AutoCloseable {
         Set<TopicPartition> beyond = new HashSet<>(offsets.keySet());
         beyond.retainAll(fetcher.assignment());
         beyond.removeIf(tp -> offsets.getOrDefault(tp, 0L) <= fetcher.highWatermark(tp));
-        endOffsets(beyond, ReadLevel.LINEARIZABLE)
+        offsets(beyond, new At.Latest(), ReadLevel.LINEARIZABLE, Isolation.READ_UNCOMMITTED)
                 .forEach((tp, end) -> Errors.checkWritten(tp, offsets.getOrDefault(tp, 0L), end));
     }
 
@@ -402,6 +404,28 @@ public final class Consumer implements AutoCloseable {
         return known;
     }
 
+    /** Returns the position of each assigned partition whose position is known. Does not block. */
+    public Map<TopicPartition, Long> positions() {
+        Map<TopicPartition, Long> positions = new HashMap<>();
+        for (TopicPartition partition : fetcher.assignment()) {
+            long position = fetcher.knownPosition(partition);
+            if (position >= 0) {
+                positions.put(partition, position);
+            }
+        }
+        return positions;
+    }
+
+    /** For internal use; call {@link io.gq.client.producer.TransactionalProducer#sendOffsets(Consumer)} instead. */
+    public CommitGroupOffsetsRequest transactionalCommit(Map<TopicPartition, Long> offsets) {
+        GroupReading joined = inGroup();
+        if (!groupConfig.commitInterval().isZero()) {
+            throw new IllegalStateException("commitInterval: " + groupConfig.commitInterval()
+                    + " (expected: zero, because automatic commits would bypass the transaction)");
+        }
+        return joined.transactionalCommit(offsets);
+    }
+
     /** Returns the high watermark reported by the last fetch. The current one may be higher. */
     public long highWatermark(TopicPartition partition) {
         return fetcher.highWatermark(partition);
@@ -409,24 +433,27 @@ public final class Consumer implements AutoCloseable {
 
     /** Returns the first retained offset of each partition. */
     public Map<TopicPartition, Long> beginningOffsets(Collection<TopicPartition> partitions) {
-        return offsets(partitions, new At.Earliest(), config.level());
+        return offsets(partitions, new At.Earliest(), config.level(), groupConfig.isolation());
     }
 
-    /** Returns the offset after the last committed record of each partition, at the consumer's read level. */
+    /**
+     * Returns the end of each partition, at the consumer's read level. With READ_COMMITTED isolation, a partition ends
+     * where its oldest open transaction starts.
+     */
     public Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> partitions) {
         return endOffsets(partitions, config.level());
     }
 
     /** Returns the end offsets at the given read level. LINEARIZABLE includes every record acknowledged earlier. */
     public Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> partitions, ReadLevel level) {
-        return offsets(partitions, new At.Latest(), level);
+        return offsets(partitions, new At.Latest(), level, groupConfig.isolation());
     }
 
     /** Finds the first record at or after the given timestamp in each partition. */
     public Map<TopicPartition, FoundOffset> offsetsForTimes(Map<TopicPartition, Long> timestampsMs) {
         Map<TopicPartition, At> wanted = new HashMap<>();
         timestampsMs.forEach((tp, ms) -> wanted.put(tp, new At.Timestamp(ms)));
-        return OffsetLookup.find(runtime, wanted, config.level(), config.blockMax());
+        return OffsetLookup.find(runtime, wanted, config.level(), groupConfig.isolation(), config.blockMax());
     }
 
     /** Causes a blocked {@link #poll}, or else the next one, to return immediately. Thread-safe. */
@@ -450,11 +477,12 @@ public final class Consumer implements AutoCloseable {
         runtime.release(this);
     }
 
-    private Map<TopicPartition, Long> offsets(Collection<TopicPartition> partitions, At at, ReadLevel level) {
+    private Map<TopicPartition, Long> offsets(
+            Collection<TopicPartition> partitions, At at, ReadLevel level, Isolation isolation) {
         Map<TopicPartition, At> wanted = new HashMap<>();
         partitions.forEach(tp -> wanted.put(tp, at));
         Map<TopicPartition, Long> offsets = new HashMap<>();
-        OffsetLookup.find(runtime, wanted, level, config.blockMax())
+        OffsetLookup.find(runtime, wanted, level, isolation, config.blockMax())
                 .forEach((tp, found) -> offsets.put(tp, found.offset()));
         return offsets;
     }
@@ -469,6 +497,7 @@ public final class Consumer implements AutoCloseable {
         private OffsetReset start = ConsumerConfig.DEFAULT.start();
         private OffsetReset reset = ConsumerConfig.DEFAULT.reset();
         private ReadLevel level = ConsumerConfig.DEFAULT.level();
+        private Isolation isolation = GroupConfig.DEFAULT.isolation();
         private boolean followerReads = ConsumerConfig.DEFAULT.followerReads();
         private int pollRecordsMax = ConsumerConfig.DEFAULT.pollRecordsMax();
         private int fetchBytes = ConsumerConfig.DEFAULT.fetchBytes();
@@ -516,6 +545,12 @@ public final class Consumer implements AutoCloseable {
         /** Sets the consistency level of reads. The default is COMMITTED. */
         public Builder level(ReadLevel readLevel) {
             level = readLevel;
+            return this;
+        }
+
+        /** Sets whether records of open and aborted transactions are returned. The default is READ_COMMITTED. */
+        public Builder isolation(Isolation transactions) {
+            isolation = transactions;
             return this;
         }
 
@@ -626,7 +661,16 @@ public final class Consumer implements AutoCloseable {
                             fetchBytesMin,
                             fetchWait,
                             blockMax),
-                    new GroupConfig(commitInterval, instanceId, rack, session, concurrency, order, progress, startAgo));
+                    new GroupConfig(
+                            commitInterval,
+                            instanceId,
+                            rack,
+                            session,
+                            concurrency,
+                            order,
+                            progress,
+                            startAgo,
+                            isolation));
         }
     }
 }

@@ -5,6 +5,7 @@ import io.gq.client.internal.Calls;
 import io.gq.client.internal.ClientRuntime;
 import io.gq.client.internal.ReadLevels;
 import io.gq.core.service.FetchService;
+import io.gq.core.service.Isolation;
 import io.gq.proto.v1.FetchPartition;
 import io.gq.proto.v1.FetchRequest;
 import io.gq.proto.v1.FetchResponse;
@@ -29,12 +30,14 @@ final class FetchCall {
     }
 
     /** Asks the broker for all partitions, from where each is. */
-    CompletableFuture<FetchResponse> send(ClientRuntime runtime, ConsumerConfig config, BrokerAddress address) {
+    CompletableFuture<FetchResponse> send(
+            ClientRuntime runtime, ConsumerConfig config, Isolation isolation, BrokerAddress address) {
         FetchRequest.Builder request = FetchRequest.newBuilder()
                 .setMaxWaitMs(waitMs)
                 .setMinBytes(config.fetchBytesMin())
                 .setMaxBytes(Math.min(config.fetchBytes(), FetchService.ANSWER_BYTES_MAX))
-                .setReadLevel(ReadLevels.toWire(config.level()));
+                .setReadLevel(ReadLevels.toWire(config.level()))
+                .setIsolation(ReadLevels.toWire(isolation));
         partitions.forEach(partition -> request.addPartitions(query(partition, config.partitionBytes())));
         Duration timeout = runtime.config().requestTimeout().plusMillis(waitMs);
         return runtime.connections()

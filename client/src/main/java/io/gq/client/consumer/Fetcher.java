@@ -11,6 +11,7 @@ import io.gq.client.internal.PartitionView;
 import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;
 import io.gq.core.service.FetchService.At;
+import io.gq.core.service.Isolation;
 import io.gq.proto.v1.FetchResponse;
 import java.util.ArrayDeque;
 import java.util.Collections;
@@ -35,6 +36,7 @@ final class Fetcher {
 
     private final ClientRuntime runtime;
     private final ConsumerConfig config;
+    private final Isolation isolation;
     private final ReplicaChoice choice;
     private final FetchFailures failures;
     private final SeekLookups lookups;
@@ -66,12 +68,13 @@ final class Fetcher {
     private int rotation;
 
     /** @param rack where the consumer is: replicas there are asked first; empty: unknown */
-    Fetcher(ClientRuntime runtime, ConsumerConfig config, String rack) {
+    Fetcher(ClientRuntime runtime, ConsumerConfig config, Isolation isolation, String rack) {
+        this.isolation = isolation;
         this.runtime = runtime;
         this.config = config;
         this.choice = new ReplicaChoice(runtime, config, rack);
         this.failures = new FetchFailures(runtime, config, this::pump, this::wake);
-        this.lookups = new SeekLookups(runtime, config.level(), this, failures, this::pump);
+        this.lookups = new SeekLookups(runtime, config.level(), isolation, this, failures, this::pump);
         runtime.metadata().listen(metadataListener);
     }
 
@@ -344,7 +347,7 @@ final class Fetcher {
         FetchCall call = new FetchCall(node, waitMs, wanted);
         wanted.forEach(partition -> partition.fetch = call);
         underWay.put(node, call);
-        CompletableFuture<FetchResponse> answer = call.send(runtime, config, address.get());
+        CompletableFuture<FetchResponse> answer = call.send(runtime, config, isolation, address.get());
         Futures.whenDone(
                 answer,
                 (response, failure) -> runtime.loop().execute(() -> {

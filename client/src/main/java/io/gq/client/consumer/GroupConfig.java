@@ -1,5 +1,6 @@
 package io.gq.client.consumer;
 
+import io.gq.core.service.Isolation;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param order which of them are not
  * @param progress the application must poll so often, or its partitions go to others; null: as seldom as it likes
  * @param startAgo where nothing was committed: from the first record that is no older; null: as {@link ConsumerConfig#start} says
+ * @param isolation also applies outside a group
  */
 record GroupConfig(
         Duration commitInterval,
@@ -23,10 +25,19 @@ record GroupConfig(
         int concurrency,
         HandlerOrder order,
         @Nullable Duration progress,
-        @Nullable Duration startAgo) {
+        @Nullable Duration startAgo,
+        Isolation isolation) {
 
     static final GroupConfig DEFAULT = new GroupConfig(
-            Duration.ofSeconds(1), "", "", Duration.ofSeconds(10), 8, HandlerOrder.PARTITION, null, null);
+            Duration.ofSeconds(1),
+            "",
+            "",
+            Duration.ofSeconds(10),
+            8,
+            HandlerOrder.PARTITION,
+            null,
+            null,
+            Isolation.READ_COMMITTED);
 
     GroupConfig {
         if (concurrency < 1) {

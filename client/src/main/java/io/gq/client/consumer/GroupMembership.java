@@ -323,6 +323,23 @@ final class GroupMembership implements OffsetCommits.Member {
         return commits.add(offsets, timeout);
     }
 
+    /**
+     * Builds a commit for a transaction to send.
+     *
+     * @param joined the value of {@link #joins} when the records were read
+     */
+    synchronized CommitGroupOffsetsRequest commitRequest(int joined, Map<TopicPartition, Long> offsets) {
+        CommitGroupOffsetsRequest.Builder request = request();
+        offsets.forEach((tp, offset) -> {
+            GroupOffset.Builder named = named(tp);
+            if (named == null || joined != joins) {
+                throw new GqException(ErrorCode.MEMBER_FENCED, "cannot commit: " + tp + " is not assigned to " + this);
+            }
+            request.addOffsets(named.setOffset(offset));
+        });
+        return request.build();
+    }
+
     @Override
     public synchronized int joins() {
         return joins;

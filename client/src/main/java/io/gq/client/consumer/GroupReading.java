@@ -8,6 +8,7 @@ import io.gq.client.internal.Futures;
 import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;
 import io.gq.core.service.FetchService.At;
+import io.gq.proto.v1.CommitGroupOffsetsRequest;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -283,6 +284,10 @@ final class GroupReading {
         offsets.forEach((tp, offset) -> plain.put(tp, offset.offset()));
         progress.named(plain);
         return sendNoted(offsets, config.blockMax());
+    }
+
+    synchronized CommitGroupOffsetsRequest transactionalCommit(Map<TopicPartition, Long> offsets) {
+        return membership.commitRequest(joins, offsets);
     }
 
     Map<TopicPartition, CommittedOffset> committed() {

@@ -13,6 +13,7 @@ import io.gq.client.internal.TopicView;
 import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;
 import io.gq.core.service.FetchService.At;
+import io.gq.core.service.Isolation;
 import io.gq.core.service.ReadLevel;
 import io.gq.proto.v1.ListOffsetsPartition;
 import io.gq.proto.v1.ListOffsetsRequest;
@@ -35,6 +36,7 @@ final class OffsetLookup {
 
     private final ClientRuntime runtime;
     private final ReadLevel level;
+    private final Isolation isolation;
     private final long startNanos;
     private final long deadlineNanos;
     private final Duration timeout;
@@ -44,9 +46,15 @@ final class OffsetLookup {
     private GqException lastTrouble = new GqException(ErrorCode.BROKER_UNAVAILABLE, "no broker responded");
     private int underWay;
 
-    private OffsetLookup(ClientRuntime runtime, Map<TopicPartition, At> wanted, ReadLevel level, Duration timeout) {
+    private OffsetLookup(
+            ClientRuntime runtime,
+            Map<TopicPartition, At> wanted,
+            ReadLevel level,
+            Isolation isolation,
+            Duration timeout) {
         this.runtime = runtime;
         this.level = level;
+        this.isolation = isolation;
         this.timeout = timeout;
         this.startNanos = now();
         this.deadlineNanos = startNanos + timeout.toNanos();
@@ -57,8 +65,12 @@ final class OffsetLookup {
 
     /** One future a partition, each completed on the client's loop, or failed with a {@link GqException}. */
     static Map<TopicPartition, CompletableFuture<FoundOffset>> start(
-            ClientRuntime runtime, Map<TopicPartition, At> wanted, ReadLevel level, Duration timeout) {
-        OffsetLookup lookup = new OffsetLookup(runtime, wanted, level, timeout);
+            ClientRuntime runtime,
+            Map<TopicPartition, At> wanted,
+            ReadLevel level,
+            Isolation isolation,
+            Duration timeout) {
+        OffsetLookup lookup = new OffsetLookup(runtime, wanted, level, isolation, timeout);
         Map<TopicPartition, CompletableFuture<FoundOffset>> futures = Map.copyOf(lookup.results);
         runtime.loop().execute(lookup::round);
         return futures;
@@ -66,13 +78,17 @@ final class OffsetLookup {
 
     /** Waits for all of them; for the topics' metadata as well. */
     static Map<TopicPartition, FoundOffset> find(
-            ClientRuntime runtime, Map<TopicPartition, At> wanted, ReadLevel level, Duration timeout) {
+            ClientRuntime runtime,
+            Map<TopicPartition, At> wanted,
+            ReadLevel level,
+            Isolation isolation,
+            Duration timeout) {
         wanted.keySet().stream()
                 .map(TopicPartition::topic)
                 .distinct()
                 .forEach(name -> Futures.join(runtime.metadata().topic(name, timeout), "metadata of " + name));
         Map<TopicPartition, FoundOffset> found = new HashMap<>();
-        start(runtime, wanted, level, timeout)
+        start(runtime, wanted, level, isolation, timeout)
                 .forEach((tp, future) -> found.put(tp, Futures.join(future, "offsets of " + tp)));
         return found;
     }
@@ -126,7 +142,9 @@ final class OffsetLookup {
                     new GqException(ErrorCode.BROKER_UNAVAILABLE, "the address of broker " + node + " is not known"));
             return;
         }
-        ListOffsetsRequest.Builder request = ListOffsetsRequest.newBuilder().setReadLevel(ReadLevels.toWire(level));
+        ListOffsetsRequest.Builder request = ListOffsetsRequest.newBuilder()
+                .setReadLevel(ReadLevels.toWire(level))
+                .setIsolation(ReadLevels.toWire(isolation));
         for (TopicPartition tp : partitions) {
             request.addPartitions(query(tp));
         }

@@ -5,6 +5,7 @@ import io.gq.client.internal.Errors;
 import io.gq.client.internal.Futures;
 import io.gq.core.TopicPartition;
 import io.gq.core.service.FetchService.At;
+import io.gq.core.service.Isolation;
 import io.gq.core.service.ReadLevel;
 import java.time.Duration;
 import java.util.Collection;
@@ -20,6 +21,7 @@ final class SeekLookups {
 
     private final ClientRuntime runtime;
     private final ReadLevel level;
+    private final Isolation isolation;
     private final Object monitor;
     private final FetchFailures failures;
     private final Runnable pump;
@@ -28,9 +30,16 @@ final class SeekLookups {
      * @param monitor the fetcher's; whoever waits at it is told of each answer
      * @param pump asks for what can be asked for by then; called without the monitor
      */
-    SeekLookups(ClientRuntime runtime, ReadLevel level, Object monitor, FetchFailures failures, Runnable pump) {
+    SeekLookups(
+            ClientRuntime runtime,
+            ReadLevel level,
+            Isolation isolation,
+            Object monitor,
+            FetchFailures failures,
+            Runnable pump) {
         this.runtime = runtime;
         this.level = level;
+        this.isolation = isolation;
         this.monitor = monitor;
         this.failures = failures;
         this.pump = pump;
@@ -51,7 +60,7 @@ final class SeekLookups {
         if (wanted.isEmpty()) {
             return;
         }
-        OffsetLookup.start(runtime, wanted, level, LOOKUP_TIMEOUT).forEach((tp, future) -> {
+        OffsetLookup.start(runtime, wanted, level, isolation, LOOKUP_TIMEOUT).forEach((tp, future) -> {
             PartitionFetch partition = Objects.requireNonNull(sought.get(tp));
             int asOf = partition.seeks;
             Futures.whenDone(future, (offset, failure) -> lookedUp(partition, asOf, offset, failure));

@@ -63,7 +63,7 @@ final class StartingOffsets {
     private CompletableFuture<Map<TopicPartition, Start>> choose(
             Map<TopicPartition, Start> offsets, Map<TopicPartition, At> open) {
         Map<TopicPartition, CompletableFuture<FoundOffset>> lookups =
-                OffsetLookup.start(runtime, open, config.level(), config.blockMax());
+                OffsetLookup.start(runtime, open, config.level(), groupConfig.isolation(), config.blockMax());
         return CompletableFuture.allOf(lookups.values().toArray(CompletableFuture[]::new))
                 .thenCompose(done -> {
                     Map<TopicPartition, CommittedOffset> chosen = new HashMap<>();

@@ -13,6 +13,7 @@ import io.gq.client.internal.TopicView;
 import io.gq.core.CoordinatorTopic;
 import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;
+import io.gq.core.service.Isolation;
 import io.gq.core.service.ReadLevel;
 import io.gq.proto.v1.CommitGroupOffsetsRequest;
 import io.gq.proto.v1.DescribeGroupResponse;
@@ -189,7 +190,10 @@ public final class Groups {
 
     /** Like {@link #setOffsets}, and stores metadata with each offset. */
     public void setCommitted(String group, Map<TopicPartition, CommittedOffset> offsets) {
-        try (Consumer reader = new Consumer.Builder(runtime).blockMax(timeout).build()) {
+        try (Consumer reader = new Consumer.Builder(runtime)
+                .isolation(Isolation.READ_UNCOMMITTED)
+                .blockMax(timeout)
+                .build()) {
             reader.endOffsets(offsets.keySet(), ReadLevel.LINEARIZABLE)
                     .forEach((tp, end) -> Errors.checkWritten(
                             tp, Objects.requireNonNull(offsets.get(tp)).offset(), end));

@@ -61,6 +61,28 @@ public final class LeaderCalls {
         });
     }
 
+    /** Asks each broker that leads a partition once. Fails unless every partition has a leader. */
+    public <Q, R> List<R> everyLeader(MethodDescriptor<Q, R> method, Q request) {
+        return runtime.retry(timeout, failure -> failure.retriable() || failure.outcomeUnknown(), () -> {
+            TopicView view = Futures.join(runtime.metadata().topicNow(topic, timeout), "metadata of " + topic);
+            List<CompletableFuture<R>> calls = view.partitions().stream()
+                    .map(PartitionView::leader)
+                    .distinct()
+                    .map(node -> runtime.metadata()
+                            .view()
+                            .address(node)
+                            .orElseThrow(() -> new GqException(
+                                    ErrorCode.LEADER_NOT_AVAILABLE,
+                                    "Not all partitions of " + topic + " have a leader.")))
+                    .map(leader -> at(
+                            runtime, leader, method, request, runtime.config().requestTimeout()))
+                    .toList();
+            return calls.stream()
+                    .map(call -> Futures.join(call, String.valueOf(method.getBareMethodName())))
+                    .toList();
+        });
+    }
+
     /** Asks the leader of a partition. */
     public <Q, R> R one(int partition, MethodDescriptor<Q, R> method, Q request) {
         return one(partition, method, request, runtime.config().requestTimeout());

@@ -101,6 +101,12 @@ final class PartitionSender {
         advance();
     }
 
+    /** Nothing may be in flight. */
+    void forgetIdentity() {
+        numbers.renew();
+        trim();
+    }
+
     void notIdentified(GqException reason) {
         target.trouble(reason);
         advance();
@@ -184,7 +190,8 @@ final class PartitionSender {
     /** What does not exist may exist in a moment, or metadata will say that it never will. */
     private static boolean worthAnotherTry(ProducerBatch batch, GqException reason) {
         return reason.retriable()
-                || reason.code().kind() == ErrorCode.Kind.NOT_FOUND
+                || (reason.code().kind() == ErrorCode.Kind.NOT_FOUND
+                        && reason.code() != ErrorCode.UNKNOWN_TRANSACTIONAL_ID)
                 || (reason.code() == ErrorCode.CORRUPT_BATCH && batch.sends < CORRUPT_TRIES);
     }
 
@@ -398,6 +405,7 @@ final class PartitionSender {
                         ProduceRequest.newBuilder()
                                 .setTopic(topic.ref())
                                 .setPartition(tp.partition())
+                                .setTransactionalId(host.transactionalId())
                                 .setBatch(UnsafeByteOperations.unsafeWrap(batch.encode()))
                                 .setTimeoutMs((int) Math.max(1, left / 1_000_000)),
                         new BrokerLink.Attempt(this, batch, target.generation(), batch.numbering));

@@ -13,6 +13,7 @@ import io.gq.core.record.Murmur2;
 import io.gq.core.record.RecordBatch;
 import io.gq.core.record.RecordBatchBuilder;
 import io.gq.core.record.RecordLimits;
+import io.gq.core.service.TransactionService;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -57,6 +58,7 @@ public final class Producer implements AutoCloseable {
     private final ExecutorService callbacks;
     private final Sender sender;
     private final FailureLog failures;
+    private final @Nullable TransactionState transaction;
     private final Map<TopicPartition, PartitionQueue> queues = new ConcurrentHashMap<>();
     /** When a topic was last asked for because of a record that it seemed not to take. */
     private final Map<String, Long> confirmed = new ConcurrentHashMap<>();
@@ -65,7 +67,9 @@ public final class Producer implements AutoCloseable {
     private volatile boolean closing;
     private volatile @Nullable GqException ended;
 
-    private Producer(ClientRuntime runtime, ProducerConfig config) {
+    /** @param transaction null unless a {@link TransactionalProducer} wraps this one */
+    Producer(ClientRuntime runtime, ProducerConfig config, @Nullable TransactionState transaction) {
+        this.transaction = transaction;
         this.runtime = runtime;
         this.config = config;
         this.memory = new BufferMemory(
@@ -82,7 +86,8 @@ public final class Producer implements AutoCloseable {
                 batch -> memory.give(batch.reservedBytes()),
                 failures,
                 throttling,
-                this::end);
+                this::end,
+                transaction);
         runtime.adopt(this);
     }
 
@@ -103,6 +108,9 @@ public final class Producer implements AutoCloseable {
             return enqueue(record);
         } catch (GqException e) {
             failures.failed(record.topic(), 1, e);
+            if (transaction != null) {
+                transaction.failed(e);
+            }
             return CompletableFuture.failedFuture(e);
         }
     }
@@ -136,6 +144,17 @@ public final class Producer implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new GqException(ErrorCode.OUTCOME_UNKNOWN, "flush: interrupted while waiting", e);
         }
+    }
+
+    /** Numbers the following records under a new identity. No record may be pending. */
+    void beginTransaction(ProducerIdentity identity) {
+        sender.beginTransaction(identity).join();
+    }
+
+    /** Fails all pending records, and waits until their futures are complete. */
+    void discard(GqException reason) {
+        sender.abort(reason);
+        flushed().join();
     }
 
     /** Returns the size of the records that are buffered or in flight. */
@@ -404,6 +423,7 @@ public final class Producer implements AutoCloseable {
         private Duration deliveryTimeout = ProducerConfig.DEFAULT.deliveryTimeout();
         private Optional<Compression> compression = ProducerConfig.DEFAULT.compression();
         private boolean idempotent = ProducerConfig.DEFAULT.idempotent();
+        private Duration transactionTimeout = Duration.ofSeconds(60);
 
         /** For internal use; call {@link io.gq.client.GqClient#producer()} instead. */
         public Builder(ClientRuntime runtime) {
@@ -462,18 +482,36 @@ public final class Producer implements AutoCloseable {
             return this;
         }
 
+        /** Sets how long a transaction may stay open before the broker aborts it, up to 24 h. The default is 60 s. */
+        public Builder transactionTimeout(Duration time) {
+            if (time.compareTo(Duration.ofMillis(1)) < 0 || time.compareTo(TransactionService.TIMEOUT_MAX) > 0) {
+                throw new IllegalArgumentException("transactionTimeout: " + time + " (expected: 1 ms to 24 h)");
+            }
+            transactionTimeout = time;
+            return this;
+        }
+
         public Producer build() {
-            return new Producer(
-                    runtime,
-                    new ProducerConfig(
-                            linger,
-                            batchBytes,
-                            inFlightMax,
-                            bufferBytes,
-                            blockMax,
-                            deliveryTimeout,
-                            compression,
-                            idempotent));
+            return new Producer(runtime, config(), null);
+        }
+
+        /**
+         * Creates a transactional producer. This fences any earlier producer with the same id and aborts its open
+         * transaction, and blocks until then for at most the delivery timeout.
+         *
+         * @param transactionalId identifies one instance of the application, and stays the same when it restarts
+         * @throws GqException if the id cannot be registered
+         */
+        public TransactionalProducer buildTransactional(String transactionalId) {
+            if (!idempotent) {
+                throw new IllegalArgumentException("idempotent: false (expected: true in a transactional producer)");
+            }
+            return new TransactionalProducer(runtime, config(), transactionalId, transactionTimeout);
+        }
+
+        private ProducerConfig config() {
+            return new ProducerConfig(
+                    linger, batchBytes, inFlightMax, bufferBytes, blockMax, deliveryTimeout, compression, idempotent);
         }
     }
 }

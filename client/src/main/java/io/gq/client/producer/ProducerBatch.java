@@ -171,6 +171,9 @@ final class ProducerBatch {
             copy.put(bytes.duplicate()).flip();
             bytes = copy;
         }
+        if (identity.transactional()) {
+            RecordBatches.markTransactional(bytes);
+        }
         RecordBatches.stampProducer(bytes, identity.id(), identity.epoch(), sequence);
         synchronized (this) {
             encoded = bytes;

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -32,7 +33,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The sending side of a producer: one {@link PartitionSender} a partition, one {@link BrokerLink} a broker, all on one loop. Only
- * {@link #wake}, {@link #abort} and {@link #close} may be called from other threads.
+ * {@link #wake}, {@link #beginTransaction}, {@link #abort} and {@link #close} may be called from other threads.
  */
 final class Sender implements SenderHost {
 
@@ -47,6 +48,7 @@ final class Sender implements SenderHost {
     private final FailureLog failures;
     private final Throttling throttling;
     private final Consumer<GqException> onFatal;
+    private final @Nullable TransactionState transaction;
     private final Map<PartitionQueue, PartitionSender> senders = new HashMap<>();
     private final Map<Integer, BrokerLink> links = new HashMap<>();
     private final Queue<PartitionQueue> woken = new ConcurrentLinkedQueue<>();
@@ -74,7 +76,9 @@ final class Sender implements SenderHost {
             Done done,
             FailureLog failures,
             Throttling throttling,
-            Consumer<GqException> onFatal) {
+            Consumer<GqException> onFatal,
+            @Nullable TransactionState transaction) {
+        this.transaction = transaction;
         this.runtime = runtime;
         this.config = config;
         this.loop = loop;
@@ -94,6 +98,22 @@ final class Sender implements SenderHost {
                 loop.execute(this::advanceWoken);
             }
         }
+    }
+
+    /** Makes every partition restart its sequence numbers under this identity. Nothing may be in flight. */
+    CompletableFuture<Void> beginTransaction(ProducerIdentity identity) {
+        return CompletableFuture.runAsync(
+                () -> {
+                    usedShared.forEach(PartitionSender::forgetIdentity);
+                    usedShared.clear();
+                    shared = identity;
+                },
+                loop);
+    }
+
+    @Override
+    public String transactionalId() {
+        return transaction == null ? "" : transaction.transactionalId();
     }
 
     /** Fails everything. */
@@ -149,6 +169,12 @@ final class Sender implements SenderHost {
         if (first != null && usedShared.add(sender)) {
             // At once: until it has one it would ask again, and be given a second.
             sender.identified(first);
+            return;
+        }
+        if (transaction != null) {
+            // A transaction has one identity, so it cannot continue after a gap in its sequence numbers.
+            sender.abort(new GqException(
+                    ErrorCode.INVALID_TRANSACTION_STATE, "An earlier write of this transaction failed; abort it."));
             return;
         }
         wantIdentity.add(sender);
@@ -235,13 +261,24 @@ final class Sender implements SenderHost {
 
     @Override
     public void failed(ProducerBatch batch, GqException reason) {
-        failures.failed(batch.topicPartition.topic(), batch.recordsCount(), reason);
+        if (transaction != null) {
+            transaction.failed(reason);
+        }
+        if (reason.code() != ErrorCode.TRANSACTION_ABORTED) {
+            failures.failed(batch.topicPartition.topic(), batch.recordsCount(), reason);
+        }
         done.accept(batch);
         callbacks.execute(() -> batch.fail(reason));
     }
 
     @Override
     public void fatal(GqException reason) {
+        if (transaction != null) {
+            // A timeout also raises the epoch. The coordinator decides at the abort whether the producer is fenced.
+            transaction.failed(reason);
+            abort(reason);
+            return;
+        }
         LOG.error("producer stopped code={} reason={}", ErrorCode.PRODUCER_FENCED, reason.getMessage());
         onFatal.accept(reason);
         abort(reason);

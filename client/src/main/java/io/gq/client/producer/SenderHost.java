@@ -17,6 +17,11 @@ interface SenderHost {
     /** Gets an identity never used before, or the producer's first; calls back. */
     void requestIdentity(PartitionSender sender);
 
+    /** Empty unless the producer is transactional. */
+    default String transactionalId() {
+        return "";
+    }
+
     void refreshMetadata();
 
     void leaderHint(TopicPartition tp, LeaderHint hint);

@@ -15,6 +15,7 @@ import io.gq.client.internal.ClientRuntime;
 import io.gq.core.CoordinatorTopic;
 import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;
+import io.gq.core.service.Isolation;
 import io.gq.proto.v1.AssignedPartitions;
 import io.gq.proto.v1.CommitGroupOffsetsResponse;
 import io.gq.proto.v1.Error;
@@ -200,8 +201,8 @@ class GroupMembershipTest {
     }
 
     private void join(String instanceId) throws InterruptedException {
-        GroupConfig config =
-                new GroupConfig(Duration.ZERO, instanceId, "", LONG, 1, HandlerOrder.PARTITION, null, null);
+        GroupConfig config = new GroupConfig(
+                Duration.ZERO, instanceId, "", LONG, 1, HandlerOrder.PARTITION, null, null, Isolation.READ_COMMITTED);
         member = new GroupMembership(
                 runtime, "g", "m", GroupSubscription.newBuilder().addTopics("t").build(), config, () -> {});
         member.start();
