@@ -22,7 +22,7 @@ node_id: 1
 rack: ""
 # Directory for all of the broker's data. It is created on the first start and can be used by one process at a time.
 data_dir: data/broker1
-# Directory for the log file, broker.log. If empty, the broker logs to standard output.
+# Directory for broker.log and audit.log. If empty, the broker logs to standard output and keeps audit.log in data_dir.
 log_dir: ""
 # The one, three or five brokers that found the cluster and are the first to vote on its metadata, each as ID@HOST:PORT
 # with its gRPC port. Use the same list on all of them. All must be running when the cluster first starts.
@@ -58,11 +58,11 @@ listeners:
     # Allows this listener to bind to a non-loopback address without TLS.
     insecure: false
     tls:
-      # Certificate in PEM format, read at startup. A broker also presents its grpc certificate when it calls other
-      # brokers, so that one must be valid for server and client authentication, and for the hosts in advertised and
-      # controllers.
+      # Certificate in PEM format. Changes to the three files take effect within 10 s. A broker also presents its grpc
+      # certificate when it calls other brokers, so that one must be valid for server and client authentication, and for
+      # the hosts in advertised and controllers.
       cert_file: ""
-      # Private key of the certificate in PEM format, read at startup.
+      # Private key of the certificate in PEM format: PKCS#8, unencrypted.
       key_file: ""
       # CA that signs the other side's certificates, in PEM format. If empty, the system trust store is used. The three
       # Raft listeners require it for TLS.
@@ -368,13 +368,15 @@ http:
   metrics_path: /metrics
   # What the REST API (/api/v1) and the web console (/console/) allow: off, read or write. auto is write if the http
   # listener binds to a loopback address, and otherwise off. It is also off if all gRPC listeners require client
-  # certificates and the http listener does not. Health checks and metrics are not affected.
+  # certificates and the http listener does not. In enforced mode it is write if the listener uses TLS or loopback.
+  # Health checks and metrics are not affected.
   api: auto
   # Host names by which the API and the console may be addressed, such as a proxy's. IP addresses, localhost and the
   # listener's own hosts are always allowed.
   allowed_hosts: []
 
-# The broker's own log. The rotation settings apply only if log_dir is set.
+# The broker's own log. The rotation settings apply only if log_dir is set, but file_bytes_max and files_max always apply
+# to the audit log.
 logging:
   # Minimum log level: trace, debug, info, warn or error.
   level: info

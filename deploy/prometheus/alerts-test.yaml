@@ -437,3 +437,57 @@ tests:
       - {series: 'gq_queue_records{job="gq", queue="mail", state="dead_letters"}', values: '0x60'}
       - {series: 'gq_queue_records{job="gq", queue="mail", state="delayed"}', values: '5x60'}
     alert_rule_test: [{alertname: GqDeadLetters, eval_time: 1h, exp_alerts: []}]
+
+  - name: GqCertificateExpiring fires
+    interval: 1m
+    input_series:
+      - {series: 'gq_tls_certificate_expiry_seconds{job="gq", node="1", listener="grpc"}', values: '1200000-60x60'}
+    alert_rule_test:
+      - alertname: GqCertificateExpiring
+        eval_time: 1h
+        exp_alerts:
+          - exp_labels: {severity: warning, job: "gq", node: "1"}
+            exp_annotations:
+              summary: "A certificate of broker 1 expires within 14 days."
+              runbook: docs/recovery.md#a-certificate-is-expiring-or-was-rejected
+  - name: GqCertificateExpiring does not fire
+    interval: 1m
+    input_series:
+      - {series: 'gq_tls_certificate_expiry_seconds{job="gq", node="1", listener="grpc"}', values: '1300000-60x60'}
+    alert_rule_test: [{alertname: GqCertificateExpiring, eval_time: 1h, exp_alerts: []}]
+
+  - name: GqCertificateRejected fires
+    interval: 1m
+    input_series:
+      - {series: 'gq_tls_certificate_rejected{job="gq", node="1", listener="grpc"}', values: '1x60'}
+    alert_rule_test:
+      - alertname: GqCertificateRejected
+        eval_time: 1h
+        exp_alerts:
+          - exp_labels: {severity: warning, job: "gq", node: "1"}
+            exp_annotations:
+              summary: "Broker 1 cannot use its new certificate files."
+              runbook: docs/recovery.md#a-certificate-is-expiring-or-was-rejected
+  - name: GqCertificateRejected does not fire
+    interval: 1m
+    input_series:
+      - {series: 'gq_tls_certificate_rejected{job="gq", node="1", listener="grpc"}', values: '0x55 1x5'}
+    alert_rule_test: [{alertname: GqCertificateRejected, eval_time: 1h, exp_alerts: []}]
+
+  - name: GqAuditEventsDropped fires
+    interval: 1m
+    input_series:
+      - {series: 'gq_audit_dropped_total{job="gq", node="1"}', values: '0+1x60'}
+    alert_rule_test:
+      - alertname: GqAuditEventsDropped
+        eval_time: 1h
+        exp_alerts:
+          - exp_labels: {severity: warning, job: "gq", node: "1"}
+            exp_annotations:
+              summary: "Broker 1 is dropping audit events."
+              runbook: docs/recovery.md#audit-events-are-dropped
+  - name: GqAuditEventsDropped does not fire
+    interval: 1m
+    input_series:
+      - {series: 'gq_audit_dropped_total{job="gq", node="1"}', values: '7x60'}
+    alert_rule_test: [{alertname: GqAuditEventsDropped, eval_time: 1h, exp_alerts: []}]

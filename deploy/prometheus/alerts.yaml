@@ -182,3 +182,26 @@ groups:
         annotations:
           summary: "Queue {{ $labels.queue }} has dead letters."
           runbook: docs/recovery.md#a-queue-has-dead-letters
+
+      - alert: GqCertificateExpiring
+        expr: min by (job, cluster, node) (gq_tls_certificate_expiry_seconds) < 14 * 86400
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "A certificate of broker {{ $labels.node }} expires within 14 days."
+          runbook: docs/recovery.md#a-certificate-is-expiring-or-was-rejected
+
+      - alert: GqCertificateRejected
+        expr: max by (job, cluster, node) (gq_tls_certificate_rejected) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Broker {{ $labels.node }} cannot use its new certificate files."
+          runbook: docs/recovery.md#a-certificate-is-expiring-or-was-rejected
+
+      - alert: GqAuditEventsDropped
+        expr: increase(gq_audit_dropped_total[15m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Broker {{ $labels.node }} is dropping audit events."
+          runbook: docs/recovery.md#audit-events-are-dropped

@@ -249,6 +249,7 @@ public final class Broker implements AutoCloseable {
             disk.guard().stop();
         }
         doors.stopHttp();
+        runtime.audit().summarize();
         runtime.threads().close();
         if (disk != null) {
             disk.release();

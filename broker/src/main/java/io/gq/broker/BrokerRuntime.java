@@ -1,5 +1,7 @@
 package io.gq.broker;
 
+import io.gq.broker.audit.AuditFile;
+import io.gq.broker.audit.AuditLog;
 import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.config.LiveConfig;
 import io.gq.broker.metrics.BrokerMetrics;
@@ -30,7 +32,8 @@ record BrokerRuntime(
         RuntimeThreads threads,
         Scheduler scheduler,
         BrokerMetrics metrics,
-        Certificates certificates) {
+        Certificates certificates,
+        AuditLog audit) {
 
     /** The real ones. */
     static BrokerRuntime create(BrokerConfig config) {
@@ -49,7 +52,15 @@ record BrokerRuntime(
                 threads,
                 threads.scheduler(),
                 BrokerMetrics.create(config),
-                new Certificates(config, InstantSource.system()));
+                new Certificates(config, InstantSource.system()),
+                new AuditLog(config.nodeId(), auditFile(config), InstantSource.system(), threads.audit()));
+    }
+
+    private static AuditFile auditFile(BrokerConfig config) {
+        return new AuditFile(
+                config.logDir().orElse(config.dataDir()).resolve("audit.log"),
+                config.logging().fileBytesMax().bytes(),
+                config.logging().filesMax());
     }
 
     /** The same, but for what time it is and when something is due. */
@@ -65,7 +76,8 @@ record BrokerRuntime(
                 threads,
                 time,
                 metrics,
-                certificates);
+                certificates,
+                audit);
     }
 
     NodeId node() {

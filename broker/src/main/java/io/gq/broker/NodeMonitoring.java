@@ -1,5 +1,6 @@
 package io.gq.broker;
 
+import io.gq.broker.audit.AuditLog;
 import io.gq.broker.config.LoggingConfig;
 import io.gq.broker.config.PartitionJsonEncoder;
 import io.gq.broker.metadata.ImageHolder;
@@ -9,6 +10,7 @@ import io.gq.broker.metrics.ReplicationGauges;
 import io.gq.broker.metrics.TopicMeters;
 import io.gq.broker.tls.Certificates;
 import io.gq.core.TopicPartition;
+import io.gq.core.service.Principal;
 import java.util.Map;
 
 /** Connects a broker's state to the metrics and log fields that are derived from it. */
@@ -19,6 +21,12 @@ final class NodeMonitoring {
     static void register(BrokerRuntime runtime, NodeState state) {
         BrokerMetrics metrics = runtime.metrics();
         watchCertificates(runtime);
+        runtime.scheduler().every(AuditLog.PERIOD, runtime.audit()::summarize);
+        metrics.counter(
+                "gq_audit_dropped",
+                "Events that could not be written to the audit log",
+                Map.of(),
+                runtime.audit()::dropped);
         new TopicMeters(state.hosted()).register(metrics);
         new ReplicationGauges(runtime.node(), state.hosted(), state.images(), state.member(), state::heardLately)
                 .register(metrics);
@@ -49,9 +57,12 @@ final class NodeMonitoring {
     private static void watchCertificates(BrokerRuntime runtime) {
         Certificates certificates = runtime.certificates();
         CertificateGauges.register(runtime.metrics(), certificates, runtime.clock());
+        Principal self = new Principal(Principal.BROKER, runtime.node().toString());
+        Runnable reload =
+                () -> certificates.reload().forEach(change -> runtime.audit().record(change.toAuditEvent(self)));
         runtime.scheduler()
                 .every(
                         Certificates.RELOAD_INTERVAL,
-                        () -> runtime.threads().disk().execute(certificates::reload));
+                        () -> runtime.threads().disk().execute(reload));
     }
 }

@@ -40,6 +40,7 @@ final class RuntimeThreads implements AutoCloseable {
     private final ExecutorService disk;
     private final ExecutorService serving;
     private final ExecutorService scrubbing;
+    private final ExecutorService audit;
     private final IoThreads raftIo;
 
     /**
@@ -60,6 +61,7 @@ final class RuntimeThreads implements AutoCloseable {
         letterScans = idling(LETTER_THREADS, named("gq-letter-scans"));
         disk = Executors.newFixedThreadPool(diskThreads, named("gq-disk"));
         scrubbing = Executors.newSingleThreadExecutor(patient("gq-scrub"));
+        audit = idling(1, named("gq-audit"));
         serving = Executors.newFixedThreadPool(callThreads, named("gq-serving"));
         raftIo = new IoThreads(
                 Math.max(1, Math.min(RAFT_IO_THREADS_MAX, cores / 2)), RuntimeThreads::prompt, RuntimeThreads::named);
@@ -188,6 +190,11 @@ final class RuntimeThreads implements AutoCloseable {
         return scrubbing;
     }
 
+    /** Writes the audit log, one task at a time. */
+    ExecutorService audit() {
+        return audit;
+    }
+
     /** Moves what Raft servers say to each other. */
     IoThreads raftIo() {
         return raftIo;
@@ -225,13 +232,37 @@ final class RuntimeThreads implements AutoCloseable {
         letterScans.shutdown();
         api.shutdown();
         for (ExecutorService executor : new ExecutorService[] {
-            timer, mesh, elections, metadata, hosting, deleting, reads, calls, candidates, serving, scrubbing, disk
+            timer,
+            mesh,
+            elections,
+            metadata,
+            hosting,
+            deleting,
+            reads,
+            calls,
+            candidates,
+            serving,
+            scrubbing,
+            disk,
+            audit
         }) {
             executor.shutdown();
         }
         try {
             for (ExecutorService executor : new ExecutorService[] {
-                timer, mesh, elections, metadata, hosting, deleting, reads, calls, candidates, serving, scrubbing, disk
+                timer,
+                mesh,
+                elections,
+                metadata,
+                hosting,
+                deleting,
+                reads,
+                calls,
+                candidates,
+                serving,
+                scrubbing,
+                disk,
+                audit
             }) {
                 if (!executor.awaitTermination(CLOSE_WAIT_S, TimeUnit.SECONDS)) {
                     LOG.warn("threads still running after shutdown executor={}", executor);

@@ -4,6 +4,8 @@ import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.config.Listener;
 import io.gq.broker.security.CommonName;
 import io.gq.core.BrokerException;
+import io.gq.core.security.AuditEvent;
+import io.gq.core.service.Principal;
 import io.gq.core.tls.TlsFiles;
 import io.gq.core.tls.TlsMaterial;
 import java.security.GeneralSecurityException;
@@ -27,8 +29,15 @@ public final class Certificates {
     /** @param rejected whether the files on disk are unusable, so that older ones are still in use */
     public record Status(String listener, Instant expiry, boolean rejected) {}
 
-    /** A listener's files have changed. There is an error if they were rejected. */
-    public record Change(String listener, Optional<BrokerException> error) {}
+    /** A listener's files have changed, and were put into use or rejected. */
+    public record Change(String listener, boolean accepted, String detail) {
+
+        public AuditEvent toAuditEvent(Principal broker) {
+            AuditEvent.Outcome outcome = accepted ? AuditEvent.Outcome.SUCCESS : AuditEvent.Outcome.FAILURE;
+            return new AuditEvent(
+                    AuditEvent.Kind.CERTIFICATE, outcome, broker, "reload", "listener:" + listener, detail);
+        }
+    }
 
     private final BrokerConfig config;
     private final InstantSource clock;
@@ -79,14 +88,17 @@ public final class Certificates {
                     listener,
                     files.current(),
                     files.current().expiry());
-            return Optional.of(new Change(listener, Optional.empty()));
+            return Optional.of(new Change(
+                    listener,
+                    true,
+                    files.current() + " expires at " + files.current().expiry()));
         } catch (BrokerException e) {
             String reason = String.valueOf(e.getMessage());
             if (reason.equals(rejections.put(listener, reason))) {
                 return Optional.empty();
             }
             LOG.warn("keeping the previous certificate listener={} reason={}", listener, reason);
-            return Optional.of(new Change(listener, Optional.of(e)));
+            return Optional.of(new Change(listener, false, reason));
         }
     }
 

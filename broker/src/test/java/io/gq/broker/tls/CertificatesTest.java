@@ -66,7 +66,7 @@ class CertificatesTest {
     private void assertRejected(String reason) {
         assertThat(certificates.reload())
                 .singleElement()
-                .satisfies(change -> assertThat(change.error().orElseThrow()).hasMessageContaining(reason));
+                .matches(change -> !change.accepted() && change.detail().contains(reason));
         assertThat(certificates.reload()).as("reported once").isEmpty();
         assertThat(certificates.status()).containsExactly(new Certificates.Status("grpc", original.expiry(), true));
         assertThat(files.current()).isSameAs(original);
@@ -90,7 +90,7 @@ class CertificatesTest {
         assertRejected("not valid before");
 
         skew = Duration.ZERO;
-        assertThat(certificates.reload()).containsExactly(new Certificates.Change("grpc", Optional.empty()));
+        assertThat(certificates.reload()).singleElement().matches(Certificates.Change::accepted);
         assertThat(files.current()).isEqualTo(second.files("broker").current());
         assertThat(certificates.status()).noneMatch(Certificates.Status::rejected);
     }

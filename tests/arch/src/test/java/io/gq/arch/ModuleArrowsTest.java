@@ -46,7 +46,7 @@ class ModuleArrowsTest {
     /** The packages of the broker, from the ground up. The composition of the node, which stands on all of them, has none. */
     private static final List<List<String>> BROKER_FLOORS = List.of(
             List.of("config", "security", "wire"),
-            List.of("data", "metadata", "scrub", "tls"),
+            List.of("data", "metadata", "scrub", "tls", "audit"),
             List.of("peer"),
             List.of("host"),
             List.of("service", "verify"),
