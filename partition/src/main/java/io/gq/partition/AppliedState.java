@@ -114,6 +114,10 @@ final class AppliedState {
                         batch.producerEpoch(),
                         new AppendedBatch(batch.baseSequence(), lastSequence, offset, lastTimestampMs));
             }
+            if (batch.transaction() != null) {
+                tables.transactions()
+                        .apply(batch.transaction(), batch.producerEpoch(), offset, batch.offsets(), logStart);
+            }
             offset += batch.offsets();
         }
         producers.limit(append.producersMax());
@@ -157,8 +161,8 @@ final class AppliedState {
         if (trim.guarded() && trim.startOffset() > holdOffset()) {
             return Outcome.rejected(
                     ErrorCode.RECORDS_IN_USE,
-                    "A queue, a delayed delivery or a half message still needs the record at offset " + holdOffset()
-                            + ".");
+                    "A queue, an open transaction, a delayed delivery or a half message still needs the record at offset "
+                            + holdOffset() + ".");
         }
         log.trim(trim.startOffset());
         tables.producers().expire(trim.producersBeforeMs());
@@ -167,12 +171,14 @@ final class AppliedState {
         tables.halfMessages().trimmed(log.startOffset(), lastTimestampMs);
         tables.level2Contents().trimmed(log.startOffset());
         tables.ids().trimmed(log.startOffset());
+        tables.transactions().trimmed(log.startOffset());
         return Outcome.done(ByteBuffer.allocate(Long.BYTES).putLong(0, log.startOffset()));
     }
 
-    /** Returns the first offset that a queue has not settled or that stores a delayed record or a half message. */
+    /** Returns the first offset that a queue has not settled, or that stores an open transaction, a delayed record or a half message. */
     private long holdOffset() {
         return Stream.of(
+                        OptionalLong.of(tables.transactions().firstOpenOffset()),
                         tables.queues().firstUnsettled(),
                         tables.delays().firstOffset(),
                         tables.halfMessages().firstOffset())

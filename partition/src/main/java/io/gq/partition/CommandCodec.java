@@ -13,6 +13,7 @@ import io.gq.partition.level2.QueueCommands;
 import io.gq.partition.queue.QueueCommand;
 import io.gq.partition.table.Decoder;
 import io.gq.partition.table.Encoder;
+import io.gq.partition.transaction.TransactionTag;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -36,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  *   From feature level 3:
  *   APPEND_3 (8), APPEND_3_INLINE (9): as APPEND, then {@link Delays}, {@link IdChanges}, a list of {@link DelayChanges},
  *               a list of {@link HalfChange}, then the payload of the second
+ *               A batch's idempotent byte has bit 1 set if a {@link TransactionTag} follows the batch.
  *   TRIM_GUARDED (13): as TRIM
  *   IDS   (10): timestampMs i64, {@link IdCommand}
  *   DELAY (12): timestampMs i64, {@link DelayChanges}
@@ -52,6 +54,9 @@ public final class CommandCodec {
     private static final int BATCH_BYTES = 2 * Integer.BYTES + Long.BYTES + 1;
     private static final int PRODUCER_BYTES = Long.BYTES + Short.BYTES + Integer.BYTES;
     private static final int TRIM_BYTES = 2 + 3 * Long.BYTES;
+
+    private static final int IDEMPOTENT = 1;
+    private static final int TAGGED = 2;
 
     private CommandCodec() {}
 
@@ -173,6 +178,7 @@ public final class CommandCodec {
         int bytes = APPEND_BYTES;
         for (BatchDescriptor batch : append.batches()) {
             bytes += BATCH_BYTES + (batch.idempotent() ? PRODUCER_BYTES : 0);
+            bytes += batch.transaction() == null ? 0 : batch.transaction().encode().length;
         }
         ByteBuffer payload = append.payload();
         Encoder ids = new Encoder();
@@ -192,9 +198,12 @@ public final class CommandCodec {
         out.putInt(append.batches().size());
         for (BatchDescriptor batch : append.batches()) {
             out.putInt(batch.bytes()).putInt(batch.offsets()).putLong(batch.maxTimestampMs());
-            out.put((byte) (batch.idempotent() ? 1 : 0));
+            out.put((byte) ((batch.idempotent() ? IDEMPOTENT : 0) | (batch.transaction() == null ? 0 : TAGGED)));
             if (batch.idempotent()) {
                 out.putLong(batch.producerId()).putShort(batch.producerEpoch()).putInt(batch.baseSequence());
+            }
+            if (batch.transaction() != null) {
+                out.put(batch.transaction().encode());
             }
         }
         if (append.level3()) {
@@ -242,6 +251,12 @@ public final class CommandCodec {
                 case HALF -> new PartitionCommand.Half(in.getLong(), HalfCommand.decode(new Decoder(in)));
                 case IDS -> new PartitionCommand.Ids(in.getLong(), IdCommand.decode(new Decoder(in)));
             };
+            if (decoded instanceof PartitionCommand.Append append
+                    && append.transactional()
+                    && Form.of(append) != form) {
+                throw new MalformedCommandException(
+                        "command: a transactional batch in an append of kind " + kind, false);
+            }
             if (in.hasRemaining()) {
                 throw new MalformedCommandException("command: " + in.remaining() + " bytes too long", false);
             }
@@ -343,7 +358,8 @@ public final class CommandCodec {
         int bytes = in.getInt();
         int offsets = in.getInt();
         long maxTimestampMs = in.getLong();
-        return in.get() == 0
+        int flags = in.get();
+        BatchDescriptor batch = (flags & ~TAGGED) == 0
                 ? new BatchDescriptor(
                         bytes,
                         offsets,
@@ -352,5 +368,6 @@ public final class CommandCodec {
                         RecordBatch.NO_PRODUCER_EPOCH,
                         RecordBatch.NO_SEQUENCE)
                 : new BatchDescriptor(bytes, offsets, maxTimestampMs, in.getLong(), in.getShort(), in.getInt());
+        return (flags & TAGGED) == 0 ? batch : batch.in(TransactionTag.decode(new Decoder(in)));
     }
 }

@@ -141,7 +141,7 @@ public sealed interface PartitionCommand {
 
         @Override
         public boolean level3() {
-            return !ids.isEmpty() || !delayChanges.isEmpty() || !halfChanges.isEmpty();
+            return transactional() || !ids.isEmpty() || !delayChanges.isEmpty() || !halfChanges.isEmpty();
         }
 
         private Append with(
@@ -166,6 +166,15 @@ public sealed interface PartitionCommand {
                     changes,
                     halves,
                     bytes);
+        }
+
+        boolean transactional() {
+            for (BatchDescriptor batch : batches) {
+                if (batch.transaction() != null) {
+                    return true;
+                }
+            }
+            return false;
         }
 
         /** Whether it says more than every version knows. */

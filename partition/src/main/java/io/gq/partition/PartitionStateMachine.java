@@ -33,6 +33,8 @@ import io.gq.partition.log.Slice;
 import io.gq.partition.log.TimestampOffset;
 import io.gq.partition.producer.ProducerStateTable;
 import io.gq.partition.queue.QueueTable;
+import io.gq.partition.transaction.CommittedReader;
+import io.gq.partition.transaction.TransactionTable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -264,6 +266,11 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
         return tables.producers();
     }
 
+    /** Transactions as of the applied state. */
+    public TransactionTable transactions() {
+        return tables.transactions();
+    }
+
     /** The assignment as of the applied state. Takes no lock. */
     public LoggedAssignment assignment() {
         return tables.assignment();
@@ -386,6 +393,13 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
     }
 
     @Override
+    public long lastStableOffset() {
+        // The table changes before the high watermark moves, so it knows every transaction below the one read first.
+        long highWatermark = highWatermark();
+        return Math.min(highWatermark, tables.transactions().firstOpenOffset());
+    }
+
+    @Override
     public long logEndOffset() {
         return log().endOffset();
     }
@@ -408,6 +422,12 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
     @Override
     public Slice read(long offset, int bytesMax) {
         return log().read(offset, bytesMax);
+    }
+
+    @Override
+    public Slice readCommitted(long offset, int bytesMax) {
+        long lastStableOffset = lastStableOffset();
+        return CommittedReader.filter(read(offset, bytesMax), offset, lastStableOffset, tables.transactions());
     }
 
     @Override

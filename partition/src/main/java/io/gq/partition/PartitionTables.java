@@ -20,6 +20,7 @@ import io.gq.partition.table.Encoder;
 import io.gq.partition.table.Frames;
 import io.gq.partition.table.PartitionTable;
 import io.gq.partition.table.RowTable;
+import io.gq.partition.transaction.TransactionTable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -41,7 +42,8 @@ final class PartitionTables {
 
     private static final byte[] ASSIGNMENT = {'A'};
 
-    private final ProducerStateTable producers = new ProducerStateTable();
+    private final ProducerStateTable producers;
+    private final TransactionTable transactions;
     private final CheckpointScheduler scheduler;
     private final RowTable rows;
     private final AppendTimes appendTimes;
@@ -65,6 +67,8 @@ final class PartitionTables {
         this.scheduler = scheduler;
         rows = new RowTable(group, store, scheduler.memory());
         add(rows);
+        transactions = new TransactionTable(rows);
+        producers = new ProducerStateTable(id -> transactions.open(id) != null);
         appendTimes = new AppendTimes(group, store);
         add(appendTimes);
         add(new StoredProducers(group, store, producers));
@@ -96,6 +100,10 @@ final class PartitionTables {
 
     ProducerStateTable producers() {
         return producers;
+    }
+
+    TransactionTable transactions() {
+        return transactions;
     }
 
     CheckpointScheduler scheduler() {
@@ -179,6 +187,7 @@ final class PartitionTables {
                 : LoggedAssignment.decode(new Decoder(ByteBuffer.wrap(assigned)));
         delays.reload();
         ids.reload();
+        transactions.reload();
         halfMessages.reload();
         if (upgraded) {
             queues.reload(rows);

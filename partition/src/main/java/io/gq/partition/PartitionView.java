@@ -23,6 +23,9 @@ public interface PartitionView {
     /** The offset after the last committed record. */
     long highWatermark();
 
+    /** The first offset of the oldest open transaction, or the high watermark if none is open. */
+    long lastStableOffset();
+
     /** The offset after the last record this replica stores, committed or not. */
     long logEndOffset();
 
@@ -41,6 +44,9 @@ public interface PartitionView {
      *     STORAGE_ERROR. From the high watermark to the log end the answer is empty
      */
     Slice read(long offset, int bytesMax);
+
+    /** Like {@link #read}, but stops at the last stable offset and returns aborted batches without their records. */
+    Slice readCommitted(long offset, int bytesMax);
 
     /**
      * Reads a batch that is nested in a committed one, without reading the rest, and checks its CRC. Fails like {@link #read}.

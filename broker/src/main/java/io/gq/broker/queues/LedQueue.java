@@ -93,7 +93,7 @@ final class LedQueue {
             long start = queue().startOffset(
                             partition(),
                             replica.view().logStartOffset(),
-                            replica.view().highWatermark());
+                            replica.view().lastStableOffset());
             CompletableFuture<?> unused =
                     leader.open(start, imageVersion).whenComplete((done, failure) -> opening.set(false));
         }

@@ -9,6 +9,7 @@ import io.gq.core.record.RecordBatches;
 import io.gq.core.service.FetchService.FetchQuery;
 import io.gq.core.service.FetchService.Fetched;
 import io.gq.core.service.FetchService.PartitionQuery;
+import io.gq.core.service.Isolation;
 import io.gq.core.time.Scheduler;
 import io.gq.partition.log.Slice;
 import java.nio.ByteBuffer;
@@ -88,7 +89,8 @@ final class LongPoll {
             bytes += one.batches().remaining();
             trouble |= one.error() != null;
             // New records cannot enlarge a read that stopped at a limit.
-            backlog |= one.batches().hasRemaining() && one.nextOffset() < one.highWatermark();
+            backlog |=
+                    one.batches().hasRemaining() && one.nextOffset() < end(one.highWatermark(), one.lastStableOffset());
             fetched.add(one);
         }
         if (trouble || backlog || expired || bytes >= Math.max(1, query.bytesMin())) {
@@ -112,6 +114,7 @@ final class LongPoll {
     private Fetched read(PartitionQuery wanted, HostedPartition replica, int bytesLeft, boolean first) {
         replica.checkServing();
         long logStart = replica.view().logStartOffset();
+        long lastStable = replica.view().lastStableOffset();
         long highWatermark = replica.view().highWatermark();
         if (wanted.offset() < logStart) {
             return refused(outOfRange(wanted, replica), highWatermark, logStart, wanted.offset());
@@ -119,19 +122,26 @@ final class LongPoll {
         if (wanted.offset() > highWatermark || wanted.highWatermarkSeen() > highWatermark) {
             return behind(wanted, replica, highWatermark, logStart);
         }
-        if (wanted.offset() == highWatermark || (bytesLeft == 0 && !first)) {
-            return new Fetched(NOTHING, highWatermark, logStart, wanted.offset(), null);
+        if (wanted.offset() >= end(highWatermark, lastStable) || (bytesLeft == 0 && !first)) {
+            return new Fetched(NOTHING, highWatermark, lastStable, logStart, wanted.offset(), null);
         }
-        Slice slice = replica.view().read(wanted.offset(), Math.min(wanted.bytesMax(), bytesLeft));
-        return wanted.recordsMax() == 0 ? fetched(slice) : limited(slice, wanted.recordsMax());
+        int bytesMax = Math.min(wanted.bytesMax(), bytesLeft);
+        Slice read = query.isolation() == Isolation.READ_COMMITTED
+                ? replica.view().readCommitted(wanted.offset(), bytesMax)
+                : replica.view().read(wanted.offset(), bytesMax);
+        Slice slice = wanted.recordsMax() == 0 ? read : limited(read, wanted.recordsMax());
+        // Determined again, because the read may have passed the earlier value.
+        lastStable = Math.min(replica.view().lastStableOffset(), slice.highWatermark());
+        return new Fetched(
+                slice.batches(), slice.highWatermark(), lastStable, slice.logStartOffset(), slice.nextOffset(), null);
     }
 
-    private static Fetched fetched(Slice slice) {
-        return new Fetched(slice.batches(), slice.highWatermark(), slice.logStartOffset(), slice.nextOffset(), null);
+    private long end(long highWatermark, long lastStableOffset) {
+        return query.isolation() == Isolation.READ_COMMITTED ? lastStableOffset : highWatermark;
     }
 
     /** Whole batches until the records wanted are reached. */
-    private static Fetched limited(Slice slice, int recordsMax) {
+    private static Slice limited(Slice slice, int recordsMax) {
         long records = 0;
         int end = slice.batches().position();
         for (RecordBatch batch : RecordBatches.in(slice.batches())) {
@@ -139,10 +149,10 @@ final class LongPoll {
             records += batch.recordsCount();
             if (records >= recordsMax) {
                 ByteBuffer batches = slice.batches().duplicate().limit(end);
-                return new Fetched(batches, slice.highWatermark(), slice.logStartOffset(), batch.nextOffset(), null);
+                return new Slice(batches, batch.nextOffset(), slice.highWatermark(), slice.logStartOffset());
             }
         }
-        return fetched(slice);
+        return slice;
     }
 
     /** The reader knows of more than this replica does: it waits, unless this replica is the one that must know. */
@@ -161,7 +171,8 @@ final class LongPoll {
                     logStart,
                     wanted.offset());
         }
-        return new Fetched(NOTHING, highWatermark, logStart, wanted.offset(), null);
+        long lastStable = Math.min(replica.view().lastStableOffset(), highWatermark);
+        return new Fetched(NOTHING, highWatermark, lastStable, logStart, wanted.offset(), null);
     }
 
     private static BrokerException outOfRange(PartitionQuery wanted, HostedPartition replica) {

@@ -7,6 +7,7 @@ import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.replication.Leadership;
 import io.gq.core.service.FetchService;
+import io.gq.core.service.Isolation;
 import io.gq.core.service.Principal;
 import io.gq.core.service.ReadLevel;
 import io.gq.core.service.TopicSpec;
@@ -92,6 +93,7 @@ public final class PartitionFetchService implements FetchService {
             return new Fetched(
                     refused.batches(),
                     refused.highWatermark(),
+                    Math.min(replica.view().lastStableOffset(), refused.highWatermark()),
                     refused.logStartOffset(),
                     refused.nextOffset(),
                     there ? null : error);
@@ -112,7 +114,7 @@ public final class PartitionFetchService implements FetchService {
                         .thenCompose(replica -> q.at() instanceof At.Earliest
                                 ? CompletableFuture.completedFuture(replica)
                                 : catchUp.reach(replica.group(), barrierTimeout).thenApply(done -> replica))
-                        .thenApplyAsync(replica -> listed(replica, q.at()), reads)
+                        .thenApplyAsync(replica -> listed(replica, q.at(), q.isolation()), reads)
                         .exceptionally(e -> new Listed(-1, -1, 0, ErrorMapping.toBrokerException(e))))
                 .toList();
         return all(answers);
@@ -153,18 +155,22 @@ public final class PartitionFetchService implements FetchService {
         return best;
     }
 
-    private static Listed listed(HostedPartition replica, At at) {
+    private static Listed listed(HostedPartition replica, At at, Isolation isolation) {
         Leadership leadership = replica.group().leadership();
         if (at instanceof At.Earliest) {
             return new Listed(replica.view().logStartOffset(), -1, leadership.term(), null);
         }
+        long end = isolation == Isolation.READ_COMMITTED
+                ? replica.view().lastStableOffset()
+                : replica.view().highWatermark();
         if (at instanceof At.Latest) {
-            return new Listed(replica.view().highWatermark(), -1, leadership.term(), null);
+            return new Listed(end, -1, leadership.term(), null);
         }
         Optional<TimestampOffset> match = at instanceof At.Timestamp time
                 ? replica.view().offsetForTimestamp(time.timestampMs())
                 : maxTimestamp(replica.view());
-        return match.map(found -> new Listed(found.offset(), found.timestampMs(), leadership.term(), null))
-                .orElseGet(() -> new Listed(replica.view().highWatermark(), -1, leadership.term(), null));
+        return match.filter(found -> found.offset() < end)
+                .map(found -> new Listed(found.offset(), found.timestampMs(), leadership.term(), null))
+                .orElseGet(() -> new Listed(end, -1, leadership.term(), null));
     }
 }

@@ -3,6 +3,7 @@ package io.gq.core.record;
 import io.gq.core.ErrorCode;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
+import java.util.List;
 import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
@@ -102,6 +103,13 @@ public final class RecordBatches {
         buffer.putShort(start + RecordBatch.PRODUCER_EPOCH_AT, producerEpoch);
         buffer.putInt(start + RecordBatch.BASE_SEQUENCE_AT, baseSequence);
         RecordBatch.at(buffer, start).writeCrc();
+    }
+
+    /** Returns a batch without records or producer that takes one offset. */
+    public static ByteBuffer placeholder(long timestampMs) {
+        RecordBatchBuilder builder = new RecordBatchBuilder(Compression.NONE, 2 * RecordBatch.HEADER_BYTES);
+        builder.append(timestampMs, null, null, List.of());
+        return emptied(builder.build());
     }
 
     /** The batch at the buffer's position without its records: it keeps their places, and the producer's numbers. */

@@ -1,5 +1,6 @@
 package io.gq.partition.append;
 
+import io.gq.core.ErrorCode;
 import io.gq.core.Invariant;
 import io.gq.core.record.RecordBatch;
 import io.gq.partition.PartitionConfig;
@@ -11,6 +12,8 @@ import io.gq.partition.producer.AppendedBatch;
 import io.gq.partition.producer.ProducerState;
 import io.gq.partition.producer.ProducerStateTable;
 import io.gq.partition.producer.SequenceCheck;
+import io.gq.partition.transaction.TransactionTable;
+import io.gq.partition.transaction.TransactionTag;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -39,27 +42,33 @@ final class AppendSession {
     private final Set<ProposedEntry> inFlight = new HashSet<>();
     private final Map<Long, Deque<WaitingBatch>> producers = new HashMap<>();
     private final Map<Content, WaitingBatch> contents = new HashMap<>();
+    private final SessionTransactions transactions;
     private long nextOffset;
     private long bytes;
     private long waitingBytes;
     private long lastTimestampMs;
     private boolean broken;
 
-    AppendSession(long term, long nextOffset, long lastTimestampMs) {
+    AppendSession(long term, long nextOffset, long lastTimestampMs, TransactionTable applied) {
+        this.transactions = new SessionTransactions(applied);
         this.term = term;
         this.nextOffset = nextOffset;
         this.lastTimestampMs = lastTimestampMs;
     }
 
     /** A session that accepts nothing: something may still be on its way into the log. */
-    static AppendSession broken(long term) {
-        AppendSession session = new AppendSession(term, -1, Long.MIN_VALUE);
+    static AppendSession broken(long term, TransactionTable applied) {
+        AppendSession session = new AppendSession(term, -1, Long.MIN_VALUE, applied);
         session.broken = true;
         return session;
     }
 
     long term() {
         return term;
+    }
+
+    SessionTransactions transactions() {
+        return transactions;
     }
 
     boolean isBroken() {
@@ -107,11 +116,30 @@ final class AppendSession {
             short epoch = last.header().producerEpoch();
             known = known == null ? new ProducerState(epoch, List.of(appended)) : known.with(epoch, appended);
         }
-        return SequenceCheck.check(known, header.producerEpoch(), header.baseSequence(), batch.lastSequence());
+        SequenceCheck.Verdict verdict =
+                SequenceCheck.check(known, header.producerEpoch(), header.baseSequence(), batch.lastSequence());
+        TransactionTag tag = batch.transaction();
+        if (tag == null && transactions.isOpen(header.producerId())) {
+            return new SequenceCheck.Verdict(
+                    null,
+                    ErrorCode.INVALID_TRANSACTION_STATE,
+                    "the batch is not transactional, but its producer has an open transaction");
+        }
+        if (tag != null && verdict.duplicate() != null && !transactions.includes(tag, verdict.duplicate())) {
+            // The earlier batch may have been aborted, so acknowledging this one as its retry would lose the records.
+            return new SequenceCheck.Verdict(
+                    null,
+                    ErrorCode.OUT_OF_ORDER_SEQUENCE,
+                    "baseSequence: " + header.baseSequence() + " (expected: one that no earlier transaction used)");
+        }
+        return verdict;
     }
 
     void add(WaitingBatch batch) {
         waiting.add(batch);
+        if (batch.transaction() != null) {
+            transactions.accepted(batch.transaction(), batch.header().producerEpoch());
+        }
         bytes += batch.sizeInBytes();
         waitingBytes += batch.sizeInBytes();
         if (batch.content() != null) {

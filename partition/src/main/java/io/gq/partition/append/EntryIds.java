@@ -32,7 +32,7 @@ final class EntryIds {
                         replaces ? IdChanges.Kind.REPLACING : IdChanges.Kind.WINDOWED,
                         id.content()));
             }
-            if (batch.isEmptied() || batch.redrive() != null) {
+            if (batch.isEmptied() || batch.redrive() != null || batch.isSkippedByQueues()) {
                 skipped.add(
                         new IdChanges.Skipped(offset, offset + batch.offsets(), batch.isEmptied(), batch.redrive()));
             } else {

@@ -20,12 +20,15 @@ import io.gq.partition.delay.TimedBatch;
 import io.gq.partition.half.HalfChange;
 import io.gq.partition.producer.AppendedBatch;
 import io.gq.partition.producer.SequenceCheck;
+import io.gq.partition.transaction.TransactionTag;
 import java.nio.ByteBuffer;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,6 +57,7 @@ public final class PartitionAppender implements AutoCloseable {
     private final InstantSource clock;
     private final PartitionMetrics metrics;
     private final Deduplication deduplication;
+    private final TransactionalAppender transactional = new TransactionalAppender(this);
     private final Runnable unsubscribe;
 
     private final Object lock = new Object();
@@ -142,11 +146,83 @@ public final class PartitionAppender implements AutoCloseable {
                         machine.contents().nextDelivered(queue, appended.baseOffset()) == appended.baseOffset());
     }
 
+    /**
+     * As {@link #append(ByteBuffer)}, for a transactional batch. Needs feature level 3.
+     *
+     * @param confirm asks the coordinator for the number of the producer's open transaction, of which this partition must be a part. The
+     *     result must have been true at some time after the call. Not called if the transaction already has records here.
+     */
+    public CompletableFuture<Appended> appendInTransaction(
+            ByteBuffer batch, String transactionalId, Supplier<CompletableFuture<Long>> confirm) {
+        return transactional.append(batch, transactionalId, confirm);
+    }
+
+    /** Ends the producer's open transaction, unless that has a higher number. Safe to repeat, and never throttled. Needs feature level 3. */
+    public CompletableFuture<Appended> appendMarker(long producerId, long number, boolean commit) {
+        TransactionTag tag = TransactionTag.marker(producerId, number, commit);
+        return append(
+                WaitingBatch.marker(tag, clock.millis(), !machine.queues().ids().isEmpty()), this::checkLevel3);
+    }
+
+    /** See {@link SessionTransactions#admit}. */
+    OptionalLong admit(RecordBatch batch) {
+        synchronized (lock) {
+            AppendSession s = session;
+            if (s != null && !s.isBroken()) {
+                return s.transactions().admit(batch);
+            }
+        }
+        throw notLeading();
+    }
+
+    /** Withdraws a producer's admitted batch. */
+    void release(long producerId) {
+        synchronized (lock) {
+            AppendSession s = session;
+            if (s != null) {
+                var unused = s.transactions().release(producerId);
+            }
+        }
+    }
+
+    /** Returns null, and appends nothing, if a marker of the producer or a new session came after {@link #admit}. */
+    @Nullable
+    CompletableFuture<Appended> appendAdmitted(ByteBuffer batch, String transactionalId, long number) {
+        long producerId = RecordBatch.at(batch, batch.position()).producerId();
+        CompletableFuture<Appended> future;
+        synchronized (lock) {
+            AppendSession s = session;
+            if (s == null || s.isBroken() || !s.transactions().release(producerId)) {
+                return null;
+            }
+            try {
+                TransactionTag tag = s.transactions()
+                        .tag(
+                                producerId,
+                                number,
+                                transactionalId,
+                                machine.config().producersMax());
+                future = accept(s, WaitingBatch.inTransaction(batch, tag), () -> {
+                    checkLevel3();
+                    checkSize(batch.remaining());
+                });
+            } catch (BrokerException e) {
+                return refused(e);
+            }
+        }
+        propose();
+        return future;
+    }
+
     private void checkBrokerBatch(ByteBuffer batch) {
+        checkLevel3();
+        checkSize(batch.remaining(), BROKER_BATCH_BYTES_MAX);
+    }
+
+    private void checkLevel3() {
         if (!machine.level3()) {
             throw new BrokerException(ErrorCode.NOT_READY, "This broker has not seen the finalized upgrade yet.");
         }
-        checkSize(batch.remaining(), BROKER_BATCH_BYTES_MAX);
     }
 
     private boolean compares() {
@@ -290,7 +366,7 @@ public final class PartitionAppender implements AutoCloseable {
         } else {
             check.run();
         }
-        if (s.bytes() > 0 && s.bytes() + bytes > config.waitingBytesMax()) {
+        if (!batch.isMarker() && s.bytes() > 0 && s.bytes() + bytes > config.waitingBytesMax()) {
             throw new BrokerException(
                     ErrorCode.THROTTLED,
                     "the partition's append queue is full: " + (s.bytes() + bytes) + " bytes would exceed the limit of "
@@ -376,10 +452,11 @@ public final class PartitionAppender implements AutoCloseable {
             }
             if (term != PartitionStateMachine.NOT_LEADING) {
                 if (s == null) {
-                    s = AppendSession.broken(term);
+                    s = AppendSession.broken(term, machine.transactions());
                 }
                 if (s.isBroken() && s.inFlight() == 0 && machine.logEndOffset() == machine.appliedOffset()) {
-                    s = new AppendSession(term, machine.appliedOffset(), machine.lastTimestampMs());
+                    s = new AppendSession(
+                            term, machine.appliedOffset(), machine.lastTimestampMs(), machine.transactions());
                 }
             }
             session = s;

@@ -14,6 +14,7 @@ import io.gq.partition.delay.TimedBatch;
 import io.gq.partition.half.HalfChange;
 import io.gq.partition.producer.AppendedBatch;
 import io.gq.partition.table.Encoder;
+import io.gq.partition.transaction.TransactionTag;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,6 +51,8 @@ final class WaitingBatch {
     private @Nullable HalfChange halfChange;
     private int changeBytes;
     private IdChanges.@Nullable Redrive redrive;
+    private @Nullable TransactionTag transaction;
+    private boolean skippedByQueues;
     private long placedAt = -1;
     private final List<Waiter> waiters = new ArrayList<>(1);
 
@@ -107,6 +110,32 @@ final class WaitingBatch {
         batch.halfChange = change;
         batch.changeBytes = change.encode(new Encoder()).size();
         return batch;
+    }
+
+    static WaitingBatch inTransaction(ByteBuffer bytes, TransactionTag tag) {
+        WaitingBatch batch = new WaitingBatch(bytes, null, List.of());
+        batch.transaction = tag;
+        return batch;
+    }
+
+    /** @param hasQueues whether to record its offset as skipped, which takes a row and keeps it out of the queues' depths */
+    static WaitingBatch marker(TransactionTag tag, long timestampMs, boolean hasQueues) {
+        WaitingBatch batch = inTransaction(RecordBatches.placeholder(timestampMs), tag);
+        batch.skippedByQueues = hasQueues;
+        return batch;
+    }
+
+    @Nullable
+    TransactionTag transaction() {
+        return transaction;
+    }
+
+    boolean isMarker() {
+        return transaction != null && transaction.isMarker();
+    }
+
+    boolean isSkippedByQueues() {
+        return skippedByQueues;
     }
 
     /** A dead letter, which is appended once per identity. */
@@ -180,6 +209,7 @@ final class WaitingBatch {
                 + places * Contents.PLACED_BYTES
                 + delays * DELAY_BYTES
                 + changeBytes
+                + (transaction == null ? 0 : transaction.encode().length)
                 + (redrive == null ? 0 : IdChanges.REDRIVE_BYTES);
     }
 
@@ -243,7 +273,8 @@ final class WaitingBatch {
                 maxTimestampMs,
                 header.producerId(),
                 header.producerEpoch(),
-                header.baseSequence());
+                header.baseSequence(),
+                transaction);
     }
 
     /** Adds what it changes about batches that wait, at the place that it has in the log. */
@@ -263,7 +294,12 @@ final class WaitingBatch {
         return header.producerId() == other.header.producerId()
                 && header.producerEpoch() == other.header.producerEpoch()
                 && header.baseSequence() == other.header.baseSequence()
-                && lastSequence() == other.lastSequence();
+                && lastSequence() == other.lastSequence()
+                && transactionNumber() == other.transactionNumber();
+    }
+
+    private long transactionNumber() {
+        return transaction == null ? -1 : transaction.number();
     }
 
     CompletableFuture<Appended> await(boolean duplicate) {

@@ -9,6 +9,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +23,17 @@ public final class ProducerStateTable {
 
     private final LinkedHashMap<Long, ProducerState> producers = new LinkedHashMap<>();
     private final Set<Long> changed = new LinkedHashSet<>();
+
+    private final LongPredicate inTransaction;
+
+    public ProducerStateTable() {
+        this(id -> false);
+    }
+
+    /** @param inTransaction whether a producer has an open transaction, which keeps it from being forgotten; must take no lock */
+    public ProducerStateTable(LongPredicate inTransaction) {
+        this.inTransaction = inTransaction;
+    }
 
     public synchronized @Nullable ProducerState find(long producerId) {
         return producers.get(producerId);
@@ -37,9 +49,12 @@ public final class ProducerStateTable {
 
     /** Forgets the producers longest silent until {@code producersMax} are left. */
     public synchronized void limit(int producersMax) {
-        for (Iterator<Long> i = producers.keySet().iterator(); producers.size() > producersMax; ) {
-            changed.add(i.next());
-            i.remove();
+        for (Iterator<Long> i = producers.keySet().iterator(); producers.size() > producersMax && i.hasNext(); ) {
+            long id = i.next();
+            if (!inTransaction.test(id)) {
+                changed.add(id);
+                i.remove();
+            }
         }
     }
 
@@ -64,7 +79,7 @@ public final class ProducerStateTable {
     /** Forgets producers whose last batch is older than the time. */
     public synchronized void expire(long beforeMs) {
         producers.entrySet().removeIf(e -> {
-            boolean expired = e.getValue().last().timestampMs() < beforeMs;
+            boolean expired = isExpired(e, beforeMs);
             if (expired) {
                 changed.add(e.getKey());
             }
@@ -74,7 +89,11 @@ public final class ProducerStateTable {
 
     /** True where {@link #expire} would forget one. */
     public synchronized boolean anyBefore(long beforeMs) {
-        return producers.values().stream().anyMatch(p -> p.last().timestampMs() < beforeMs);
+        return producers.entrySet().stream().anyMatch(producer -> isExpired(producer, beforeMs));
+    }
+
+    private boolean isExpired(Map.Entry<Long, ProducerState> producer, long beforeMs) {
+        return producer.getValue().last().timestampMs() < beforeMs && !inTransaction.test(producer.getKey());
     }
 
     public synchronized int size() {

@@ -5,6 +5,7 @@ import io.gq.core.ErrorCode;
 import io.gq.core.record.Record;
 import io.gq.core.record.RecordBatch;
 import io.gq.core.record.RecordBatches;
+import io.gq.partition.PartitionStateMachine;
 import io.gq.partition.content.KnownIds;
 import io.gq.partition.level2.QueueCommands;
 import io.gq.partition.queue.Delivery;
@@ -45,18 +46,30 @@ final class Backlog {
         this.ids = queue.machine().contents();
     }
 
+    /**
+     * Counts the deliverable records in a range without reading them. An aborted transaction counts as lying where its marker is, so the
+     * result is approximate if one spans an end of the range.
+     */
+    static long records(PartitionStateMachine machine, long from, long to) {
+        KnownIds ids = machine.contents();
+        return machine.readTables(() -> {
+            long skipped = ids.skippedFrom(from) - ids.skippedFrom(to);
+            return Math.max(0, to - from - skipped - machine.transactions().abortedRecords(from, to));
+        });
+    }
+
     /** Skips what is not delivered, and returns up to {@code max} records from the start of the backlog; null if there are none now. */
     @Nullable
     Run peek(long max, int bytesMax) {
         while (max > 0 && draft.hasCapacity()) {
             long from = draft.view().head().next();
-            if (from >= draft.highWatermark) {
+            if (from >= draft.lastStableOffset) {
                 return null;
             }
             long delivered = Math.max(queue.machine().logStartOffset(), ids.nextDelivered(queue.id(), from));
             ByteBuffer batches = delivered > from ? null : draft.log.from(from, Math.min(bytesMax, READ_BYTES));
             if (batches == null) {
-                draft.add(QueueStep.Enter.skip(from, Math.min(delivered, draft.highWatermark)));
+                draft.add(QueueStep.Enter.skip(from, Math.min(delivered, draft.lastStableOffset)));
             } else if (!batches.hasRemaining()) {
                 return null;
             } else if (!BatchCache.hasRecords(BatchCache.header(batches))) {
@@ -64,7 +77,7 @@ final class Backlog {
             } else {
                 return run(
                         from,
-                        Math.min(from + Math.min(max, draft.highWatermark - from), ids.nextSkipped(from + 1)),
+                        Math.min(from + Math.min(max, draft.lastStableOffset - from), ids.nextSkipped(from + 1)),
                         batches,
                         bytesMax);
             }
@@ -114,7 +127,7 @@ final class Backlog {
                     marks,
                     queue.level3() ? KeyLimits.NONE : draft.layout.keys()));
             capacity -= marks.size();
-            if (draft.bytes() >= MARKS_BYTES_MAX || run.to() >= draft.highWatermark) {
+            if (draft.bytes() >= MARKS_BYTES_MAX || run.to() >= draft.lastStableOffset) {
                 return true;
             }
         }

@@ -61,7 +61,7 @@ final class BatchCache {
             }
             chunk = offset < log.logStartOffset()
                     ? ByteBuffer.allocate(0)
-                    : log.read(offset, bytesMax).batches().duplicate();
+                    : log.readCommitted(offset, bytesMax).batches().duplicate();
             bytesRead += chunk.remaining();
         }
         return chunk.duplicate();

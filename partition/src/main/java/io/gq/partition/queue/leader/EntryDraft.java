@@ -35,7 +35,7 @@ final class EntryDraft {
     final QueueLayout layout;
     final BatchCache log;
     final RandomGenerator random;
-    final long highWatermark;
+    final long lastStableOffset;
 
     /** The log time. */
     final long nowMs;
@@ -65,7 +65,7 @@ final class EntryDraft {
         this.queue = queue;
         this.layout = queue.layout();
         this.log = new BatchCache(queue.machine());
-        this.highWatermark = queue.machine().highWatermark();
+        this.lastStableOffset = queue.machine().lastStableOffset();
         this.nowMs = nowMs;
         this.wallMs = wallMs;
         this.random = random;
@@ -75,7 +75,7 @@ final class EntryDraft {
     /** Returns the queue after all steps so far. Call it again after adding more. */
     QueueView view() {
         if (fork == null) {
-            fork = queue.read(applied -> applied.fork(nowMs, highWatermark))
+            fork = queue.read(applied -> applied.fork(nowMs, lastStableOffset))
                     .orElseThrow(
                             () -> new BrokerException(ErrorCode.NOT_READY, "The queue is not open in this partition."));
         }

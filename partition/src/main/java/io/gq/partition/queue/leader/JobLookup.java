@@ -194,7 +194,7 @@ public final class JobLookup {
     private List<Job> listBacklog(long from, int max) {
         List<Job> jobs = new ArrayList<>();
         long span = Math.min(
-                machine.highWatermark() - from,
+                machine.lastStableOffset() - from,
                 machine.config().deduplicationMs() > 0 ? Long.MAX_VALUE : PLAIN_BACKLOG_MAX);
         for (long next = from; next - from < span && jobs.size() < max; next++) {
             long offset = next;

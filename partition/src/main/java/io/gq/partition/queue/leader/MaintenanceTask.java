@@ -65,7 +65,7 @@ record MaintenanceTask(LeaseExpiry expiry, boolean ages) implements QueueTask<Bo
     private static boolean isBehind(QueueView queue, EntryDraft draft) {
         return queue.nextDueMs() <= draft.nowMs
                 || LeaseExpiry.isDue(queue, draft.nowMs)
-                || (draft.layout.indexed() && queue.head().next() < draft.highWatermark);
+                || (draft.layout.indexed() && queue.head().next() < draft.lastStableOffset);
     }
 
     private static boolean sweep(EntryDraft draft) {

@@ -1,6 +1,5 @@
 package io.gq.partition.queue.leader;
 
-import io.gq.partition.content.KnownIds;
 import io.gq.partition.level2.QueueCommands;
 import io.gq.partition.queue.Delivery;
 import io.gq.partition.queue.OffsetRange;
@@ -61,8 +60,7 @@ final class Purge {
             var unused = new Backlog(draft).enter(true); // a job needs its row to be reported as cancelled
             return result -> false;
         }
-        KnownIds ids = draft.queue.machine().contents();
-        long skipped = draft.queue.machine().readTables(() -> ids.skippedFrom(next) - ids.skippedFrom(end));
+        long skipped = end - next - Backlog.records(draft.queue.machine(), next, end);
         return counted(QueueStep.Enter.skip(next, end), skipped, draft);
     }
 

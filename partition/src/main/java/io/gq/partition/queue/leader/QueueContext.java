@@ -37,7 +37,7 @@ record QueueContext(
     }
 
     boolean hasBacklog(QueueView queue, boolean demanded) {
-        return queue.head().next() < machine.highWatermark() && backlogCapacity(queue, demanded) > 0;
+        return queue.head().next() < machine.lastStableOffset() && backlogCapacity(queue, demanded) > 0;
     }
 
     /** Whether the tables do not match the policy yet. Nothing is leased meanwhile, so that a new order or limit holds from the start. */

@@ -174,7 +174,7 @@ public final class QueueLeader {
 
     /** Removes the ready and waiting records that were written before the call, and responds with their number. Needs feature level 3. */
     public CompletableFuture<Long> purge() {
-        return Purge.start(pipeline, machine.highWatermark());
+        return Purge.start(pipeline, machine.lastStableOffset());
     }
 
     public JobLookup jobs() {
@@ -271,9 +271,12 @@ public final class QueueLeader {
                 .read(id, queue -> {
                     QueueHead head = queue.head();
                     long cancelled = head.count(Delivery.State.CANCELLED);
-                    long backlog = machine.appliedOffset()
-                            - head.next()
-                            - machine.contents().skippedFrom(head.next());
+                    long backlog = Backlog.records(
+                            machine,
+                            head.next(),
+                            Math.min(
+                                    machine.appliedOffset(),
+                                    machine.transactions().firstOpenOffset()));
                     long dying = head.count(Delivery.State.DEAD);
                     long letterCount = machine.upgraded() && !head.adopting() ? head.letters() : head.buried();
                     return new QueueDepth(
@@ -320,7 +323,7 @@ public final class QueueLeader {
                     .orElse(Long.MAX_VALUE);
             Oldest known = oldest;
             if (known == null || known.offset() != offset) {
-                ByteBuffer bytes = offset < machine.highWatermark() ? new BatchCache(machine).batch(offset) : null;
+                ByteBuffer bytes = offset < machine.lastStableOffset() ? new BatchCache(machine).batch(offset) : null;
                 RecordBatch batch = bytes == null ? null : BatchCache.header(bytes);
                 oldest = batch == null
                         ? null
@@ -362,7 +365,7 @@ public final class QueueLeader {
         return context.read(queue -> {
                     QueueHead head = queue.head();
                     long ready = !context.policy().paused() && hasWork(context, queue, logTimeMs())
-                            ? Math.max(1, head.count(Delivery.State.READY) + machine.highWatermark() - head.next())
+                            ? Math.max(1, head.count(Delivery.State.READY) + machine.lastStableOffset() - head.next())
                             : 0;
                     shared.observe(new SharedThrottle.Load(
                             queue.leasedRecords(), ready, Math.max(0, head.topPriority()), !listeners.isEmpty()));
