@@ -41,6 +41,16 @@ insecure: false
 # broker-to-broker API.
 peer_identities: []
 
+# The initial security state of the cluster; see docs/security.md. Each setting takes effect once, so no file can open a
+# cluster that is enforced.
+security:
+  # open admits any caller. enforced requires a login and denies what no ACL allows; it needs mutual TLS between brokers.
+  # observe is open, but audits the calls that enforced would reject. After the cluster has left open for the first time,
+  # only gq-admin set-security-mode changes the mode.
+  mode: open
+  # A file with the password of the first superuser, admin. It has no effect once the cluster has a superuser.
+  admin_password_file: ""
+
 # Five listeners always exist: grpc (clients and brokers), raft (partitions), raft_replicated (partitions of topics with
 # durability=replicated), controller (Raft for the cluster metadata) and http (monitoring, API, console). A listener
 # with any other name serves clients, and needs at least a bind address. It has the same fields, and also api, which is

@@ -9,11 +9,11 @@ import io.gq.broker.host.NodeEvents;
 import io.gq.broker.host.NodeHost;
 import io.gq.broker.host.Readiness;
 import io.gq.broker.metrics.NodeGauges;
-import io.gq.broker.security.Authorizer;
 import io.gq.controller.ControllerProposals;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.Version;
+import io.gq.core.security.Authorizer;
 import io.gq.core.service.HealthView;
 import io.gq.proto.v1.Endpoint;
 import java.io.IOException;
@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,7 +44,7 @@ public final class Broker implements AutoCloseable {
     private static final Duration READY_INTERVAL = Duration.ofMillis(200);
 
     private final BrokerConfig config;
-    private final Authorizer authorizer;
+    private final UnaryOperator<Authorizer> authorizers;
     private final BrokerRuntime runtime;
     private final LogLevels logLevels;
     private final NodeState state;
@@ -57,17 +58,17 @@ public final class Broker implements AutoCloseable {
     private volatile @Nullable Joining joining;
 
     public Broker(BrokerConfig config) {
-        this(config, Authorizer.allowAll(config.peerIdentities()));
+        this(config, UnaryOperator.identity(), BrokerRuntime.create(config));
     }
 
-    /** @param authorizer passed by every call, and asked again for each topic in it */
+    /** @param authorizer decides every call in place of the ACLs */
     Broker(BrokerConfig config, Authorizer authorizer) {
-        this(config, authorizer, BrokerRuntime.create(config));
+        this(config, acls -> authorizer, BrokerRuntime.create(config));
     }
 
-    Broker(BrokerConfig config, Authorizer authorizer, BrokerRuntime runtime) {
+    Broker(BrokerConfig config, UnaryOperator<Authorizer> authorizers, BrokerRuntime runtime) {
         this.config = config;
-        this.authorizer = authorizer;
+        this.authorizers = authorizers;
         this.runtime = runtime;
         this.logLevels = new LogLevels(config.logging().level());
         this.state = new NodeState(runtime);
@@ -100,6 +101,7 @@ public final class Broker implements AutoCloseable {
                 VERSION,
                 disk.directory().peer(),
                 disk.directory().path());
+        NodeSecurity security = new NodeSecurity(runtime, state.images(), disk.directory(), authorizers);
         disk.start();
         addresses.learn(disk.directory());
         Joining cluster = new Joining(runtime, state, disk, addresses, this::listeners);
@@ -111,14 +113,14 @@ public final class Broker implements AutoCloseable {
                 new ControllerProposals(runtime.clock(), runtime.random(), TopicDefaultsInForce.of(config));
         NodeHost host = disk.openGroups(state, proposals, cluster::snapshots, cluster.clients(), events());
         NodeServices services = new NodeServices(
-                runtime, state, disk, load, cluster.clients(), cluster.roster(), proposals, authorizer, stopping::get);
+                runtime, state, disk, load, cluster.clients(), cluster.roster(), proposals, security, stopping::get);
 
-        NodeKafka.frontDoor(runtime, state.member(), authorizer, services.services())
+        NodeKafka.frontDoor(runtime, state.member(), services.security(), services.services())
                 .ifPresent(doors::open);
 
-        NodeApi api = new NodeApi(runtime, state, disk.guard(), services, authorizer);
+        NodeApi api = new NodeApi(runtime, state, disk.guard(), services, services.security());
         doors.serveApi(api);
-        doors.openGrpc(authorizer, services, cluster.endpoint(), api.endpoint());
+        doors.openGrpc(security.logins(), services, cluster.endpoint(), api.endpoint());
         state.peers().learn(runtime.node(), listeners());
         cluster.join(host, services, load, proposals, stopping::get);
     }

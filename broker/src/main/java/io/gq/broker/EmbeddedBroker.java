@@ -3,7 +3,6 @@ package io.gq.broker;
 import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.config.Listener;
 import io.gq.broker.config.LoggingSetup;
-import io.gq.broker.security.Authorizer;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import java.io.IOException;
@@ -15,6 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -68,7 +68,7 @@ public final class EmbeddedBroker implements AutoCloseable {
         LoggingSetup.apply(config);
         BrokerRuntime real = BrokerRuntime.create(config);
         MovableTime time = new MovableTime(real.clock(), real.nanoClock(), real.scheduler());
-        Broker broker = new Broker(config, Authorizer.allowAll(config.peerIdentities()), real.withTime(time));
+        Broker broker = new Broker(config, UnaryOperator.identity(), real.withTime(time));
         try {
             broker.start();
             if (!broker.awaitReady(PATIENCE)) {

@@ -6,15 +6,18 @@ import io.gq.broker.grpc.AdminEndpoint;
 import io.gq.broker.grpc.BrokerEndpoint;
 import io.gq.broker.grpc.GroupsEndpoint;
 import io.gq.broker.grpc.GrpcFrontDoor;
+import io.gq.broker.grpc.LoginEndpoint;
 import io.gq.broker.grpc.MovesEndpoint;
 import io.gq.broker.grpc.QueuesEndpoint;
 import io.gq.broker.grpc.ScalingEndpoint;
 import io.gq.broker.grpc.SchedulesEndpoint;
+import io.gq.broker.grpc.SecurityEndpoint;
 import io.gq.broker.peer.ForwardingEndpoint;
 import io.gq.broker.peer.PeerEndpoint;
-import io.gq.broker.security.Authorizer;
+import io.gq.broker.security.Logins;
 import io.gq.console.HttpListener;
 import io.gq.console.MonitoringPages;
+import io.gq.core.security.Authorizer;
 import io.gq.core.service.Address;
 import io.gq.core.service.FrontDoor;
 import io.gq.core.service.HealthView;
@@ -71,8 +74,9 @@ final class FrontDoors {
     }
 
     /** Opens gRPC, which serves clients, operators and the other brokers. */
-    void openGrpc(Authorizer authorizer, NodeServices node, PeerEndpoint peers, ForwardingEndpoint forwarding) {
+    void openGrpc(Logins logins, NodeServices node, PeerEndpoint peers, ForwardingEndpoint forwarding) {
         RuntimeThreads threads = runtime.threads();
+        Authorizer authorizer = node.security().authorizer();
         BrokerEndpoint clients = new BrokerEndpoint(
                 runtime.nanoClock(),
                 runtime.scheduler(),
@@ -85,11 +89,14 @@ final class FrontDoors {
                 runtime.live(),
                 runtime.certificates(),
                 threads.serving(),
+                logins,
                 authorizer,
                 runtime.metrics().frontDoor(),
                 clients,
                 List.of(
-                        new AdminEndpoint(node.services(), node.operators(), threads.calls()),
+                        new AdminEndpoint(node.services(), node.operators(), authorizer, threads.calls()),
+                        new LoginEndpoint(logins, runtime.scheduler()),
+                        new SecurityEndpoint(node.security().admin()),
                         new MovesEndpoint(
                                 node.services().moves(),
                                 runtime.config().cluster().requestTimeout()),

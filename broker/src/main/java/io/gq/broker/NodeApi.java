@@ -12,14 +12,13 @@ import io.gq.broker.peer.ForwardingClient;
 import io.gq.broker.peer.ForwardingEndpoint;
 import io.gq.broker.peer.PeerClients;
 import io.gq.broker.security.Authenticator;
-import io.gq.broker.security.Authorizer;
-import io.gq.broker.security.Operation;
-import io.gq.broker.security.Resource;
 import io.gq.broker.tls.Certificates;
 import io.gq.console.HttpListener;
 import io.gq.console.HttpSettings;
 import io.gq.console.api.RestApi;
 import io.gq.console.cluster.Backend;
+import io.gq.core.security.Authorizer;
+import io.gq.core.security.SecurityServices;
 import io.gq.core.service.Address;
 import io.gq.core.service.OperationsService;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
@@ -39,8 +38,8 @@ final class NodeApi implements AutoCloseable {
     private final Backend backend;
     private @Nullable RestApi api;
 
-    NodeApi(BrokerRuntime runtime, NodeState state, DiskGuard disk, NodeServices node, Authorizer authorizer) {
-        this.authorizer = authorizer;
+    NodeApi(BrokerRuntime runtime, NodeState state, DiskGuard disk, NodeServices node, SecurityServices security) {
+        this.authorizer = security.authorizer();
         Executor workers = runtime.threads().api();
         Optional<SslContext> tls = runtime.certificates()
                 .of(runtime.config().grpcListeners().get(0))
@@ -144,10 +143,7 @@ final class NodeApi implements AutoCloseable {
     }
 
     void serveOn(HttpListener listener) {
-        listener.serve(
-                () -> api().routes(),
-                principal -> authorizer.check(principal, Operation.CONNECT, Resource.CLUSTER),
-                backend.workers());
+        listener.serve(() -> api().routes(), authorizer::admit, backend.workers());
     }
 
     @Override

@@ -8,9 +8,8 @@ import io.gq.broker.host.ClusterMember;
 import io.gq.broker.host.LocalMember;
 import io.gq.broker.metrics.KafkaMeters;
 import io.gq.broker.security.Authenticator;
-import io.gq.broker.security.Authorizer;
-import io.gq.broker.security.Operation;
-import io.gq.broker.security.Resource;
+import io.gq.core.security.Authorizer;
+import io.gq.core.security.SecurityServices;
 import io.gq.core.service.Address;
 import io.gq.core.service.FetchService;
 import io.gq.core.service.FrontDoor;
@@ -35,10 +34,10 @@ final class NodeKafka {
 
     /** Returns empty if no listener serves Kafka clients. */
     static Optional<FrontDoor> frontDoor(
-            BrokerRuntime runtime, LocalMember member, Authorizer authorizer, Services services) {
+            BrokerRuntime runtime, LocalMember member, SecurityServices security, Services services) {
         List<KafkaListener> listeners = runtime.config().listeners().stream()
                 .filter(Listener::kafka)
-                .map(listener -> listener(runtime, authorizer, listener))
+                .map(listener -> listener(runtime, security.authorizer(), listener))
                 .toList();
         if (listeners.isEmpty()) {
             return Optional.empty();
@@ -88,7 +87,7 @@ final class NodeKafka {
                         server.handshakeTimeout()),
                 certificate -> {
                     Principal principal = authenticator.principal(certificate);
-                    authorizer.check(principal, Operation.CONNECT, Resource.CLUSTER);
+                    authorizer.admit(principal);
                     return principal;
                 });
     }

@@ -24,8 +24,9 @@ import io.gq.broker.peer.QueuePeerClient;
 import io.gq.broker.peer.ReplicaClient;
 import io.gq.broker.queues.LeaderQueueService;
 import io.gq.broker.scaling.BrokerReports;
-import io.gq.broker.security.Authorizer;
 import io.gq.broker.security.AuthorizingServices;
+import io.gq.broker.security.ImageNames;
+import io.gq.broker.security.ResourceNames;
 import io.gq.broker.service.ControllerMoveService;
 import io.gq.broker.service.ControllerTopicService;
 import io.gq.broker.service.CronCalendar;
@@ -40,10 +41,10 @@ import io.gq.broker.service.PartitionStorageService;
 import io.gq.broker.service.ProducerIds;
 import io.gq.broker.service.Router;
 import io.gq.controller.ControllerProposals;
-import io.gq.controller.image.TopicImage;
 import io.gq.controller.move.MoveScheduler;
 import io.gq.core.Feature;
-import io.gq.core.TopicId;
+import io.gq.core.security.Authorizer;
+import io.gq.core.security.SecurityServices;
 import io.gq.core.service.ByteBudget;
 import io.gq.core.service.ClusterService;
 import io.gq.core.service.ConfigService;
@@ -62,7 +63,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 
 /** What a node does for clients and operators, put together from its storage and from what it knows. Nothing here has to be stopped. */
 final class NodeServices {
@@ -84,6 +84,7 @@ final class NodeServices {
     private final ReplicaClient replicas;
     private final MetadataChanges changes;
     private final Services services;
+    private final SecurityServices security;
     private final QueuePeer queuePeer;
 
     /** @param stopping whether this node is in a graceful stop */
@@ -95,8 +96,9 @@ final class NodeServices {
             PeerClients clients,
             KnownRoster roster,
             ControllerProposals proposals,
-            Authorizer authorizer,
+            NodeSecurity nodeSecurity,
             BooleanSupplier stopping) {
+        Authorizer authorizer = nodeSecurity.authorizer();
         this.runtime = runtime;
         this.config = runtime.config();
         this.state = state;
@@ -124,12 +126,12 @@ final class NodeServices {
                 state.leaders(),
                 runtime.scheduler(),
                 config.cluster().requestTimeout());
+        security = nodeSecurity.start(proposals, changes);
         TopicService topics = topics();
         ShardedGroupService groups = groups();
         NodeQueues queues = queues(clients, topics);
         queuePeer = queues.peer(groups);
-        Function<TopicId, Optional<String>> names =
-                id -> state.images().image().topic(id).map(TopicImage::name);
+        ResourceNames names = new ImageNames(state.images()::image);
         LeaderQueueService queueService = queues.service(AuthorizingServices.topics(authorizer, names, topics));
         services = AuthorizingServices.of(
                 authorizer,
@@ -153,6 +155,10 @@ final class NodeServices {
     /** What front doors are given: each call asks the authorizer. */
     Services services() {
         return services;
+    }
+
+    SecurityServices security() {
+        return security;
     }
 
     /** Proposes to the controller's leader. */

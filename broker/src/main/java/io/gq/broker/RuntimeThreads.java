@@ -3,6 +3,7 @@ package io.gq.broker;
 import io.gq.core.time.Scheduler;
 import io.gq.raft.transport.IoThreads;
 import java.time.Duration;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -22,6 +23,7 @@ final class RuntimeThreads implements AutoCloseable {
     private static final long CLOSE_WAIT_S = 5;
     private static final int RAFT_IO_THREADS_MAX = 8;
     private static final int DELETING = 32;
+    private static final int PASSWORDS_QUEUED_MAX = 64;
     /** Also bounds the memory of dead-letter work, since each thread holds one page of letters. */
     private static final int LETTER_THREADS = 4;
 
@@ -41,6 +43,7 @@ final class RuntimeThreads implements AutoCloseable {
     private final ExecutorService serving;
     private final ExecutorService scrubbing;
     private final ExecutorService audit;
+    private final ExecutorService passwords;
     private final IoThreads raftIo;
 
     /**
@@ -62,6 +65,8 @@ final class RuntimeThreads implements AutoCloseable {
         disk = Executors.newFixedThreadPool(diskThreads, named("gq-disk"));
         scrubbing = Executors.newSingleThreadExecutor(patient("gq-scrub"));
         audit = idling(1, named("gq-audit"));
+        passwords = new ThreadPoolExecutor(
+                1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(PASSWORDS_QUEUED_MAX), named("gq-passwords"));
         serving = Executors.newFixedThreadPool(callThreads, named("gq-serving"));
         raftIo = new IoThreads(
                 Math.max(1, Math.min(RAFT_IO_THREADS_MAX, cores / 2)), RuntimeThreads::prompt, RuntimeThreads::named);
@@ -190,6 +195,11 @@ final class RuntimeThreads implements AutoCloseable {
         return scrubbing;
     }
 
+    /** Hashes passwords one at a time, and rejects tasks when too many wait. */
+    ExecutorService passwords() {
+        return passwords;
+    }
+
     /** Writes the audit log, one task at a time. */
     ExecutorService audit() {
         return audit;
@@ -231,6 +241,7 @@ final class RuntimeThreads implements AutoCloseable {
         letters.shutdown();
         letterScans.shutdown();
         api.shutdown();
+        passwords.shutdown();
         for (ExecutorService executor : new ExecutorService[] {
             timer,
             mesh,

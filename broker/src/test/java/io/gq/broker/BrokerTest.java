@@ -8,14 +8,15 @@ import com.google.protobuf.ByteString;
 import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.config.BrokerFlags;
 import io.gq.broker.config.ConfigLoader;
-import io.gq.broker.security.Authorizer;
-import io.gq.broker.security.Operation;
-import io.gq.broker.security.Resource;
 import io.gq.broker.wire.ErrorMapping;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.record.Compression;
 import io.gq.core.record.RecordBatchBuilder;
+import io.gq.core.security.Authorizer;
+import io.gq.core.security.Operation;
+import io.gq.core.security.Resource;
+import io.gq.core.security.ResourceType;
 import io.gq.proto.v1.AdminGrpc;
 import io.gq.proto.v1.AlterTopicRequest;
 import io.gq.proto.v1.BrokerGrpc;
@@ -67,8 +68,8 @@ class BrokerTest {
 
     /** Everybody may make topics, but do nothing else to those of others. */
     private static final Authorizer OWN_TOPICS =
-            (principal, operation, resource) -> resource.kind() == Resource.Kind.CLUSTER
-                    || operation == Operation.CREATE_TOPIC
+            (principal, operation, resource) -> resource.type() == ResourceType.CLUSTER
+                    || operation == Operation.CREATE
                     || resource.name().startsWith("mine");
 
     @Test

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.config.BrokerFlags;
 import io.gq.broker.config.ConfigLoader;
-import io.gq.broker.security.Authorizer;
-import io.gq.broker.security.Operation;
 import io.gq.console.HttpSettings;
+import io.gq.core.security.Authorizer;
+import io.gq.core.security.Operation;
 import io.gq.testing.Ports;
 import io.gq.testing.TestCertificates;
 import java.net.URI;
@@ -100,7 +100,7 @@ class NodeApiTest {
         int grpc = Ports.free();
         int http = Ports.free();
         Authorizer readOnlyForAda =
-                (principal, operation, resource) -> !principal.name().equals("ada") || operation != Operation.PRODUCE;
+                (principal, operation, resource) -> !principal.name().equals("ada") || operation != Operation.WRITE;
         HttpClient client =
                 HttpClient.newBuilder().sslContext(certificates.context("ada")).build();
         BiFunction<String, String, String> send = (line, body) -> client.sendAsync(

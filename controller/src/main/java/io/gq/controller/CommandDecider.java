@@ -8,6 +8,7 @@ import io.gq.controller.membership.FeatureLevels;
 import io.gq.controller.membership.RosterControl;
 import io.gq.controller.move.MoveControl;
 import io.gq.controller.producer.ProducerIdBlocks;
+import io.gq.controller.security.SecurityControl;
 import io.gq.controller.topic.QueueControl;
 import io.gq.controller.topic.TopicControl;
 import io.gq.core.ErrorCode;
@@ -49,6 +50,7 @@ final class CommandDecider {
             case CONFIRM_REPLICA_DELETION ->
                 MoveControl.confirmDeletion(image, command.getConfirmReplicaDeletion(), timestampMs);
             case CHANGE_ROSTER -> RosterControl.change(image, command.getChangeRoster(), timestampMs);
+            case CHANGE_SECURITY -> SecurityControl.decide(image, command.getChangeSecurity(), timestampMs);
             case COMMAND_NOT_SET ->
                 Decision.refused(image, ErrorCode.INVALID_REQUEST, "the controller command is empty");
         };

@@ -41,6 +41,7 @@ import io.gq.proto.v1.PartitionAssignment;
 import io.gq.proto.v1.PutQueueCommand;
 import io.gq.proto.v1.RaiseFeatureLevel;
 import io.gq.proto.v1.RegisterBroker;
+import io.gq.proto.v1.SecurityCommand;
 import io.gq.proto.v1.SetBrokerState;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -116,6 +117,19 @@ public final class ControllerProposals {
         return propose(
                 image,
                 command(image).setNeedsFeatureLevel(Feature.SCALING.level()).setChangeRoster(change));
+    }
+
+    /**
+     * The change is not tried on the image, which may not yet show a user that was just created through another broker.
+     *
+     * @throws BrokerException UNSUPPORTED_VERSION below feature level 3
+     */
+    public Proposal changeSecurity(ClusterImage image, SecurityCommand change) {
+        ControllerCommand.Builder command =
+                command(image).setNeedsFeatureLevel(Feature.SECURITY.level()).setChangeSecurity(change);
+        return image.featureLevel() < Feature.SECURITY.level()
+                ? propose(image, command)
+                : new Proposal(command.build(), image);
     }
 
     /** @param change as {@link BrokerSessions#tick} says */

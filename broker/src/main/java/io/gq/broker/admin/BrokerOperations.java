@@ -3,11 +3,11 @@ package io.gq.broker.admin;
 import io.gq.broker.host.HostedPartition;
 import io.gq.broker.host.HostedPartitions;
 import io.gq.broker.metadata.ImageHolder;
-import io.gq.broker.security.Authorizer;
-import io.gq.broker.security.Operation;
-import io.gq.broker.security.Resource;
 import io.gq.broker.wire.ErrorMapping;
 import io.gq.core.NodeId;
+import io.gq.core.security.Authorizer;
+import io.gq.core.security.Operation;
+import io.gq.core.security.Resource;
 import io.gq.core.service.OperationsService;
 import io.gq.core.service.Principal;
 import io.gq.core.service.ReplicaState;
@@ -100,7 +100,7 @@ public record BrokerOperations(
     @Override
     public CompletableFuture<Void> transferLeader(
             Principal principal, String topic, int partition, @Nullable NodeId to) {
-        authorizer.check(principal, Operation.OPERATE, Resource.CLUSTER);
+        authorizer.check(principal, Operation.ALTER, Resource.CLUSTER);
         return admin.transferLeader(TransferLeaderRequest.newBuilder()
                         .setTopic(topic)
                         .setPartition(partition)

@@ -2,6 +2,7 @@ package io.gq.broker.config;
 
 import io.gq.core.ByteSize;
 import io.gq.core.NodeId;
+import io.gq.core.security.SecurityMode;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -35,6 +36,7 @@ public record BrokerConfig(
         List<HostPort> join,
         boolean insecure,
         List<String> peerIdentities,
+        SecurityConfig security,
         ByteSize maxMessageSize,
         List<Listener> listeners,
         ServerConfig server,
@@ -73,6 +75,11 @@ public record BrokerConfig(
         checkBudgets(checks, maxMessageSize, produce, append);
         checkPending(checks, maxMessageSize, append, raft);
         checkListeners(checks, listeners, insecure, peerIdentities);
+        checks.that(
+                security.mode() != SecurityMode.ENFORCED || SecurityConfig.securesPeers(listeners),
+                "security.mode",
+                security.mode().label(),
+                "open or observe, unless the brokers authenticate each other: " + SecurityConfig.PEER_REQUIREMENTS);
         checks.done();
     }
 

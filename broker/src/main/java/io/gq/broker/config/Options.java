@@ -2,6 +2,7 @@ package io.gq.broker.config;
 
 import io.gq.controller.topic.TopicConfig;
 import io.gq.core.NodeId;
+import io.gq.core.security.SecurityMode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -34,6 +35,9 @@ final class Options {
                 s.list("join", "", HostPort::parse, "a list of <host>:<gRPC port>, e.g. 127.0.0.1:9092"),
                 s.flag("insecure", false),
                 s.list("peer_identities", "", Function.identity(), "a list of certificate names"),
+                s.section(() -> new SecurityConfig(
+                        s.choice("security.mode", SecurityMode.OPEN),
+                        s.optionalText("security.admin_password_file").map(Path::of))),
                 s.size("max_message_size", "1MB"),
                 listeners(s),
                 s.section(() -> new ServerConfig(

@@ -6,6 +6,9 @@ import io.gq.broker.admin.PartitionVerification;
 import io.gq.broker.admin.ReplicaAdmin;
 import io.gq.broker.admin.UpgradeFinalization;
 import io.gq.broker.wire.ErrorMapping;
+import io.gq.core.security.Authorizer;
+import io.gq.core.security.Operation;
+import io.gq.core.security.Resource;
 import io.gq.core.service.ClusterService;
 import io.gq.core.service.Principal;
 import io.gq.core.service.Services;
@@ -54,10 +57,12 @@ public final class AdminEndpoint extends AdminGrpc.AdminImplBase {
     private final PartitionRecovery recovery;
     private final PartitionVerification verification;
     private final UpgradeFinalization upgrade;
+    private final Authorizer authorizer;
     private final Executor executor;
 
     /** @param executor runs calls that ask other brokers */
-    public AdminEndpoint(Services services, Operators operators, Executor executor) {
+    public AdminEndpoint(Services services, Operators operators, Authorizer authorizer, Executor executor) {
+        this.authorizer = authorizer;
         this.topics = services.topics();
         this.cluster = services.cluster();
         this.replicas = operators.replicas();
@@ -105,6 +110,9 @@ public final class AdminEndpoint extends AdminGrpc.AdminImplBase {
     public void describeTopic(DescribeTopicRequest request, StreamObserver<DescribeTopicResponse> out) {
         Principal caller = Connection.currentPrincipal();
         executor.execute(() -> answer(out, () -> {
+            if (request.getWithDigest()) { // reads every record of every replica
+                authorizer.check(caller, Operation.ALTER, Resource.CLUSTER);
+            }
             TopicDescription topic = topics.describe(caller, TopicSpec.named(request.getName()));
             return replicas.describe(topic, request.getPartitionsList(), request.getWithDigest())
                     .thenApply(found -> DescribeTopicResponse.newBuilder()

@@ -1,12 +1,13 @@
 package io.gq.broker.grpc;
 
-import io.gq.broker.security.Authorizer;
 import io.gq.broker.security.MethodTable;
-import io.gq.broker.security.Operation;
-import io.gq.broker.security.Resource;
 import io.gq.broker.wire.ErrorMapping;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.security.Authorizer;
+import io.gq.core.security.Operation;
+import io.gq.core.security.Resource;
+import io.gq.core.service.Principal;
 import io.gq.proto.v1.AdminGrpc;
 import io.gq.proto.v1.BrokerGrpc;
 import io.grpc.Context;
@@ -16,12 +17,13 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import io.grpc.StatusRuntimeException;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Every call passes here: it gets the principal of its connection, and is refused where the authorizer does not allow its method. Counts the
+ * Every call passes here: it is authenticated, and is refused if the authorizer does not allow its method. Counts the
  * calls of clients that are under way, so that a stop can wait for them and for nothing else.
  */
 final class CallGate implements ServerInterceptor {
@@ -47,24 +49,66 @@ final class CallGate implements ServerInterceptor {
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         try {
             Connection connection = call.getAttributes().get(Connection.ATTRIBUTE);
-            if (connection == null) {
+            ConnectionSessions sessions = call.getAttributes().get(ConnectionSessions.ATTRIBUTE);
+            if (connection == null || sessions == null) {
                 throw new BrokerException(ErrorCode.INTERNAL, "the request arrived on an untracked connection");
             }
             String method = call.getMethodDescriptor().getFullMethodName();
-            Operation operation = MethodTable.operation(method)
+            MethodTable.Access access = MethodTable.access(method)
                     .orElseThrow(() -> new BrokerException(
                             ErrorCode.UNAUTHORIZED, "no permission is defined for method " + method));
-            authorizer.check(connection.principal(), operation, Resource.CLUSTER);
-            ServerCall.Listener<Q> listener = Contexts.interceptCall(
-                    Context.current().withValue(Connection.CONTEXT, connection), call, headers, next);
-            return OF_CLIENTS.contains(call.getMethodDescriptor().getServiceName()) ? counted(listener) : listener;
+            return switch (access) {
+                case PUBLIC -> start(connection, call, headers, next);
+                case BROKER -> {
+                    authorizer.check(connection.principal(), Operation.CLUSTER_ACTION, Resource.CLUSTER);
+                    yield start(connection, call, headers, next);
+                }
+                case CLIENT, OPERATOR -> {
+                    CompletableFuture<ConnectionSessions.Shared> login = sessions.acquire(headers);
+                    if (!login.isDone() || login.isCompletedExceptionally()) {
+                        Answers.whenDone(login, (none, failure) -> refuse(call, Objects.requireNonNull(failure)));
+                        yield new ServerCall.Listener<>() {};
+                    }
+                    yield startInSession(login.join(), access, connection, call, headers, next);
+                }
+            };
         } catch (BrokerException e) {
-            metrics.refused(e.code());
-            StatusRuntimeException status = ErrorMapping.toStatus(e);
-            Metadata trailers = status.getTrailers();
-            call.close(status.getStatus(), trailers == null ? new Metadata() : trailers);
+            refuse(call, e);
             return new ServerCall.Listener<>() {};
         }
+    }
+
+    private <Q, A> ServerCall.Listener<Q> startInSession(
+            ConnectionSessions.Shared shared,
+            MethodTable.Access access,
+            Connection connection,
+            ServerCall<Q, A> call,
+            Metadata headers,
+            ServerCallHandler<Q, A> next) {
+        try {
+            Principal caller = shared.session().principal();
+            authorizer.admit(caller);
+            if (access == MethodTable.Access.OPERATOR) {
+                authorizer.check(caller, Operation.ALTER, Resource.CLUSTER);
+            }
+            SessionCall<Q, A> guarded = new SessionCall<>(call, shared);
+            return guarded.watch(start(connection.withPrincipal(caller), guarded, headers, next));
+        } catch (RuntimeException e) {
+            shared.release();
+            throw e;
+        }
+    }
+
+    private <Q, A> ServerCall.Listener<Q> start(
+            Connection connection, ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        ServerCall.Listener<Q> listener = Contexts.interceptCall(
+                Context.current().withValue(Connection.CONTEXT, connection), call, headers, next);
+        return OF_CLIENTS.contains(call.getMethodDescriptor().getServiceName()) ? counted(listener) : listener;
+    }
+
+    private void refuse(ServerCall<?, ?> call, Throwable failure) {
+        metrics.refused(ErrorMapping.toBrokerException(failure).code());
+        SessionCall.fail(call, failure);
     }
 
     private <Q> ServerCall.Listener<Q> counted(ServerCall.Listener<Q> listener) {

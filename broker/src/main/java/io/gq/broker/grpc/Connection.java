@@ -8,8 +8,9 @@ import io.grpc.Attributes;
 import io.grpc.Context;
 
 /**
- * One client connection.
+ * One client connection, as a call sees it.
  *
+ * @param principal the caller, which can differ between the calls of a connection
  * @param listener the name of the one it came in by: other brokers are told to it by their addresses of the same name
  * @param produceBytes taken from it and not answered yet
  * @param fetchBytes answered on it and not written out yet
@@ -19,6 +20,10 @@ public record Connection(
 
     static final Attributes.Key<Connection> ATTRIBUTE = Attributes.Key.create("gq-connection");
     static final Context.Key<Connection> CONTEXT = Context.key("gq-connection");
+
+    Connection withPrincipal(Principal caller) {
+        return new Connection(listener, caller, remote, produceBytes, fetchBytes);
+    }
 
     /** The connection of the call that runs on this thread. */
     static Connection current() {

@@ -1,8 +1,8 @@
 package io.gq.broker.grpc;
 
-import io.gq.broker.security.Authenticator;
+import io.gq.broker.security.Logins;
 import io.gq.core.service.ByteBudget;
-import io.gq.core.service.Principal;
+import io.gq.core.service.Origin;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.ServerTransportFilter;
@@ -18,7 +18,7 @@ import javax.net.ssl.SSLSession;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Gives each new connection its principal and budgets, and closes those above the limit. */
+/** Gives each new connection its sessions and budgets, and closes those above the limit. */
 final class ConnectionTracker extends ServerTransportFilter {
 
     private static final Logger log = LoggerFactory.getLogger(ConnectionTracker.class);
@@ -27,7 +27,7 @@ final class ConnectionTracker extends ServerTransportFilter {
     private final int connectionsMax;
     private final LongSupplier produceBytesMax;
     private final LongSupplier fetchBytesMax;
-    private final Authenticator authenticator;
+    private final Logins logins;
     private final FrontDoorMetrics metrics;
     private final AtomicInteger open = new AtomicInteger();
 
@@ -36,13 +36,13 @@ final class ConnectionTracker extends ServerTransportFilter {
             int connectionsMax,
             LongSupplier produceBytesMax,
             LongSupplier fetchBytesMax,
-            Authenticator authenticator,
+            Logins logins,
             FrontDoorMetrics metrics) {
         this.listener = listener;
         this.connectionsMax = connectionsMax;
         this.produceBytesMax = produceBytesMax;
         this.fetchBytesMax = fetchBytesMax;
-        this.authenticator = authenticator;
+        this.logins = logins;
         this.metrics = metrics;
     }
 
@@ -63,13 +63,18 @@ final class ConnectionTracker extends ServerTransportFilter {
                     .asRuntimeException();
         }
         metrics.connectionOpened();
-        Principal principal = authenticator.principal(certificate(attributes));
+        Origin origin = Origin.of(
+                listener,
+                attributes.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR),
+                attributes.get(Grpc.TRANSPORT_ATTR_SSL_SESSION) != null);
+        ConnectionSessions sessions = new ConnectionSessions(logins, origin, certificate(attributes));
         return attributes.toBuilder()
+                .set(ConnectionSessions.ATTRIBUTE, sessions)
                 .set(
                         Connection.ATTRIBUTE,
                         new Connection(
                                 listener,
-                                principal,
+                                sessions.transportPrincipal(),
                                 remote,
                                 new ByteBudget(produceBytesMax),
                                 new ByteBudget(fetchBytesMax)))
@@ -78,7 +83,9 @@ final class ConnectionTracker extends ServerTransportFilter {
 
     @Override
     public void transportTerminated(Attributes attributes) {
-        if (attributes != null && attributes.get(Connection.ATTRIBUTE) != null) {
+        ConnectionSessions sessions = attributes == null ? null : attributes.get(ConnectionSessions.ATTRIBUTE);
+        if (sessions != null) {
+            sessions.close();
             open.decrementAndGet();
             metrics.connectionClosed();
         }

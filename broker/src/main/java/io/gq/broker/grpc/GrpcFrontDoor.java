@@ -6,11 +6,11 @@ import io.gq.broker.config.HostPort;
 import io.gq.broker.config.Listener;
 import io.gq.broker.config.LiveConfig;
 import io.gq.broker.config.ServerConfig;
-import io.gq.broker.security.Authenticator;
-import io.gq.broker.security.Authorizer;
+import io.gq.broker.security.Logins;
 import io.gq.broker.tls.Certificates;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.security.Authorizer;
 import io.gq.core.service.Address;
 import io.gq.core.service.FrontDoor;
 import io.grpc.BindableService;
@@ -29,7 +29,6 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -72,6 +71,7 @@ public final class GrpcFrontDoor implements FrontDoor {
     private final Map<String, Executor> apart;
     private final HealthStatusManager health = new HealthStatusManager();
     private final Map<String, Server> servers = new LinkedHashMap<>();
+    private final Logins logins;
     private final CallGate gate;
 
     /**
@@ -86,6 +86,7 @@ public final class GrpcFrontDoor implements FrontDoor {
             LiveConfig live,
             Certificates certificates,
             Executor executor,
+            Logins logins,
             Authorizer authorizer,
             FrontDoorMetrics metrics,
             BrokerEndpoint clients,
@@ -96,6 +97,7 @@ public final class GrpcFrontDoor implements FrontDoor {
         this.live = live;
         this.certificates = certificates;
         this.executor = executor;
+        this.logins = logins;
         this.gate = new CallGate(authorizer, metrics);
         this.metrics = metrics;
         this.clients = clients;
@@ -196,7 +198,7 @@ public final class GrpcFrontDoor implements FrontDoor {
                         limits.connectionsMax(),
                         () -> live.current().produce().connectionBytesMax().bytes(),
                         () -> live.current().fetch().connectionBytesMax().bytes(),
-                        new Authenticator(Set.copyOf(config.peerIdentities())),
+                        logins,
                         metrics))
                 // a dead letter from another broker has to fit, whatever max_message_size is now
                 .maxInboundMessageSize(Math.max(config.maxMessageSize().toIntExact() + MESSAGE_MARGIN_BYTES, (int)

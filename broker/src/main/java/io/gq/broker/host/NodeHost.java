@@ -16,6 +16,7 @@ import io.gq.core.ByteSize;
 import io.gq.core.GroupId;
 import io.gq.core.PeerId;
 import io.gq.core.io.StorageFiles;
+import io.gq.core.service.Principal;
 import io.gq.core.time.Scheduler;
 import io.gq.core.tls.TlsFiles;
 import io.gq.partition.CheckpointScheduler;
@@ -384,7 +385,7 @@ public final class NodeHost implements AutoCloseable {
         return new RaftTls(
                 files,
                 certificate ->
-                        authenticator.principal(Optional.of(certificate)).type().equals(Authenticator.BROKER));
+                        authenticator.principal(Optional.of(certificate)).type().equals(Principal.BROKER));
     }
 
     private static RaftEnvironment raftEnvironment(

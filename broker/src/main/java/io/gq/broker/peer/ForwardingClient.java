@@ -75,6 +75,11 @@ public final class ForwardingClient implements Peers, AutoCloseable {
                 .setClusterId(images.ready().clusterId())
                 .setPrincipalType(principal.type())
                 .setPrincipalName(principal.name())
+                .setLoginMethod(principal.method().name())
+                .setTokenId(principal.tokenId())
+                .setListener(principal.origin().listener())
+                .setAddress(principal.origin().address())
+                .setEncrypted(principal.origin().encrypted())
                 .setCall(call)
                 .setArgument(ByteString.copyFrom(argument))
                 .build();

@@ -8,6 +8,8 @@ import io.gq.broker.wire.ErrorMapping;
 import io.gq.console.cluster.Cluster;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.service.LoginMethod;
+import io.gq.core.service.Origin;
 import io.gq.core.service.Principal;
 import io.gq.proto.v1.ForwardRequest;
 import io.gq.proto.v1.ForwardResponse;
@@ -55,10 +57,15 @@ public final class ForwardingEndpoint extends ForwardingGrpc.ForwardingImplBase 
                     ErrorCode.CLUSTER_MISMATCH, "The call was forwarded by a broker of another cluster.");
         }
         return api.get()
-                .serve(
-                        new Principal(request.getPrincipalType(), request.getPrincipalName()),
-                        request.getCall(),
-                        request.getArgument().toByteArray(),
-                        abandoned);
+                .serve(caller(request), request.getCall(), request.getArgument().toByteArray(), abandoned);
+    }
+
+    private static Principal caller(ForwardRequest request) {
+        return new Principal(
+                request.getPrincipalType(),
+                request.getPrincipalName(),
+                request.getLoginMethod().isEmpty() ? LoginMethod.NONE : LoginMethod.valueOf(request.getLoginMethod()),
+                request.getTokenId(),
+                new Origin(request.getListener(), request.getAddress(), request.getEncrypted()));
     }
 }

@@ -8,11 +8,6 @@ import java.util.Set;
 /** Says who stands at the other end of a connection. Knows verified certificates; everybody else is anonymous. */
 public final class Authenticator {
 
-    /** Type of a principal that is a broker of the cluster. */
-    public static final String BROKER = "broker";
-
-    private static final String USER = "user";
-
     private final Set<String> peerIdentities;
 
     /** @param peerIdentities common names of the brokers' certificates */
@@ -24,7 +19,7 @@ public final class Authenticator {
     public Principal principal(Optional<X509Certificate> certificate) {
         return certificate
                 .flatMap(c -> CommonName.of(c.getSubjectX500Principal()))
-                .map(name -> new Principal(peerIdentities.contains(name) ? BROKER : USER, name))
+                .map(name -> new Principal(peerIdentities.contains(name) ? Principal.BROKER : Principal.USER, name))
                 .orElse(Principal.ANONYMOUS);
     }
 }

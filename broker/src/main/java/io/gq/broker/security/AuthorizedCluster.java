@@ -1,6 +1,9 @@
 package io.gq.broker.security;
 
 import io.gq.core.BrokerException;
+import io.gq.core.security.Operation;
+import io.gq.core.security.Resource;
+import io.gq.core.service.BrokerDescription;
 import io.gq.core.service.ClusterDescription;
 import io.gq.core.service.ClusterService;
 import io.gq.core.service.Principal;
@@ -29,7 +32,29 @@ record AuthorizedCluster(Permissions permissions, ClusterService service) implem
                 : all.topics().stream()
                         .map(topic -> orRefusal(principal, topic))
                         .toList();
-        return new Metadata(all.clusterId(), all.controller(), all.imageVersion(), all.brokers(), shown);
+        return new Metadata(
+                all.clusterId(), all.controller(), all.imageVersion(), brokers(principal, listener, all), shown);
+    }
+
+    /** Only callers who may describe the cluster learn the addresses of other listeners, such as Raft's. */
+    private List<BrokerDescription> brokers(Principal principal, String listener, Metadata all) {
+        if (permissions.authorizer().allows(principal, Operation.DESCRIBE, Resource.CLUSTER)) {
+            return all.brokers();
+        }
+        return all.brokers().stream()
+                .map(b -> new BrokerDescription(
+                        b.node(),
+                        b.incarnation(),
+                        b.address(),
+                        b.address() == null ? Map.of() : Map.of(listener, b.address()),
+                        b.rack(),
+                        b.alive(),
+                        b.replicas(),
+                        b.leaders(),
+                        b.version(),
+                        b.featureLevel(),
+                        b.diskFull()))
+                .toList();
     }
 
     private TopicMetadata orRefusal(Principal principal, TopicMetadata topic) {
@@ -45,7 +70,7 @@ record AuthorizedCluster(Permissions permissions, ClusterService service) implem
 
     @Override
     public Optional<Leader> leader(Principal principal, String listener, TopicSpec topic, int partition) {
-        return permissions.refusal(principal, Operation.DESCRIBE, topic) == null
+        return permissions.allows(principal, Operation.DESCRIBE, topic)
                 ? service.leader(principal, listener, topic, partition)
                 : Optional.empty();
     }

@@ -1,63 +1,89 @@
 package io.gq.broker.security;
 
 import io.gq.core.BrokerException;
+import io.gq.core.security.Operation;
+import io.gq.core.security.Resource;
 import io.gq.core.service.GroupService;
 import io.gq.core.service.Principal;
+import io.gq.core.service.TopicSpec;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Consumer groups, for callers who may do what they ask to the group they name. What members read is asked again with each fetch. */
-record AuthorizedGroups(Authorizer authorizer, GroupService service) implements GroupService {
+record AuthorizedGroups(Permissions permissions, GroupService service) implements GroupService {
 
-    /** A cancellation of the answer has to reach the service, so it is passed on as it is. */
+    /** A pattern may match topics that the caller must not learn of, so the assignment is filtered. */
     @Override
     public CompletableFuture<Assignment> heartbeat(Principal principal, Heartbeat heartbeat) {
-        check(principal, Operation.FETCH, heartbeat.group());
-        return service.heartbeat(principal, heartbeat);
+        check(principal, Operation.READ, heartbeat.group());
+        heartbeat.subscription().stream()
+                .flatMap(subscription -> subscription.topics().stream())
+                .forEach(topic -> permissions.check(principal, Operation.DESCRIBE, TopicSpec.named(topic)));
+        CompletableFuture<Assignment> assigned = service.heartbeat(principal, heartbeat);
+        return Permissions.cancelling(
+                assigned.thenApply(all ->
+                        new Assignment(all.epoch(), permissions.visible(principal, all.partitions(), Assigned::name))),
+                assigned);
     }
 
     @Override
     public CompletableFuture<Void> leave(Principal principal, String group, String member) {
-        check(principal, Operation.FETCH, group);
+        check(principal, Operation.READ, group);
         return service.leave(principal, group, member);
     }
 
     @Override
     public CompletableFuture<List<@Nullable BrokerException>> commit(
             Principal principal, String group, String member, int epoch, List<Offset> offsets) {
-        check(principal, Operation.FETCH, group);
-        return service.commit(principal, group, member, epoch, offsets);
+        check(principal, Operation.READ, group);
+        return permissions.commitPermitted(
+                principal, offsets, permitted -> service.commit(principal, group, member, epoch, permitted));
     }
 
     @Override
     public CompletableFuture<List<Offset>> committed(Principal principal, String group) {
         check(principal, Operation.DESCRIBE, group);
-        return service.committed(principal, group);
+        return service.committed(principal, group).thenApply(all -> permissions.visible(principal, all, Offset::name));
     }
 
     @Override
     public CompletableFuture<Description> describe(Principal principal, String group) {
         check(principal, Operation.DESCRIBE, group);
-        return service.describe(principal, group);
+        return service.describe(principal, group)
+                .thenApply(all -> new Description(
+                        all.group(),
+                        all.epoch(),
+                        all.rebalancing(),
+                        all.members().stream()
+                                .map(m -> new Member(
+                                        m.id(),
+                                        m.instance(),
+                                        m.consumer(),
+                                        m.subscription(),
+                                        m.session(),
+                                        permissions.visible(principal, m.partitions(), MemberPartition::name)))
+                                .toList(),
+                        permissions.visible(principal, all.offsets(), Offset::name)));
     }
 
     @Override
     public CompletableFuture<List<Listed>> list(Principal principal) {
         return service.list(principal)
                 .thenApply(groups -> groups.stream()
-                        .filter(group ->
-                                authorizer.allows(principal, Operation.DESCRIBE, Resource.group(group.group())))
+                        .filter(group -> permissions
+                                .authorizer()
+                                .allows(principal, Operation.DESCRIBE, Resource.group(group.group())))
                         .toList());
     }
 
     @Override
     public CompletableFuture<Void> delete(Principal principal, String group) {
-        check(principal, Operation.DELETE_GROUP, group);
+        check(principal, Operation.DELETE, group);
         return service.delete(principal, group);
     }
 
     private void check(Principal principal, Operation operation, String group) {
-        authorizer.check(principal, operation, Resource.group(group));
+        permissions.checkGroup(principal, operation, group);
     }
 }

@@ -4,18 +4,21 @@ import io.gq.core.BrokerException;
 import io.gq.core.GroupSettings;
 import io.gq.core.NodeId;
 import io.gq.core.TopicId;
+import io.gq.core.security.Operation;
+import io.gq.core.security.Resource;
 import io.gq.core.service.ClassicGroupService;
 import io.gq.core.service.GroupService;
 import io.gq.core.service.GroupView;
 import io.gq.core.service.KafkaGroupService;
 import io.gq.core.service.Principal;
+import io.gq.core.service.TopicSpec;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the caller's permissions for the group. Those for its topics are checked with each fetch. */
+/** Checks the caller's permissions for the group and its topics, and hides the topics that the caller may not describe. */
 record AuthorizedKafkaGroups(Permissions permissions, KafkaGroupService service) implements KafkaGroupService {
 
     @Override
@@ -26,34 +29,45 @@ record AuthorizedKafkaGroups(Permissions permissions, KafkaGroupService service)
 
     @Override
     public CompletableFuture<HeartbeatResult> heartbeat(Principal principal, Heartbeat heartbeat) {
-        permissions.checkGroup(principal, Operation.FETCH, heartbeat.group());
-        return service.heartbeat(principal, heartbeat);
+        permissions.checkGroup(principal, Operation.READ, heartbeat.group());
+        if (heartbeat.topics() != null) {
+            heartbeat
+                    .topics()
+                    .forEach(topic -> permissions.check(principal, Operation.DESCRIBE, TopicSpec.named(topic)));
+        }
+        return service.heartbeat(principal, heartbeat)
+                .thenApply(all -> all.assignment() == null
+                        ? all
+                        : new HeartbeatResult(all.epoch(), all.interval(), visible(principal, all.assignment())));
     }
 
     @Override
     public CompletableFuture<List<@Nullable BrokerException>> commit(
             Principal principal, ClassicGroupService.Membership member, List<GroupService.Offset> offsets) {
-        permissions.checkGroup(principal, Operation.FETCH, member.group());
-        return service.commit(principal, member, offsets);
+        permissions.checkGroup(principal, Operation.READ, member.group());
+        return permissions.commitPermitted(
+                principal, offsets, permitted -> service.commit(principal, member, permitted));
     }
 
     @Override
     public CompletableFuture<List<GroupService.Offset>> committed(Principal principal, String group) {
         permissions.checkGroup(principal, Operation.DESCRIBE, group);
-        return service.committed(principal, group);
+        return service.committed(principal, group)
+                .thenApply(all -> permissions.visible(principal, all, GroupService.Offset::name));
     }
 
     @Override
     public CompletableFuture<Set<TopicId>> deleteOffsets(
             Principal principal, String group, List<GroupService.Partitions> partitions) {
-        permissions.checkGroup(principal, Operation.DELETE_GROUP, group);
+        permissions.checkGroup(principal, Operation.DELETE, group);
+        partitions.forEach(topic -> permissions.checkFetch(principal, topic.topic()));
         return service.deleteOffsets(principal, group, partitions);
     }
 
     @Override
     public CompletableFuture<GroupView> describe(Principal principal, String group) {
         permissions.checkGroup(principal, Operation.DESCRIBE, group);
-        return service.describe(principal, group);
+        return service.describe(principal, group).thenApply(view -> visible(principal, view));
     }
 
     @Override
@@ -61,25 +75,47 @@ record AuthorizedKafkaGroups(Permissions permissions, KafkaGroupService service)
         return service.list(principal).stream()
                 .filter(group ->
                         permissions.authorizer().allows(principal, Operation.DESCRIBE, Resource.group(group.name())))
+                .map(view -> visible(principal, view))
                 .toList();
     }
 
     @Override
     public CompletableFuture<Void> delete(Principal principal, String group) {
-        permissions.checkGroup(principal, Operation.DELETE_GROUP, group);
+        permissions.checkGroup(principal, Operation.DELETE, group);
         return service.delete(principal, group);
     }
 
     @Override
     public GroupSettings settings(Principal principal, String group) {
-        permissions.checkGroup(principal, Operation.DESCRIBE, group);
+        permissions.checkGroup(principal, Operation.DESCRIBE_CONFIGS, group);
         return service.settings(principal, group);
     }
 
     @Override
     public CompletableFuture<Void> alterSettings(
             Principal principal, String group, Map<String, String> set, List<String> unset, boolean validateOnly) {
-        permissions.checkGroup(principal, Operation.ALTER_GROUP, group);
+        permissions.checkGroup(principal, Operation.ALTER_CONFIGS, group);
         return service.alterSettings(principal, group, set, unset, validateOnly);
+    }
+
+    private GroupView visible(Principal principal, GroupView view) {
+        List<GroupView.Member> members = view.members().stream()
+                .map(m -> new GroupView.Member(
+                        m.id(),
+                        m.instance(),
+                        m.consumer(),
+                        m.epoch(),
+                        m.subscription(),
+                        visible(principal, m.owned()),
+                        visible(principal, m.target()),
+                        m.metadata(),
+                        m.assignment()))
+                .toList();
+        return new GroupView(
+                view.name(), view.type(), view.state(), view.protocolType(), view.assignor(), view.epoch(), members);
+    }
+
+    private List<GroupService.Assigned> visible(Principal principal, List<GroupService.Assigned> assigned) {
+        return permissions.visible(principal, assigned, GroupService.Assigned::name);
     }
 }

@@ -1,6 +1,9 @@
 package io.gq.broker.security;
 
 import io.gq.core.NodeId;
+import io.gq.core.security.Authorizer;
+import io.gq.core.security.Operation;
+import io.gq.core.security.Resource;
 import io.gq.core.service.MoveService;
 import io.gq.core.service.Principal;
 import java.lang.annotation.Target;
@@ -13,28 +16,28 @@ record AuthorizedMoves(Authorizer authorizer, MoveService service) implements Mo
 
     @Override
     public CompletableFuture<List<Target>> reassign(Principal principal, List<Target> targets, Duration timeout) {
-        authorizer.check(principal, Operation.OPERATE, Resource.CLUSTER);
+        authorizer.check(principal, Operation.ALTER, Resource.CLUSTER);
         return service.reassign(principal, targets, timeout);
     }
 
     @Override
     public CompletableFuture<List<Target>> moveReplica(
             Principal principal, String topic, int partition, NodeId from, NodeId to, Duration timeout) {
-        authorizer.check(principal, Operation.OPERATE, Resource.CLUSTER);
+        authorizer.check(principal, Operation.ALTER, Resource.CLUSTER);
         return service.moveReplica(principal, topic, partition, from, to, timeout);
     }
 
     @Override
     public CompletableFuture<List<Target>> setReplicaCount(
             Principal principal, String topic, int replicas, Duration timeout) {
-        authorizer.check(principal, Operation.OPERATE, Resource.CLUSTER);
+        authorizer.check(principal, Operation.ALTER, Resource.CLUSTER);
         return service.setReplicaCount(principal, topic, replicas, timeout);
     }
 
     @Override
     public CompletableFuture<List<Target>> cancel(
             Principal principal, String topic, List<Integer> partitions, Duration timeout) {
-        authorizer.check(principal, Operation.OPERATE, Resource.CLUSTER);
+        authorizer.check(principal, Operation.ALTER, Resource.CLUSTER);
         return service.cancel(principal, topic, partitions, timeout);
     }
 

@@ -1,6 +1,7 @@
 package io.gq.broker.security;
 
 import io.gq.core.BrokerException;
+import io.gq.core.security.Operation;
 import io.gq.core.service.Principal;
 import io.gq.core.service.ProduceService;
 import io.gq.core.service.TopicSpec;
@@ -13,7 +14,7 @@ record AuthorizedProduce(Permissions permissions, ProduceService service) implem
     @Override
     public CompletableFuture<Produced> produce(
             Principal principal, TopicSpec topic, int partition, ByteBuffer batch, Duration timeout) {
-        BrokerException refusal = permissions.refusal(principal, Operation.PRODUCE, topic);
+        BrokerException refusal = permissions.refusal(principal, Operation.WRITE, topic);
         return refusal != null
                 ? CompletableFuture.failedFuture(refusal)
                 : service.produce(principal, topic, partition, batch, timeout);

@@ -6,16 +6,20 @@ import io.gq.core.queue.LetterScan;
 import io.gq.core.queue.QueueDepth;
 import io.gq.core.queue.QueuePolicy;
 import io.gq.core.queue.Settlement;
+import io.gq.core.security.Operation;
+import io.gq.core.security.Resource;
 import io.gq.core.service.Principal;
 import io.gq.core.service.QueueService;
+import io.gq.core.service.TopicSpec;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the caller's permissions for the queue, and on creation for its topics. */
-record AuthorizedQueues(Authorizer authorizer, QueueService service) implements QueueService {
+/** A queue is authorized like a consumer group of the same name, together with the topics that the call reads or writes. */
+record AuthorizedQueues(Permissions permissions, QueueService service) implements QueueService {
 
     @Override
     public CompletableFuture<Queue> create(Principal principal, NewQueue queue) {
@@ -31,20 +35,21 @@ record AuthorizedQueues(Authorizer authorizer, QueueService service) implements 
 
     @Override
     public CompletableFuture<Queue> alter(Principal principal, String name, UnaryOperator<QueuePolicy> change) {
-        check(principal, Operation.ALTER_QUEUE, name);
+        permissions.checkGroup(principal, Operation.ALTER_CONFIGS, name);
         return service.alter(principal, name, change);
     }
 
     @Override
     public CompletableFuture<Void> delete(Principal principal, String name) {
-        check(principal, Operation.DELETE_QUEUE, name);
+        permissions.checkGroup(principal, Operation.DELETE, name);
         return service.delete(principal, name);
     }
 
     @Override
     public List<Queue> list(Principal principal) {
         return service.list(principal).stream()
-                .filter(queue -> authorizer.allows(principal, Operation.DESCRIBE, Resource.queue(queue.name())))
+                .filter(queue ->
+                        permissions.authorizer().allows(principal, Operation.DESCRIBE, Resource.group(queue.name())))
                 .toList();
     }
 
@@ -53,62 +58,83 @@ record AuthorizedQueues(Authorizer authorizer, QueueService service) implements 
         return service.featureLevel();
     }
 
-    /** Returns the service's own future, so that a cancellation reaches it. */
     @Override
     public CompletableFuture<Lease> lease(Principal principal, String queue, LeaseRequest request, Duration waitMax) {
-        check(principal, Operation.FETCH, queue);
-        return service.lease(principal, queue, request, waitMax);
+        checkRead(principal, queue);
+        return permissions.whilePermitted(
+                service.lease(principal, queue, request, waitMax),
+                () -> permissions.authorizer().allows(principal, Operation.READ, Resource.group(queue))
+                        && topics(queue)
+                                .allMatch(topics -> permissions.allows(principal, Operation.READ, topics.topic())),
+                () -> lease(principal, queue, request, Duration.ZERO));
     }
 
     @Override
     public CompletableFuture<List<@Nullable BrokerException>> settle(
             Principal principal, String queue, List<Settlement> settlements) {
-        check(principal, Operation.FETCH, queue);
+        checkRead(principal, queue);
         return service.settle(principal, queue, settlements);
     }
 
     @Override
     public CompletableFuture<List<QueueDepth>> depth(Principal principal, String queue) {
-        check(principal, Operation.DESCRIBE, queue);
+        permissions.checkGroup(principal, Operation.DESCRIBE, queue);
         return service.depth(principal, queue);
     }
 
     @Override
     public CompletableFuture<JobPage> jobs(Principal principal, String queue, JobQuery query) {
-        check(principal, Operation.FETCH, queue); // payloads and results are data
+        checkRead(principal, queue); // payloads and results are data
         return service.jobs(principal, queue, query);
     }
 
     @Override
     public CompletableFuture<Long> purge(Principal principal, String queue, int partition) {
-        check(principal, Operation.PURGE_QUEUE, queue);
+        permissions.checkGroup(principal, Operation.DELETE, queue);
         return service.purge(principal, queue, partition);
     }
 
     @Override
     public CompletableFuture<WorkerPage> workers(Principal principal, String queue, String after, int max) {
-        check(principal, Operation.DESCRIBE, queue);
+        permissions.checkGroup(principal, Operation.DESCRIBE, queue);
         return service.workers(principal, queue, after, max);
     }
 
+    /** Every action needs to read, because its filters reveal keys and failure causes. */
     @Override
     public CompletableFuture<LetterScan.Page> deadLetters(Principal principal, LetterScan scan) {
-        Operation operation = switch (scan.action()) {
-            case COUNT, LIST, SHOW -> Operation.FETCH;
-            case REDRIVE -> Operation.PRODUCE;
-            case DISCARD -> Operation.PURGE_QUEUE;
-        };
-        check(principal, operation, scan.queue());
+        checkRead(principal, scan.queue());
+        switch (scan.action()) {
+            case COUNT -> {}
+            case LIST, SHOW ->
+                topics(scan.queue()).forEach(topics -> checkTopic(principal, Operation.READ, topics.deadLetterTopic()));
+            case REDRIVE ->
+                topics(scan.queue()).forEach(topics -> {
+                    checkTopic(principal, Operation.READ, topics.deadLetterTopic());
+                    checkTopic(principal, Operation.WRITE, topics.topic());
+                });
+            case DISCARD -> permissions.checkGroup(principal, Operation.DELETE, scan.queue());
+        }
         return service.deadLetters(principal, scan);
     }
 
+    /** The broker will write dead letters on the creator's behalf. */
     private void checkCreate(Principal principal, NewQueue queue) {
-        authorizer.check(principal, Operation.FETCH, Resource.topic(queue.topic()));
-        authorizer.check(principal, Operation.PRODUCE, Resource.topic(queue.deadLetterTopic()));
-        check(principal, Operation.CREATE_QUEUE, queue.name());
+        permissions.checkGroup(principal, Operation.READ, queue.name());
+        checkTopic(principal, Operation.READ, queue.topic());
+        checkTopic(principal, Operation.WRITE, queue.deadLetterTopic());
     }
 
-    private void check(Principal principal, Operation operation, String queue) {
-        authorizer.check(principal, operation, Resource.queue(queue));
+    private void checkRead(Principal principal, String queue) {
+        permissions.checkGroup(principal, Operation.READ, queue);
+        topics(queue).forEach(topics -> checkTopic(principal, Operation.READ, topics.topic()));
+    }
+
+    private void checkTopic(Principal principal, Operation operation, String topic) {
+        permissions.check(principal, operation, TopicSpec.named(topic));
+    }
+
+    private Stream<ResourceNames.QueueTopics> topics(String queue) {
+        return permissions.names().queue(queue).stream();
     }
 }

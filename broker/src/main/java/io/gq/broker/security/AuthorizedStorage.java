@@ -1,5 +1,7 @@
 package io.gq.broker.security;
 
+import io.gq.core.security.Operation;
+import io.gq.core.security.Resource;
 import io.gq.core.service.Principal;
 import io.gq.core.service.StorageService;
 import io.gq.core.service.TopicSpec;
@@ -11,7 +13,7 @@ record AuthorizedStorage(Permissions permissions, StorageService service) implem
     @Override
     public CompletableFuture<Long> deleteRecords(
             Principal principal, TopicSpec topic, int partition, OptionalLong beforeOffset) {
-        permissions.check(principal, Operation.DELETE_TOPIC, topic);
+        permissions.check(principal, Operation.DELETE, topic);
         return service.deleteRecords(principal, topic, partition, beforeOffset);
     }
 

@@ -2,6 +2,9 @@ package io.gq.broker.security;
 
 import io.gq.core.NodeId;
 import io.gq.core.TopicId;
+import io.gq.core.security.Authorizer;
+import io.gq.core.security.Operation;
+import io.gq.core.security.Resource;
 import io.gq.core.service.Principal;
 import io.gq.core.service.TopicDescription;
 import io.gq.core.service.TopicService;
@@ -17,47 +20,47 @@ record AuthorizedTopics(Permissions permissions, TopicService service) implement
 
     @Override
     public CompletableFuture<TopicDescription> create(Principal principal, NewTopic topic, Duration waitMax) {
-        check(principal, Operation.CREATE_TOPIC, topic.name());
+        checkCreate(principal, topic.name());
         return service.create(principal, topic, waitMax);
     }
 
     @Override
     public TopicDescription preview(Principal principal, NewTopic topic) {
-        check(principal, Operation.CREATE_TOPIC, topic.name());
+        checkCreate(principal, topic.name());
         return service.preview(principal, topic);
     }
 
     @Override
     public CompletableFuture<TopicDescription> addPartitions(
             Principal principal, String topic, int partitions, List<List<NodeId>> placement, Duration waitMax) {
-        check(principal, Operation.ALTER_TOPIC, topic);
+        check(principal, Operation.ALTER, topic);
         return service.addPartitions(principal, topic, partitions, placement, waitMax);
     }
 
     @Override
     public CompletableFuture<TopicDescription> alter(
             Principal principal, String topic, Map<String, String> set, List<String> unset) {
-        check(principal, Operation.ALTER_TOPIC, topic);
+        check(principal, Operation.ALTER_CONFIGS, topic);
         return service.alter(principal, topic, set, unset);
     }
 
     @Override
     public CompletableFuture<Void> delete(Principal principal, String topic, Duration waitMax) {
-        check(principal, Operation.DELETE_TOPIC, topic);
+        check(principal, Operation.DELETE, topic);
         return service.delete(principal, topic, waitMax);
     }
 
     @Override
     public TopicDescription previewAddPartitions(
             Principal principal, String topic, int partitions, List<List<NodeId>> placement) {
-        check(principal, Operation.ALTER_TOPIC, topic);
+        check(principal, Operation.ALTER, topic);
         return service.previewAddPartitions(principal, topic, partitions, placement);
     }
 
     @Override
     public TopicDescription previewAlter(
             Principal principal, String topic, Map<String, String> set, List<String> unset) {
-        check(principal, Operation.ALTER_TOPIC, topic);
+        check(principal, Operation.ALTER_CONFIGS, topic);
         return service.previewAlter(principal, topic, set, unset);
     }
 
@@ -79,6 +82,14 @@ record AuthorizedTopics(Permissions permissions, TopicService service) implement
     public TopicDescription describe(Principal principal, TopicSpec topic) {
         permissions.check(principal, Operation.DESCRIBE, topic);
         return service.describe(principal, topic);
+    }
+
+    /** As in Kafka, Create on the cluster covers every topic. */
+    private void checkCreate(Principal principal, String topic) {
+        Authorizer authorizer = permissions.authorizer();
+        boolean byCluster = !permissions.allows(principal, Operation.CREATE, topic)
+                && authorizer.allows(principal, Operation.CREATE, Resource.CLUSTER);
+        authorizer.check(principal, Operation.CREATE, byCluster ? Resource.CLUSTER : Resource.topic(topic));
     }
 
     private void check(Principal principal, Operation operation, String topic) {

@@ -1,11 +1,12 @@
 package io.gq.broker.security;
 
-import io.gq.core.TopicId;
+import io.gq.core.security.Authorizer;
+import io.gq.core.security.Operation;
+import io.gq.core.security.Resource;
+import io.gq.core.security.ResourceType;
 import io.gq.core.service.GroupProtocols;
 import io.gq.core.service.Services;
 import io.gq.core.service.TopicService;
-import java.util.Optional;
-import java.util.function.Function;
 
 /** Wraps the services so that no front door can forget to ask whether the caller may touch a topic. */
 public final class AuthorizingServices {
@@ -13,17 +14,12 @@ public final class AuthorizingServices {
     private AuthorizingServices() {}
 
     /** The same service, for callers who may do what they ask to the topics they name. */
-    public static TopicService topics(
-            Authorizer authorizer, Function<TopicId, Optional<String>> names, TopicService service) {
+    public static TopicService topics(Authorizer authorizer, ResourceNames names, TopicService service) {
         return new AuthorizedTopics(new Permissions(authorizer, names), service);
     }
 
-    /**
-     * The same services, for callers who may do what they ask to the topics they name.
-     *
-     * @param names the name of a topic, if there is one with that id
-     */
-    public static Services of(Authorizer authorizer, Function<TopicId, Optional<String>> names, Services services) {
+    /** The same services, for callers who may do what they ask to the topics they name. */
+    public static Services of(Authorizer authorizer, ResourceNames names, Services services) {
         Permissions permissions = new Permissions(authorizer, names);
         return new Services(
                 new AuthorizedProduce(permissions, services.produce()),
@@ -33,10 +29,12 @@ public final class AuthorizingServices {
                 new AuthorizedCluster(permissions, services.cluster()),
                 new AuthorizedScaling(authorizer, services.scaling()),
                 principal -> {
-                    authorizer.check(principal, Operation.PRODUCE, Resource.ANY_TOPIC);
+                    if (!authorizer.allowsAny(principal, Operation.WRITE, ResourceType.TOPIC)) {
+                        authorizer.check(principal, Operation.IDEMPOTENT_WRITE, Resource.CLUSTER);
+                    }
                     return services.producerIds().allocate(principal);
                 },
-                new AuthorizedGroups(authorizer, services.groups()),
+                new AuthorizedGroups(permissions, services.groups()),
                 new GroupProtocols(
                         new AuthorizedKafkaGroups(
                                 permissions, services.groupProtocols().groups()),
@@ -44,7 +42,7 @@ public final class AuthorizingServices {
                                 permissions, services.groupProtocols().classic()),
                         new AuthorizedShareGroups(
                                 permissions, services.groupProtocols().shares())),
-                new AuthorizedQueues(authorizer, services.queues()),
+                new AuthorizedQueues(permissions, services.queues()),
                 new AuthorizedSchedules(permissions, services.schedules()),
                 new AuthorizedMoves(authorizer, services.moves()),
                 services.budgets());

@@ -12,9 +12,39 @@ import java.util.Set;
  */
 public final class MethodTable {
 
+    /** Who may call a method. */
+    public enum Access {
+        /** Anyone, even in enforced mode. */
+        PUBLIC,
+        /** Callers who are admitted; the service authorizes the rest. */
+        CLIENT,
+        /** Callers with Alter on the cluster. */
+        OPERATOR,
+        BROKER
+    }
+
+    private static final List<String> PUBLIC =
+            List.of("grpc.health.v1.Health/Check", "grpc.health.v1.Health/Watch", "gq.v1.Login/Scram");
+
     private static final List<String> CONNECT = List.of(
-            "grpc.health.v1.Health/Check",
-            "grpc.health.v1.Health/Watch",
+            "gq.v1.Security/Describe",
+            "gq.v1.Security/SetMode",
+            "gq.v1.Security/CreateUser",
+            "gq.v1.Security/AlterUser",
+            "gq.v1.Security/SetPassword",
+            "gq.v1.Security/DeleteUser",
+            "gq.v1.Security/ListUsers",
+            "gq.v1.Security/CreateToken",
+            "gq.v1.Security/RevokeToken",
+            "gq.v1.Security/ListTokens",
+            "gq.v1.Security/CreateAcls",
+            "gq.v1.Security/DeleteAcls",
+            "gq.v1.Security/ListAcls",
+            "gq.v1.Security/AlterQuota",
+            "gq.v1.Security/ListQuotas",
+            "gq.v1.Security/PutTenant",
+            "gq.v1.Security/DeleteTenant",
+            "gq.v1.Security/ListTenants",
             "grpc.reflection.v1.ServerReflection/ServerReflectionInfo",
             "gq.v1.Broker/Hello",
             "gq.v1.Broker/Metadata",
@@ -105,28 +135,29 @@ public final class MethodTable {
             "gq.v1.Peer/ReadRedriveNotes",
             "gq.v1.Peer/SyncQueue");
 
-    private static final Map<String, Operation> OPERATIONS = operations();
+    private static final Map<String, Access> ACCESS = table();
 
     private MethodTable() {}
 
     /**
-     * What the caller must be allowed to do on the cluster.
+     * Who may call the method.
      *
      * @param fullMethod service and method, e.g. {@code gq.v1.Broker/Produce}
      */
-    public static Optional<Operation> operation(String fullMethod) {
-        return Optional.ofNullable(OPERATIONS.get(fullMethod));
+    public static Optional<Access> access(String fullMethod) {
+        return Optional.ofNullable(ACCESS.get(fullMethod));
     }
 
     static Set<String> methods() {
-        return OPERATIONS.keySet();
+        return ACCESS.keySet();
     }
 
-    private static Map<String, Operation> operations() {
-        Map<String, Operation> operations = new HashMap<>();
-        CONNECT.forEach(method -> operations.put(method, Operation.CONNECT));
-        OPERATE.forEach(method -> operations.put(method, Operation.OPERATE));
-        PEER.forEach(method -> operations.put(method, Operation.PEER));
-        return Map.copyOf(operations);
+    private static Map<String, Access> table() {
+        Map<String, Access> table = new HashMap<>();
+        PUBLIC.forEach(method -> table.put(method, Access.PUBLIC));
+        CONNECT.forEach(method -> table.put(method, Access.CLIENT));
+        OPERATE.forEach(method -> table.put(method, Access.OPERATOR));
+        PEER.forEach(method -> table.put(method, Access.BROKER));
+        return Map.copyOf(table);
     }
 }

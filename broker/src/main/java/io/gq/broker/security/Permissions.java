@@ -1,27 +1,45 @@
 package io.gq.broker.security;
 
 import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
 import io.gq.core.TopicId;
+import io.gq.core.security.Authorizer;
+import io.gq.core.security.Operation;
+import io.gq.core.security.Resource;
+import io.gq.core.service.GroupService;
 import io.gq.core.service.Principal;
 import io.gq.core.service.TopicSpec;
+import io.gq.core.time.Scheduler;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Asks the authorizer for the very topic that a request names.
- *
- * @param names the name of a topic, if there is one with that id: permissions go by name, and a request may give the id alone
- */
-record Permissions(Authorizer authorizer, Function<TopicId, Optional<String>> names) {
+/** The checks that the wrappers of the services share. Permissions go by name, but a request may give only a topic's id. */
+record Permissions(Authorizer authorizer, ResourceNames names) {
 
     boolean allows(Principal principal, Operation operation, String topic) {
         return authorizer.allows(principal, operation, Resource.topic(topic));
     }
 
+    boolean allows(Principal principal, Operation operation, TopicSpec topic) {
+        return allows(principal, operation, name(topic).orElseGet(topic::toString));
+    }
+
     /** @throws BrokerException UNAUTHORIZED if it is not allowed */
     void check(Principal principal, Operation operation, TopicSpec topic) {
-        authorizer.check(principal, operation, Resource.topic(name(topic)));
+        Optional<String> name = name(topic);
+        if (name.isPresent()) {
+            authorizer.check(principal, operation, Resource.topic(name.get()));
+        } else if (!allows(principal, operation, topic)) {
+            // The topic may be newer than this broker's metadata, or deleted, so the client has to refresh its own.
+            authorizer.admit(principal);
+            throw new BrokerException(ErrorCode.UNKNOWN_TOPIC_ID, "no topic has the id " + topic);
+        }
     }
 
     /** As {@link #check}, with the refusal as a value; null if it is allowed. */
@@ -42,10 +60,86 @@ record Permissions(Authorizer authorizer, Function<TopicId, Optional<String>> na
 
     /** @throws BrokerException UNAUTHORIZED unless the caller may consume the topic */
     void checkFetch(Principal principal, TopicId topic) {
-        check(principal, Operation.FETCH, new TopicSpec(Optional.of(topic), ""));
+        check(principal, Operation.READ, new TopicSpec(Optional.of(topic), ""));
     }
 
-    private String name(TopicSpec topic) {
-        return topic.name().isEmpty() ? topic.id().flatMap(names).orElseGet(topic::toString) : topic.name();
+    /** Commits the offsets of the topics that the caller may read, and returns a refusal for each of the others. */
+    CompletableFuture<List<@Nullable BrokerException>> commitPermitted(
+            Principal principal,
+            List<GroupService.Offset> offsets,
+            Function<List<GroupService.Offset>, CompletableFuture<List<@Nullable BrokerException>>> commit) {
+        return PartialRequests.split(
+                offsets,
+                offset -> refusal(
+                        principal,
+                        Operation.READ,
+                        new TopicSpec(
+                                Optional.of(offset.topic()),
+                                names.topic(offset.topic()).orElse(offset.name()))),
+                (offset, refusal) -> refusal,
+                commit);
+    }
+
+    /** Returns the items whose topic the caller may describe. */
+    <T> List<T> visible(Principal principal, List<T> items, Function<T, String> topic) {
+        return items.stream()
+                .filter(item -> allows(principal, Operation.DESCRIBE, topic.apply(item)))
+                .toList();
+    }
+
+    /**
+     * Ends a long poll when its caller loses a permission. Cancelling the result cancels the poll.
+     *
+     * @param again repeats the call, which then reports the denial
+     */
+    <T> CompletableFuture<T> whilePermitted(
+            CompletableFuture<T> poll, BooleanSupplier permitted, Supplier<CompletableFuture<T>> again) {
+        if (poll.isDone()) {
+            return poll;
+        }
+        AtomicBoolean revoked = new AtomicBoolean();
+        Runnable review = () -> {
+            if (!permitted.getAsBoolean()) {
+                revoked.set(true);
+                poll.cancel(false);
+            }
+        };
+        Scheduler.Cancellable watch = authorizer.onChange(review);
+        CompletableFuture<T> result = new CompletableFuture<>();
+        var unused = poll.whenComplete((value, failure) -> {
+            watch.cancel();
+            if (revoked.get() && poll.isCancelled()) {
+                var unusedRetry = CompletableFuture.completedFuture(again)
+                        .thenCompose(Supplier::get)
+                        .whenComplete((v, f) -> settle(result, v, f));
+            } else {
+                settle(result, value, failure);
+            }
+        });
+        return cancelling(result, poll);
+    }
+
+    /** Returns {@code result}, whose cancellation now reaches {@code source}. */
+    static <T> CompletableFuture<T> cancelling(CompletableFuture<T> result, CompletableFuture<?> source) {
+        var unused = result.whenComplete((value, failure) -> {
+            if (result.isCancelled()) {
+                source.cancel(false);
+            }
+        });
+        return result;
+    }
+
+    private static <T> void settle(CompletableFuture<T> result, T value, @Nullable Throwable failure) {
+        if (failure == null) {
+            result.complete(value);
+        } else {
+            result.completeExceptionally(failure);
+        }
+    }
+
+    private Optional<String> name(TopicSpec topic) {
+        return topic.name().isEmpty() && topic.id().isPresent()
+                ? names.topic(topic.id().get())
+                : Optional.of(topic.name());
     }
 }

@@ -4,10 +4,17 @@ import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.config.ConfigLoader;
 import io.gq.broker.config.LiveConfig;
 import io.gq.broker.config.TestFlags;
-import io.gq.broker.security.Authorizer;
 import io.gq.broker.security.AuthorizingServices;
+import io.gq.broker.security.CertificateNames;
 import io.gq.broker.security.FakeTopics;
+import io.gq.broker.security.Logins;
+import io.gq.broker.security.PasswordHasher;
+import io.gq.broker.security.SecurityState;
 import io.gq.broker.tls.Certificates;
+import io.gq.controller.image.ClusterImage;
+import io.gq.core.security.AuditSink;
+import io.gq.core.security.Authorizer;
+import io.gq.core.security.SecurityMode;
 import io.gq.core.service.Address;
 import io.gq.core.service.GroupProtocols;
 import io.gq.core.service.ProcessBudgets;
@@ -20,6 +27,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -82,6 +91,15 @@ final class FrontDoorFixture implements AutoCloseable {
                 live,
                 new Certificates(config, InstantSource.system()),
                 executor,
+                new Logins(
+                        new Logins.Environment(
+                                InstantSource.system(),
+                                new Random(1),
+                                new TestScheduler(),
+                                new PasswordHasher(executor, new Random(1)),
+                                AuditSink.NONE),
+                        new SecurityState(() -> ClusterImage.EMPTY, () -> true, SecurityMode.OPEN, false),
+                        new CertificateNames(Set.copyOf(config.peerIdentities()), Set.of("grpc"), Set.of("grpc"))),
                 authorizer,
                 FrontDoorMetrics.NONE,
                 endpoint,
@@ -92,7 +110,7 @@ final class FrontDoorFixture implements AutoCloseable {
     }
 
     FrontDoorFixture(String... settings) {
-        this(Authorizer.allowAll(List.of()), settings);
+        this((principal, operation, resource) -> true, settings);
     }
 
     Address address() {

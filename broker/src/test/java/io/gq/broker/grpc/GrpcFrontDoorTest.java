@@ -5,11 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
-import io.gq.broker.security.Authorizer;
-import io.gq.broker.security.Operation;
 import io.gq.broker.wire.ErrorMapping;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.security.Authorizer;
+import io.gq.core.security.Operation;
+import io.gq.core.security.Resource;
 import io.gq.core.service.Principal;
 import io.gq.core.tls.TlsFiles;
 import io.gq.proto.v1.BrokerGrpc;
@@ -32,6 +33,7 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -121,7 +123,9 @@ class GrpcFrontDoorTest {
 
     @Test
     void shouldRefuseWithOurErrorWhenTheAuthorizerDoesNotAllowTheMethod() throws Exception {
-        Authorizer nobody = (principal, operation, resource) -> operation != Operation.CONNECT;
+        Authorizer nobody = admitting(principal -> {
+            throw new BrokerException(ErrorCode.UNAUTHORIZED, "not admitted");
+        });
         try (FrontDoorFixture f = new FrontDoorFixture(nobody)) {
             StatusRuntimeException e = catchThrowableOfType(StatusRuntimeException.class, () -> hello(f.channel()));
             assertThat(ErrorMapping.toBrokerException(e).code()).isEqualTo(ErrorCode.UNAUTHORIZED);
@@ -134,10 +138,7 @@ class GrpcFrontDoorTest {
         TestCertificates certificates = TestCertificates.make(dir, "server", "broker2", "alice");
         TlsFiles broker2 = certificates.files("broker2");
         AtomicReference<Principal> seen = new AtomicReference<>();
-        Authorizer recording = (principal, operation, resource) -> {
-            seen.set(principal);
-            return true;
-        };
+        Authorizer recording = admitting(seen::set);
         try (FrontDoorFixture f = new FrontDoorFixture(
                 recording,
                 "listeners.grpc.protocol=tls",
@@ -146,9 +147,9 @@ class GrpcFrontDoorTest {
                 "listeners.grpc.tls.ca_file=" + certificates.caFile(),
                 "peer_identities=broker1,broker2")) {
             helloOverTls(f, broker2);
-            assertThat(seen.get()).isEqualTo(new Principal("broker", "broker2"));
+            assertThat(seen.get()).hasToString("broker:broker2");
             helloOverTls(f, certificates.files("alice"));
-            assertThat(seen.get()).isEqualTo(new Principal("user", "alice"));
+            assertThat(seen.get()).hasToString("user:alice");
             seen.set(null);
             assertThatThrownBy(() -> hello(f.channel())).isInstanceOf(StatusRuntimeException.class);
             assertThat(seen).hasNullValue();
@@ -197,5 +198,19 @@ class GrpcFrontDoorTest {
         ServerReflectionResponse response = answer.get(10, TimeUnit.SECONDS);
         requests.onCompleted();
         return response;
+    }
+
+    private static Authorizer admitting(Consumer<Principal> admission) {
+        return new Authorizer() {
+            @Override
+            public boolean allows(Principal principal, Operation operation, Resource resource) {
+                return true;
+            }
+
+            @Override
+            public void admit(Principal principal) {
+                admission.accept(principal);
+            }
+        };
     }
 }

@@ -7,7 +7,6 @@ import io.gq.broker.grpc.FakeServices.Append;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.service.ConfigService;
-import io.gq.core.service.Principal;
 import io.gq.proto.v1.ProduceResponse;
 import io.gq.proto.v1.TopicRef;
 import io.grpc.Status;
@@ -61,7 +60,7 @@ class ProduceStreamTest {
                     .build());
             Append append = f.services.nextAppend();
 
-            assertThat(append.principal()).isEqualTo(Principal.ANONYMOUS);
+            assertThat(append.principal().isAnonymous()).isTrue();
             assertThat(append.topic().name()).isEqualTo("logs");
             assertThat(append.partition()).isEqualTo(4);
             assertThat(append.timeout()).isEqualTo(Duration.ofMillis(1500));

@@ -10,6 +10,7 @@ import io.gq.broker.metadata.PeerTable;
 import io.gq.broker.peer.ConfigClient;
 import io.gq.broker.peer.PeerClients;
 import io.gq.core.NodeId;
+import io.gq.core.security.Operation;
 import io.gq.core.service.ConfigService;
 import io.gq.core.service.Principal;
 import java.util.Map;
@@ -25,23 +26,25 @@ class AuthorizedConfigTest {
 
     @Test
     void shouldNeedDescribeToReadAndOperateToChange() {
-        assertThatThrownBy(() -> allowing(Operation.CONNECT)
+        assertThatThrownBy(() -> allowing(Operation.DESCRIBE)
                         .describe(Principal.ANONYMOUS, Set.of())
                         .join())
                 .hasMessageContaining("not allowed");
-        assertThatThrownBy(() -> allowing(Operation.DESCRIBE)
+        assertThatThrownBy(() -> allowing(Operation.DESCRIBE_CONFIGS)
                         .alter(Principal.ANONYMOUS, Set.of(), change)
                         .join())
                 .hasMessageContaining("not allowed");
-        assertThat(allowing(Operation.DESCRIBE)
+        assertThat(allowing(Operation.DESCRIBE_CONFIGS)
                         .describe(Principal.ANONYMOUS, Set.of())
                         .join())
                 .hasSize(1);
         assertThat(live.overrideCount()).isZero();
 
-        allowing(Operation.OPERATE).alter(Principal.ANONYMOUS, Set.of(), change).join();
+        allowing(Operation.ALTER_CONFIGS)
+                .alter(Principal.ANONYMOUS, Set.of(), change)
+                .join();
         assertThat(live.current().balance().enabled()).isFalse();
-        assertThat(MethodTable.operation("gq.v1.Config/Apply")).contains(Operation.PEER);
+        assertThat(MethodTable.access("gq.v1.Config/Apply")).contains(MethodTable.Access.BROKER);
     }
 
     private ConfigService allowing(Operation allowed) {

@@ -6,11 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.gq.broker.grpc.FakeQueues;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.TopicId;
 import io.gq.core.queue.LetterScan;
 import io.gq.core.queue.QueuePolicy;
+import io.gq.core.security.Operation;
 import io.gq.core.service.Principal;
 import io.gq.core.service.QueueService;
 import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -21,8 +25,21 @@ class AuthorizedQueuesTest {
     private static final Principal WORKER = new Principal("user", "worker");
 
     private final QueueService queues = new AuthorizedQueues(
-            (principal, operation, resource) ->
-                    operation == Operation.FETCH && resource.name().equals("work"),
+            new Permissions(
+                    (principal, operation, resource) ->
+                            operation == Operation.READ && resource.name().startsWith("work"),
+                    new ResourceNames() {
+                        @Override
+                        public Optional<String> topic(TopicId id) {
+                            return Optional.empty();
+                        }
+
+                        @Override
+                        public Optional<QueueTopics> queue(String name) {
+                            return Optional.of(
+                                    new QueueTopics(name.equals("work-on-secrets") ? "secret" : "work", "work-dead"));
+                        }
+                    }),
             new FakeQueues());
 
     @Test
@@ -31,6 +48,7 @@ class AuthorizedQueuesTest {
                 .as("reaches the service")
                 .hasRootCauseMessage("queue: work");
 
+        assertDenied(() -> queues.settle(WORKER, "work-on-secrets", List.of()));
         assertDenied(() -> scan("other", LetterScan.Action.LIST));
         assertDenied(() -> scan("work", LetterScan.Action.REDRIVE));
         assertDenied(() -> scan("work", LetterScan.Action.DISCARD));

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.TopicId;
+import io.gq.core.security.Operation;
+import io.gq.core.security.Resource;
 import io.gq.core.service.FetchService;
 import io.gq.core.service.Principal;
 import io.gq.core.service.ProduceService;
@@ -30,7 +32,8 @@ class AuthorizingServicesTest {
     private static final Principal ALICE = new Principal("user", "alice");
     private static final TopicId SECRET_ID = new TopicId(new UUID(0, 7));
     private static final Permissions PERMISSIONS = new Permissions(
-            (principal, operation, resource) -> !resource.name().startsWith("secret"),
+            (principal, operation, resource) -> !resource.name().startsWith("secret")
+                    && !(resource.equals(Resource.CLUSTER) && operation == Operation.CREATE),
             id -> id.equals(SECRET_ID) ? Optional.of("secret") : Optional.empty());
 
     @Test

@@ -8,11 +8,13 @@ import io.gq.proto.v1.ConfigGrpc;
 import io.gq.proto.v1.DiagnosticsGrpc;
 import io.gq.proto.v1.ForwardingGrpc;
 import io.gq.proto.v1.GroupsGrpc;
+import io.gq.proto.v1.LoginGrpc;
 import io.gq.proto.v1.MovesGrpc;
 import io.gq.proto.v1.PeerGrpc;
 import io.gq.proto.v1.QueuesGrpc;
 import io.gq.proto.v1.ScalingGrpc;
 import io.gq.proto.v1.SchedulesGrpc;
+import io.gq.proto.v1.SecurityGrpc;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServiceDescriptor;
 import io.grpc.health.v1.HealthGrpc;
@@ -37,6 +39,8 @@ class MethodTableTest {
                         QueuesGrpc.getServiceDescriptor(),
                         ScalingGrpc.getServiceDescriptor(),
                         SchedulesGrpc.getServiceDescriptor(),
+                        LoginGrpc.getServiceDescriptor(),
+                        SecurityGrpc.getServiceDescriptor(),
                         PeerGrpc.getServiceDescriptor(),
                         ForwardingGrpc.getServiceDescriptor(),
                         HealthGrpc.getServiceDescriptor(),
@@ -51,13 +55,13 @@ class MethodTableTest {
     @Test
     void shouldAskForThePeersPermissionForEveryMethodOfTheServicePeer() {
         assertThat(PeerGrpc.getServiceDescriptor().getMethods())
-                .allMatch(m -> MethodTable.operation(m.getFullMethodName()).orElseThrow() == Operation.PEER);
+                .allMatch(m -> MethodTable.access(m.getFullMethodName()).orElseThrow() == MethodTable.Access.BROKER);
         assertThat(AdminGrpc.getServiceDescriptor().getMethods())
-                .noneMatch(m -> MethodTable.operation(m.getFullMethodName()).orElseThrow() == Operation.PEER);
+                .noneMatch(m -> MethodTable.access(m.getFullMethodName()).orElseThrow() == MethodTable.Access.BROKER);
     }
 
     @Test
     void shouldKnowNoOperationForAnUnknownMethod() {
-        assertThat(MethodTable.operation("gq.v1.Broker/Whatever")).isEmpty();
+        assertThat(MethodTable.access("gq.v1.Broker/Whatever")).isEmpty();
     }
 }

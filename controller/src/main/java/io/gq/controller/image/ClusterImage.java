@@ -60,6 +60,10 @@ public final class ClusterImage {
         return Optional.ofNullable(parts.brokers.get(node));
     }
 
+    public SecurityImage security() {
+        return parts.security;
+    }
+
     public Roster roster() {
         return parts.roster;
     }
@@ -211,6 +215,7 @@ public final class ClusterImage {
         long nextProducerId;
         long lastTimestampMs;
         Roster roster = Roster.EMPTY;
+        SecurityImage security = SecurityImage.EMPTY;
         PersistentMap<NodeId, BrokerImage> brokers = PersistentMap.empty(Comparator.naturalOrder());
         PersistentMap<String, TopicImage> topics = PersistentMap.empty(Comparator.naturalOrder());
         PersistentMap<TopicId, String> names = PersistentMap.empty(Comparator.comparing(TopicId::value));
@@ -228,6 +233,7 @@ public final class ClusterImage {
             copy.lastTimestampMs = lastTimestampMs;
             copy.brokers = brokers;
             copy.roster = roster;
+            copy.security = security;
             copy.topics = topics;
             copy.names = names;
             copy.deleted = deleted;

@@ -2,6 +2,7 @@ package io.gq.controller.image;
 
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.gq.core.BrokerException;
 import io.gq.core.Feature;
 import io.gq.core.GroupSettings;
 import io.gq.core.Invariant;
@@ -65,6 +66,9 @@ public final class ClusterImageCodec {
         if (!image.roster().equals(Roster.EMPTY)) {
             builder.setRoster(image.roster().toRecord());
         }
+        if (image.security() != SecurityImage.EMPTY) {
+            builder.setSecurity(SecurityWire.toRecord(image.security()));
+        }
         image.brokers().forEach(broker -> builder.addBrokers(toRecord(broker)));
         image.topics().forEach(topic -> builder.addTopics(toRecord(topic)));
         image.configuredGroups()
@@ -92,6 +96,9 @@ public final class ClusterImageCodec {
         parts.lastTimestampMs = stored.getLastTimestampMs();
         ClusterImageDelta delta = new ClusterImageDelta(parts);
         try {
+            if (stored.hasSecurity()) {
+                delta.security(SecurityWire.fromRecord(stored.getSecurity()));
+            }
             stored.getBrokersList().forEach(broker -> delta.broker(fromRecord(broker)));
             Set<TopicId> topics = new HashSet<>();
             for (TopicRecord record : stored.getTopicsList()) {
@@ -106,7 +113,7 @@ public final class ClusterImageCodec {
                             group -> delta.groupSettings(group.getGroup(), new GroupSettings(group.getOverridesMap())));
             stored.getDeletedTopicsList().forEach(deleted -> delta.tombstone(fromRecord(deleted)));
             return delta.build();
-        } catch (Invariant.Violation e) { // bytes that contradict themselves are no defect of ours
+        } catch (Invariant.Violation | BrokerException e) { // bytes that contradict themselves are no defect of ours
             throw new IllegalArgumentException("cluster image: " + e.getMessage(), e);
         }
     }

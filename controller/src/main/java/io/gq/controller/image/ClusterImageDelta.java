@@ -36,6 +36,11 @@ public final class ClusterImageDelta {
         return this;
     }
 
+    public ClusterImageDelta security(SecurityImage security) {
+        parts.security = security;
+        return this;
+    }
+
     public ClusterImageDelta groupSettings(String group, GroupSettings settings) {
         parts.configuredGroups = settings.overrides().isEmpty()
                 ? parts.configuredGroups.without(group)

@@ -12,7 +12,6 @@ import io.gq.broker.metadata.ImageHolder;
 import io.gq.broker.metadata.LeaderTable;
 import io.gq.broker.metadata.PeerTable;
 import io.gq.broker.peer.ForwardingClient;
-import io.gq.broker.security.Authorizer;
 import io.gq.broker.service.ControllerTopicService;
 import io.gq.broker.service.Descriptions;
 import io.gq.broker.service.ImageClusterService;
@@ -161,7 +160,8 @@ class RestApiBenchmark {
                 List::of);
         return new Backend(
                 new Services(null, null, null, topics, cluster, null, null, null, null, null, null, null, null),
-                new BrokerOperations(Authorizer.allowAll(List.of()), images, hosted, null, null, 0, null, null),
+                new BrokerOperations(
+                        (principal, operation, resource) -> true, images, hosted, null, null, 0, null, null),
                 null,
                 null,
                 new ForwardingClient(NODE, images, NODE::equals, null, 1),

@@ -1,0 +1,267 @@
+package io.gq.broker;
+
+import io.gq.broker.config.BrokerConfig;
+import io.gq.broker.config.Listener;
+import io.gq.broker.config.ListenerTls;
+import io.gq.broker.config.SecurityConfig;
+import io.gq.broker.data.DataDirectory;
+import io.gq.broker.data.ModeMarker;
+import io.gq.broker.metadata.ImageHolder;
+import io.gq.broker.metrics.BrokerMetrics;
+import io.gq.broker.security.AclAuthorizer;
+import io.gq.broker.security.CertificateNames;
+import io.gq.broker.security.InitialSecurity;
+import io.gq.broker.security.Logins;
+import io.gq.broker.security.PasswordHasher;
+import io.gq.broker.security.SecurityAdmin;
+import io.gq.broker.security.SecurityChanges;
+import io.gq.broker.security.SecurityState;
+import io.gq.broker.service.MetadataChanges;
+import io.gq.broker.wire.ErrorMapping;
+import io.gq.controller.ControllerProposals;
+import io.gq.controller.image.ClusterImage;
+import io.gq.controller.image.SecurityImage;
+import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
+import io.gq.core.Feature;
+import io.gq.core.security.AuditSink;
+import io.gq.core.security.Authorizer;
+import io.gq.core.security.Passwords;
+import io.gq.core.security.SecurityMode;
+import io.gq.core.security.SecurityServices;
+import io.gq.core.service.Principal;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Wires authentication, the authorizer and the security admin service to a broker's settings and metadata. Thread-safe. */
+final class NodeSecurity {
+
+    private static final Logger LOG = LoggerFactory.getLogger(NodeSecurity.class);
+    private static final Duration START_INTERVAL = Duration.ofMillis(100);
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
+
+    private final BrokerRuntime runtime;
+    private final BrokerConfig config;
+    private final ImageHolder images;
+    private final AuditSink audit;
+    private final Logins.Environment env;
+    private final SecurityState state;
+    private final Logins logins;
+    private final Authorizer authorizer;
+    private final boolean peersSecured;
+    private final List<String> exposed;
+
+    private @Nullable SecurityImage seen;
+    private @Nullable SecurityMode marked;
+
+    /**
+     * @param authorizers given the ACL authorizer, returns the one that calls pass
+     * @throws BrokerException INVALID_CONFIG if the settings would open an enforced cluster, or the password file is unusable
+     */
+    NodeSecurity(
+            BrokerRuntime runtime, ImageHolder images, DataDirectory directory, UnaryOperator<Authorizer> authorizers)
+            throws IOException {
+        this.runtime = runtime;
+        this.config = runtime.config();
+        this.images = images;
+        this.audit = runtime.audit();
+        peersSecured = SecurityConfig.securesPeers(config.listeners());
+        exposed = config.listeners().stream()
+                .filter(listener -> (listener.grpc() || listener.kafka())
+                        && !listener.bind().loopback())
+                .map(Listener::name)
+                .toList();
+        Optional<SecurityMode> last = ModeMarker.load(config.dataDir());
+        if (last.equals(Optional.of(SecurityMode.ENFORCED)) && !peersSecured) {
+            throw new BrokerException(
+                    ErrorCode.INVALID_CONFIG,
+                    "The cluster is in enforced mode, so its brokers must authenticate each other. Configure "
+                            + SecurityConfig.PEER_REQUIREMENTS + ".");
+        }
+        if (last.isEmpty()) {
+            config.security().adminPasswordFile().ifPresent(NodeSecurity::readPassword);
+        }
+        boolean predatesSecurity =
+                directory.clusterId().isPresent() && directory.featureLevel() < Feature.SECURITY.level();
+        boolean mayBeEnforced = last.map(SecurityMode.ENFORCED::equals).orElse(peersSecured && !predatesSecurity);
+        state = new SecurityState(
+                images::image, images::isCurrent, config.security().mode(), mayBeEnforced);
+        env = new Logins.Environment(
+                runtime.clock(),
+                runtime.random(),
+                runtime.scheduler(),
+                new PasswordHasher(runtime.threads().passwords(), runtime.random()),
+                audit);
+        logins = new Logins(env, state, certificateNames(config));
+        authorizer = authorizers.apply(
+                new AclAuthorizer(state, !config.peerIdentities().isEmpty(), audit));
+        registerMetrics();
+    }
+
+    Logins logins() {
+        return logins;
+    }
+
+    Authorizer authorizer() {
+        return authorizer;
+    }
+
+    /** Starts to follow the cluster's security state, and returns the services for the listeners. Call it once. */
+    SecurityServices start(ControllerProposals proposals, MetadataChanges metadata) {
+        SecurityChanges changes = new SecurityChanges(
+                runtime.random(),
+                command -> CompletableFuture.completedFuture(command)
+                        .thenCompose(change -> metadata.propose(proposals.changeSecurity(images.ready(), change)))
+                        .thenApply(ClusterImage::security),
+                audit);
+        InitialSecurity initial = new InitialSecurity(
+                new Principal(Principal.BROKER, runtime.node().toString()),
+                config.security().mode(),
+                config.security().adminPasswordFile().map(file -> () -> readPassword(file)),
+                state,
+                env.hasher(),
+                changes);
+        images.onImage(image -> follow());
+        later(START_INTERVAL, () -> initialize(initial));
+        SecurityAdmin.Settings settings = new SecurityAdmin.Settings(
+                config.security().mode(),
+                Set.copyOf(config.peerIdentities()),
+                peersSecured ? Optional.empty() : Optional.of(SecurityConfig.PEER_REQUIREMENTS),
+                exposed);
+        return new SecurityServices(logins, authorizer, new SecurityAdmin(env, settings, state, changes), audit);
+    }
+
+    private void initialize(InitialSecurity initial) {
+        if (!images.isCurrent()) {
+            later(START_INTERVAL, () -> initialize(initial));
+            return;
+        }
+        follow();
+        if (!initial.pending()) {
+            return;
+        }
+        var unused = CompletableFuture.completedFuture(initial)
+                .thenCompose(InitialSecurity::apply)
+                .whenComplete((done, failure) -> {
+                    if (failure != null) {
+                        BrokerException cause = ErrorMapping.toBrokerException(failure);
+                        // Another broker may just have created the superuser.
+                        boolean raced = state.image().hasSuperuser()
+                                && cause.code() == ErrorCode.SECURITY_CHANGE_REJECTED
+                                && state.ready();
+                        if (!raced) {
+                            LOG.warn("cannot apply the security settings yet cause={}", cause.getMessage());
+                        }
+                        later(RETRY_INTERVAL, () -> initialize(initial));
+                    }
+                });
+    }
+
+    private synchronized void follow() {
+        boolean ready = state.ready();
+        SecurityImage image = state.image();
+        if (image != seen) {
+            seen = image;
+            state.changed();
+        }
+        if (ready && image.mode() != marked) {
+            report(image);
+            mark(image.mode());
+        }
+    }
+
+    private void mark(SecurityMode mode) {
+        try {
+            if (images.has(Feature.SECURITY)) {
+                ModeMarker.store(config.dataDir(), mode);
+            }
+            marked = mode;
+        } catch (IOException e) {
+            LOG.error("cannot record the security mode dir={} cause={}", config.dataDir(), e.toString());
+            later(RETRY_INTERVAL, this::follow);
+        }
+    }
+
+    private void report(SecurityImage image) {
+        SecurityMode mode = image.mode();
+        LOG.info("security mode={}", mode.label());
+        if (mode != SecurityMode.ENFORCED && !exposed.isEmpty()) {
+            LOG.warn(
+                    "permissions are not enforced, so any client that can connect may read, write and delete all data; see docs/security.md mode={} listeners={}",
+                    mode.label(),
+                    exposed);
+        }
+        SecurityMode configured = config.security().mode();
+        if (image.modeChosen() && configured != SecurityMode.OPEN && configured != mode) {
+            LOG.warn(
+                    "security.mode applies only until a mode is chosen; use gq-admin set-security-mode configured={} mode={}",
+                    configured.label(),
+                    mode.label());
+        }
+    }
+
+    private void registerMetrics() {
+        BrokerMetrics metrics = runtime.metrics();
+        for (SecurityMode mode : SecurityMode.values()) {
+            metrics.gauge(
+                    "gq_security_mode",
+                    "1 for the security mode that this broker applies",
+                    Map.of("mode", mode.label()),
+                    () -> state.mode() == mode ? 1 : 0);
+        }
+        metrics.gauge(
+                "gq_security_unprotected_listeners",
+                "Client listeners that other machines can reach while the security mode is not enforced",
+                Map.of(),
+                () -> state.mode() == SecurityMode.ENFORCED ? 0 : exposed.size());
+        metrics.gauge(
+                "gq_security_sessions",
+                "Open sessions, including anonymous ones and those of brokers",
+                Map.of(),
+                logins::sessionCount);
+    }
+
+    private void later(Duration delay, Runnable task) {
+        runtime.scheduler().after(delay, () -> runtime.threads().calls().execute(task));
+    }
+
+    private static CertificateNames certificateNames(BrokerConfig config) {
+        Optional<Path> brokersCa = config.grpcListeners().get(0).tls().flatMap(ListenerTls::caFile);
+        Set<String> brokerListeners = new HashSet<>();
+        Set<String> userListeners = new HashSet<>();
+        for (Listener listener : config.listeners()) {
+            Optional<Path> ca = listener.tls().flatMap(ListenerTls::caFile);
+            if (ca.equals(brokersCa)) {
+                brokerListeners.add(listener.name());
+            }
+            if (ca.isPresent()) {
+                userListeners.add(listener.name());
+            }
+        }
+        return new CertificateNames(Set.copyOf(config.peerIdentities()), brokerListeners, userListeners);
+    }
+
+    private static String readPassword(Path file) {
+        try (InputStream in = Files.newInputStream(file)) {
+            return Passwords.check(Passwords.read(in));
+        } catch (IOException | BrokerException e) {
+            String reason = e instanceof FileSystemException ? "it is missing or not readable" : e.getMessage();
+            throw new BrokerException(
+                    ErrorCode.INVALID_CONFIG, "Cannot use security.admin_password_file " + file + ": " + reason, e);
+        }
+    }
+}

@@ -1,0 +1,66 @@
+package io.gq.broker.security;
+
+import com.google.protobuf.ByteString;
+import io.gq.controller.image.SecurityImage;
+import io.gq.core.security.AuditEvent;
+import io.gq.core.security.AuditSink;
+import io.gq.core.service.Principal;
+import io.gq.proto.v1.SecurityCommand;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/** Proposes security commands to the controller, and audits their outcome. Thread-safe. */
+public final class SecurityChanges {
+
+    private static final int SECRET_BYTES = 32;
+
+    private final RandomGenerator random;
+    private final Function<SecurityCommand, CompletableFuture<SecurityImage>> controller;
+    private final AuditSink audit;
+
+    /** @param controller completes with an image that holds the change */
+    public SecurityChanges(
+            RandomGenerator random,
+            Function<SecurityCommand, CompletableFuture<SecurityImage>> controller,
+            AuditSink audit) {
+        this.random = random;
+        this.controller = controller;
+        this.audit = audit;
+    }
+
+    /** What the audit log records of a change. */
+    record Action(Principal caller, String operation, String resource, String detail) {}
+
+    CompletableFuture<Void> propose(Action action, boolean privileged, SecurityCommand.Builder change) {
+        byte[] secret = new byte[SECRET_BYTES];
+        random.nextBytes(secret);
+        SecurityCommand command = change.setActor(action.caller().toString())
+                .setPrivileged(privileged)
+                .setRequestId(random.nextLong())
+                .setSecret(ByteString.copyFrom(secret))
+                .build();
+        return controller
+                .apply(command)
+                .whenComplete((image, failure) -> record(action, failure))
+                .thenAccept(image -> {});
+    }
+
+    /** Completes with an image that holds every change made so far, through any broker. */
+    CompletableFuture<SecurityImage> latest() {
+        return controller.apply(SecurityCommand.getDefaultInstance());
+    }
+
+    private void record(Action action, @Nullable Throwable failure) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        audit.record(new AuditEvent(
+                AuditEvent.Kind.SECURITY_CHANGE,
+                cause == null ? AuditEvent.Outcome.SUCCESS : AuditEvent.Outcome.FAILURE,
+                action.caller(),
+                action.operation(),
+                action.resource(),
+                cause == null ? action.detail() : String.valueOf(cause.getMessage())));
+    }
+}

@@ -1,0 +1,126 @@
+package io.gq.broker.security;
+
+import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
+import io.gq.core.security.AuditEvent;
+import io.gq.core.security.AuditSink;
+import io.gq.core.security.Session;
+import io.gq.core.service.Principal;
+import io.gq.core.time.Scheduler;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The sessions on this broker. It ends each one when the cluster's state no longer supports it. Thread-safe. */
+final class Sessions {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Sessions.class);
+    private static final Duration EXPIRY_INTERVAL = Duration.ofMillis(500);
+
+    private final InstantSource clock;
+    private final AuditSink audit;
+    private final Set<Registered> open = ConcurrentHashMap.newKeySet();
+
+    Sessions(SecurityState state, InstantSource clock, Scheduler scheduler, AuditSink audit) {
+        this.clock = clock;
+        this.audit = audit;
+        state.onChange(() -> open.forEach(Registered::review));
+        scheduler.every(
+                EXPIRY_INTERVAL,
+                () -> open.stream()
+                        .filter(session -> session.expiry.isPresent())
+                        .forEach(Registered::review));
+    }
+
+    /** @param objection why the login is no longer valid, if it is not */
+    Session open(Principal principal, Optional<Instant> expiry, Supplier<Optional<String>> objection) {
+        Registered session = new Registered(principal, expiry, objection);
+        open.add(session);
+        session.review(); // the state may have changed since the login was checked
+        return session;
+    }
+
+    int count() {
+        return open.size();
+    }
+
+    private final class Registered implements Session {
+
+        private final Principal principal;
+        private final Optional<Instant> expiry;
+        private final Supplier<Optional<String>> objection;
+        private final Set<Consumer<BrokerException>> listeners = ConcurrentHashMap.newKeySet();
+        private volatile @Nullable BrokerException ended;
+
+        Registered(Principal principal, Optional<Instant> expiry, Supplier<Optional<String>> objection) {
+            this.principal = principal;
+            this.expiry = expiry;
+            this.objection = objection;
+        }
+
+        @Override
+        public Principal principal() {
+            return principal;
+        }
+
+        @Override
+        public Optional<Instant> expiry() {
+            return expiry;
+        }
+
+        @Override
+        public Optional<BrokerException> ended() {
+            return Optional.ofNullable(ended);
+        }
+
+        @Override
+        public Scheduler.Cancellable onEnd(Consumer<BrokerException> listener) {
+            listeners.add(listener);
+            ended().ifPresent(cause -> notify(listener, cause));
+            return () -> listeners.remove(listener);
+        }
+
+        @Override
+        public void close() {
+            open.remove(this);
+            listeners.clear();
+        }
+
+        void review() {
+            expiry.filter(end -> !clock.instant().isBefore(end))
+                    .map(end -> "the token has expired")
+                    .or(objection)
+                    .ifPresent(this::end);
+        }
+
+        private void end(String reason) {
+            if (open.remove(this)) {
+                BrokerException cause = new BrokerException(
+                        ErrorCode.UNAUTHENTICATED, "The session has ended, because " + reason + ".");
+                ended = cause;
+                audit.record(new AuditEvent(
+                        AuditEvent.Kind.SESSION_END, AuditEvent.Outcome.SUCCESS, principal, "", "", reason));
+                listeners.forEach(listener -> notify(listener, cause));
+            }
+        }
+
+        /** A failing listener must not keep other sessions alive. */
+        private void notify(Consumer<BrokerException> listener, BrokerException cause) {
+            try {
+                if (listeners.remove(listener)) {
+                    listener.accept(cause);
+                }
+            } catch (RuntimeException e) {
+                LOG.error("cannot end a session principal={}", principal, e);
+            }
+        }
+    }
+}
