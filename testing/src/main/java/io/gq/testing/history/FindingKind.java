@@ -50,6 +50,16 @@ public enum FindingKind {
     JOB_TWICE,
     /** A queue tells of another end of a job than its worker was told, or whoever cancelled it. */
     JOB_MISTOLD,
+    /** A {@code read_committed} consumer saw a record of a transaction that was aborted or still open. */
+    ABORTED_READ,
+    /** Only a part of a transaction took effect. */
+    TRANSACTION_TORN,
+    /** A committed transaction is missing, or a consumer skipped one of its records. */
+    TRANSACTION_LOST,
+    /** A write of a transaction is visible twice. */
+    TRANSACTION_DOUBLED,
+    /** The last stable offset stays below the high watermark after every transaction has ended or timed out. */
+    STABLE_OFFSET_STUCK,
     /** A delayed record was acknowledged and never came. */
     DELAYED_LOST,
     /** A delayed record came more than once. */

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param queue null where there was none
  * @param delays null where there were none
  * @param jobs null where there were none
+ * @param transactions null if there were none
  */
 public record History(
         List<Append> appends,
@@ -18,7 +19,8 @@ public record History(
         List<GroupStep> groupSteps,
         @Nullable QueueHistory queue,
         @Nullable DelayHistory delays,
-        @Nullable JobHistory jobs) {
+        @Nullable JobHistory jobs,
+        @Nullable TransactionHistory transactions) {
     public History {
         appends = List.copyOf(appends);
         reads = List.copyOf(reads);
@@ -29,21 +31,26 @@ public record History(
 
     /** Without a consumer group and a queue. */
     public History(List<Append> appends, List<Read> reads, List<EndRead> ends, List<LogDump> dumps) {
-        this(appends, reads, ends, dumps, List.of(), null, null, null);
+        this(appends, reads, ends, dumps, List.of(), null, null, null, null);
     }
 
     /** With what a queue over the same topic did. */
     public History with(QueueHistory other) {
-        return new History(appends, reads, ends, dumps, groupSteps, other, delays, jobs);
+        return new History(appends, reads, ends, dumps, groupSteps, other, delays, jobs, transactions);
     }
 
     /** With what became of delayed records. */
     public History with(DelayHistory other) {
-        return new History(appends, reads, ends, dumps, groupSteps, queue, other, jobs);
+        return new History(appends, reads, ends, dumps, groupSteps, queue, other, jobs, transactions);
     }
 
     /** With what became of jobs. */
     public History with(JobHistory other) {
-        return new History(appends, reads, ends, dumps, groupSteps, queue, delays, other);
+        return new History(appends, reads, ends, dumps, groupSteps, queue, delays, other, transactions);
+    }
+
+    /** Adds the history of transactions. */
+    public History with(TransactionHistory other) {
+        return new History(appends, reads, ends, dumps, groupSteps, queue, delays, jobs, other);
     }
 }

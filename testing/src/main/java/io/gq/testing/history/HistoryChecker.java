@@ -57,6 +57,10 @@ public final class HistoryChecker {
         if (delays != null) {
             DelayCheck.run(delays, findings);
         }
+        TransactionHistory transactions = history.transactions();
+        if (transactions != null) {
+            TransactionCheck.run(transactions, findings, doubts);
+        }
         JobHistory jobs = history.jobs();
         if (jobs != null && jobs.jobs().stream().noneMatch(JobHistory.Job::acknowledged)) {
             doubts.add("jobs acknowledged: 0 (expected: >= 1)");

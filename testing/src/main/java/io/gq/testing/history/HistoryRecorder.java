@@ -75,6 +75,7 @@ public final class HistoryRecorder {
                 List.copyOf(groupSteps),
                 null,
                 null,
+                null,
                 null);
     }
 
