@@ -29,6 +29,7 @@
         <include>rolling-restart.sh</include>
         <include>failover-drill.sh</include>
         <include>jobs-demo.sh</include>
+        <include>make-certificates.sh</include>
         <include>train-broker.sh</include>
       </includes>
       <fileMode>0755</fileMode>

@@ -12,6 +12,7 @@ import base64
 import http.client
 import json
 import logging
+import os
 import signal
 import socket
 import ssl
@@ -33,6 +34,7 @@ RESPONSE_TIMEOUT_S = 20
 BACKOFF_MAX_S = 2.0
 RESULT_MAX = 4_000
 CAUSE_MAX = 500
+LOOPBACK = ("127.0.0.1", "::1", "localhost")
 
 
 class ApiError(Exception):
@@ -52,18 +54,43 @@ class PermanentError(Exception):
 
 
 class Queue:
-    """A job queue. After an outage, a request is repeated on the next broker."""
+    """A job queue. After an outage, a request is repeated on the next broker.
+
+    A cluster in enforced mode needs a token from gq-admin create-token.
+    """
 
     def __init__(
-        self, urls: Sequence[str], name: str, patience_s: float = 30, tls: ssl.SSLContext | None = None
+        self,
+        urls: Sequence[str],
+        name: str,
+        patience_s: float = 30,
+        tls: ssl.SSLContext | None = None,
+        token: str = "",
     ) -> None:
         self._urls = [urlsplit(url) for url in urls]
         if not urls or any(url.scheme not in ("http", "https") or not url.netloc for url in self._urls):
             raise ValueError(f"urls: {urls} (expected: addresses such as http://127.0.0.1:8081)")
+        self._headers = {"Content-Type": "application/json"}
+        if token := token.strip():
+            if not (token.isascii() and token.isprintable()):
+                raise ValueError("The token contains characters that no token has.")
+            if any(url.scheme == "http" and url.hostname not in LOOPBACK for url in self._urls):
+                raise ValueError(f"urls: {urls} (expected: https, to keep the token secret)")
+            self._headers["Authorization"] = "Bearer " + token
         self._path = "/api/v1/queues/" + quote(name, safe="")
         self._patience_s = patience_s
         self._tls = tls
         self._current = 0
+
+    def exists(self) -> bool:
+        """Needs no permission to create queues, which a worker usually lacks."""
+        try:
+            self.request("GET", "")
+        except ApiError as error:
+            if error.name == "UNKNOWN_QUEUE":
+                return False
+            raise
+        return True
 
     def create(self, **settings: object) -> None:
         """Creates the queue unless it exists."""
@@ -110,7 +137,7 @@ class Queue:
         with closing(connection):
             target = url.path.rstrip("/") + self._path + path
             content = None if body is None else json.dumps(body)
-            connection.request(method, target, content, {"Content-Type": "application/json"})
+            connection.request(method, target, content, self._headers)
             response = connection.getresponse()
             data = response.read()
         if response.status < http.client.MULTIPLE_CHOICES:
@@ -212,20 +239,27 @@ def count_words(job: Job) -> str:
 
 def main() -> None:
     """Runs the example's handler until SIGINT or SIGTERM."""
-    parser = argparse.ArgumentParser(description="Count the words in each job's payload.")
+    parser = argparse.ArgumentParser(
+        description="Count the words in each job's payload.",
+        epilog="Set GQ_TOKEN to log in, and GQ_TLS_CA to trust a private certificate authority.",
+    )
     parser.add_argument("queue", help="the job queue, which is created if it is missing")
     parser.add_argument("--url", action="append", help="a broker; may be repeated (default: http://127.0.0.1:8081)")
     arguments = parser.parse_args()
     logging.basicConfig(level=logging.INFO, format="%(asctime)s %(message)s")
     try:
-        queue = Queue(arguments.url or ["http://127.0.0.1:8081"], arguments.queue)
-        queue.create()
+        authority = os.environ.get("GQ_TLS_CA", "system")
+        tls = ssl.create_default_context(cafile=None if authority == "system" else authority)
+        urls = arguments.url or ["http://127.0.0.1:8081"]
+        queue = Queue(urls, arguments.queue, tls=tls, token=os.environ.get("GQ_TOKEN", ""))
+        if not queue.exists():
+            queue.create()
         worker = Worker(queue, count_words)
         for number in (signal.SIGINT, signal.SIGTERM):
             signal.signal(number, lambda *_: worker.stop())
         LOG.info("waiting for jobs in %s", arguments.queue)
         worker.run()
-    except (ApiError, UnavailableError, ValueError) as error:
+    except (ApiError, UnavailableError, ValueError, OSError) as error:
         parser.exit(1, f"error: {error}\n")
 
 

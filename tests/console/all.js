@@ -18,6 +18,7 @@ describe('console', async () => {
     'jobs',
     'schedules',
     'access',
+    'login',
     'cluster',
     'moves',
     'outage',

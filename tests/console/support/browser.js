@@ -16,6 +16,7 @@ export const NARROW = { width: 390, height: 844 };
 export const context = await browser.newContext({
   viewport: WIDE,
   timezoneId: TIME_ZONE,
+  ignoreHTTPSErrors: true, // the login tests create their own certificate authority
   permissions: ['clipboard-read', 'clipboard-write'],
 });
 context.setDefaultTimeout(TIMEOUT_MS);

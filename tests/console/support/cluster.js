@@ -7,6 +7,7 @@ import { apiAt } from '#console/lib/api.js';
 const { CONSOLE_HOME, CONSOLE_DIR, CONSOLE_PORT_OFFSET } = process.env;
 if (!CONSOLE_HOME || !CONSOLE_DIR) throw new Error('Run these tests with scripts/test-console.sh.');
 
+export const HOME = CONSOLE_HOME;
 export const DIR = CONSOLE_DIR;
 export const PORT_OFFSET = Number(CONSOLE_PORT_OFFSET);
 export const TIMEOUT_MS = Number(process.env.CONSOLE_TIMEOUT_MS ?? 60_000);

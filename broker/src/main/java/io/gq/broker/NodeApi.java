@@ -11,13 +11,12 @@ import io.gq.broker.metrics.BrokerMetrics;
 import io.gq.broker.peer.ForwardingClient;
 import io.gq.broker.peer.ForwardingEndpoint;
 import io.gq.broker.peer.PeerClients;
-import io.gq.broker.security.Authenticator;
 import io.gq.broker.tls.Certificates;
+import io.gq.console.HttpEnvironment;
 import io.gq.console.HttpListener;
 import io.gq.console.HttpSettings;
 import io.gq.console.api.RestApi;
 import io.gq.console.cluster.Backend;
-import io.gq.core.security.Authorizer;
 import io.gq.core.security.SecurityServices;
 import io.gq.core.service.Address;
 import io.gq.core.service.OperationsService;
@@ -25,22 +24,21 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** Wires the REST API. Every broker serves forwarded calls, even if its own HTTP listener is off. Thread-safe. */
 final class NodeApi implements AutoCloseable {
 
-    private final Authorizer authorizer;
+    private final HttpEnvironment env;
     private final ForwardingClient peers;
     private final ForwardingEndpoint endpoint;
     private final Backend backend;
     private @Nullable RestApi api;
 
     NodeApi(BrokerRuntime runtime, NodeState state, DiskGuard disk, NodeServices node, SecurityServices security) {
-        this.authorizer = security.authorizer();
         Executor workers = runtime.threads().api();
+        env = new HttpEnvironment(runtime.node(), security, runtime.nanoClock(), runtime.random(), workers);
         Optional<SslContext> tls = runtime.certificates()
                 .of(runtime.config().grpcListeners().get(0))
                 .map(TlsContexts::client);
@@ -57,7 +55,7 @@ final class NodeApi implements AutoCloseable {
                         state.hosted().storedBytes()));
         runtime.scheduler().every(RateHistory.TICK, history::tick);
         OperationsService operations = new BrokerOperations(
-                authorizer,
+                security.authorizer(),
                 state.images(),
                 state.hosted(),
                 node.operators().replicas(),
@@ -73,6 +71,7 @@ final class NodeApi implements AutoCloseable {
                 runtime.config().server().callsPerConnectionMax());
         backend = new Backend(
                 node.services(),
+                security,
                 operations,
                 node.configService(),
                 metrics.frontDoor()::produceReceived,
@@ -88,10 +87,14 @@ final class NodeApi implements AutoCloseable {
     static HttpSettings.Access access(BrokerConfig config) {
         Listener listener = config.listener(Listener.HTTP);
         return switch (config.http().api()) {
-            case AUTO ->
-                listener.bind().loopback() && !bypassesCertificates(config, listener)
-                        ? HttpSettings.Access.WRITE
+            case AUTO -> {
+                if (listener.bind().loopback() && !bypassesCertificates(config, listener)) {
+                    yield HttpSettings.Access.WRITE;
+                }
+                yield listener.bind().loopback() || listener.tls().isPresent()
+                        ? HttpSettings.Access.WRITE_IF_ENFORCED
                         : HttpSettings.Access.OFF;
+            }
             case OFF -> HttpSettings.Access.OFF;
             case READ -> HttpSettings.Access.READ;
             case WRITE -> HttpSettings.Access.WRITE;
@@ -115,8 +118,7 @@ final class NodeApi implements AutoCloseable {
                 tls,
                 access(config),
                 hosts,
-                config.server().connectionsMax(),
-                new Authenticator(Set.copyOf(config.peerIdentities()))::principal);
+                config.server().connectionsMax());
     }
 
     /** Whether the HTTP listener accepts anonymous callers although no gRPC listener does. */
@@ -143,7 +145,7 @@ final class NodeApi implements AutoCloseable {
     }
 
     void serveOn(HttpListener listener) {
-        listener.serve(() -> api().routes(), authorizer::admit, backend.workers());
+        listener.serve(() -> api().routes(), env);
     }
 
     @Override

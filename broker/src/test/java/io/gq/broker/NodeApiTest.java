@@ -84,9 +84,9 @@ class NodeApiTest {
         List<String> grpc = List.of("grpc");
         List<String> both = List.of("grpc", "http");
 
-        assertThat(withTls.apply(grpc, "http.enabled=true")).isEqualTo(HttpSettings.Access.OFF);
+        assertThat(withTls.apply(grpc, "http.enabled=true")).isEqualTo(HttpSettings.Access.WRITE_IF_ENFORCED);
         assertThat(withTls.apply(both, "listeners.http.tls.client_auth=optional"))
-                .isEqualTo(HttpSettings.Access.OFF);
+                .isEqualTo(HttpSettings.Access.WRITE_IF_ENFORCED);
         assertThat(withTls.apply(both, "http.enabled=true")).isEqualTo(HttpSettings.Access.WRITE);
         assertThat(withTls.apply(grpc, "http.api=write")).isEqualTo(HttpSettings.Access.WRITE);
         assertThat(withTls.apply(grpc, "listeners.grpc.tls.client_auth=optional"))

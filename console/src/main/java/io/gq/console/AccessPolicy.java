@@ -3,8 +3,10 @@ package io.gq.console;
 import static java.util.Objects.requireNonNullElse;
 
 import io.gq.console.http.Failures;
+import io.gq.console.http.Routes;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.security.SecurityMode;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.Locale;
@@ -20,10 +22,15 @@ final class AccessPolicy {
 
     private AccessPolicy() {}
 
-    static void check(HttpSettings settings, HttpServerRequest request) {
-        if (settings.access() == HttpSettings.Access.OFF) {
-            throw denied("The REST API and the console are disabled on this broker. Set http.api to read or write.");
+    static void checkEnabled(HttpSettings settings, SecurityMode mode) {
+        if (settings.access() == HttpSettings.Access.OFF
+                || (settings.access() == HttpSettings.Access.WRITE_IF_ENFORCED && mode != SecurityMode.ENFORCED)) {
+            throw denied("The REST API and the console are disabled on this broker. Set http.api to read or write,"
+                    + " or use TLS and enforced mode.");
         }
+    }
+
+    static void checkSite(HttpSettings settings, HttpServerRequest request) {
         String authority = requireNonNullElse(request.getHeader("Host"), "").toLowerCase(Locale.ROOT);
         String host = PORT.matcher(authority).replaceFirst("");
         if (!LITERAL.matcher(host).matches() && settings.hostNames().stream().noneMatch(host::equalsIgnoreCase)) {
@@ -36,7 +43,11 @@ final class AccessPolicy {
                 && (request.isSSL() || !origin.equals("http://" + authority))) {
             throw denied("Requests from the origin " + Failures.quote(origin) + " are not allowed.");
         }
-        if (settings.access() == HttpSettings.Access.READ && !reads(request)) {
+    }
+
+    static void checkWritable(HttpSettings settings, HttpServerRequest request, Routes.Route route) {
+        boolean session = route.kind() == Routes.Kind.LOGIN || route.kind() == Routes.Kind.LOGOUT;
+        if (settings.access() == HttpSettings.Access.READ && !reads(request) && !session) {
             throw denied("The REST API is read-only on this broker. Set http.api to write.");
         }
     }

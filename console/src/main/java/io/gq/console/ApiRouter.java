@@ -7,26 +7,24 @@ import io.gq.console.http.Problem;
 import io.gq.console.http.Routes;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.security.AuditEvent;
+import io.gq.core.security.SecurityMode;
 import io.gq.core.service.ByteBudget;
 import io.gq.core.service.Principal;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
-import java.security.cert.X509Certificate;
-import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /** Authenticates API requests, matches them to routes and runs their handlers on the worker pool. */
 final class ApiRouter {
@@ -34,31 +32,31 @@ final class ApiRouter {
     static final String PREFIX = "/api/v1";
 
     private static final Logger LOG = LoggerFactory.getLogger(ApiRouter.class);
-    private static final Logger AUDIT = LoggerFactory.getLogger("io.gq.console.audit");
     private static final Pattern JSON_TYPE = Pattern.compile("(?i)application/(merge-patch\\+)?json\\s*(;.*)?");
     private static final int BODIES_BYTES_MAX = 32 << 20;
+    private static final long EXPIRY_INTERVAL_MS = 10_000;
 
     private final Vertx vertx;
     private final HttpSettings settings;
     private final Supplier<Routes> routes;
-    private final Consumer<Principal> admission;
-    private final Executor workers;
+    private final HttpEnvironment env;
+    private final HttpAuthenticator authenticator;
     private final ByteBudget bodies = new ByteBudget(BODIES_BYTES_MAX);
     private final Set<Exchange> open = ConcurrentHashMap.newKeySet();
     private volatile boolean draining;
     private @Nullable Router router; // confined to the event loop
 
-    ApiRouter(
-            Vertx vertx,
-            HttpSettings settings,
-            Supplier<Routes> routes,
-            Consumer<Principal> admission,
-            Executor workers) {
+    ApiRouter(Vertx vertx, HttpSettings settings, Supplier<Routes> routes, HttpEnvironment env) {
         this.vertx = vertx;
         this.settings = settings;
         this.routes = routes;
-        this.admission = admission;
-        this.workers = workers;
+        this.env = env;
+        this.authenticator = new HttpAuthenticator(env);
+        vertx.setPeriodic(EXPIRY_INTERVAL_MS, timer -> authenticator.endExpiredSessions());
+    }
+
+    SecurityMode mode() {
+        return env.security().authentication().mode();
     }
 
     void handle(HttpServerRequest request) {
@@ -113,51 +111,87 @@ final class ApiRouter {
 
     private void accept(Routes.Route route, RoutingContext context) {
         HttpServerRequest request = context.request();
-        Principal principal = authenticate(request);
-        admission.accept(principal);
-        // A page on another site cannot send this type without a preflight request, which is never granted.
-        if (!AccessPolicy.reads(request)
+        AccessPolicy.checkWritable(settings, request, route);
+        if (route.kind() == Routes.Kind.LOGIN) {
+            dispatch(route, context, new Caller.Unidentified(Principal.anonymous(HttpAuthenticator.origin(request))));
+            return;
+        }
+        CompletableFuture<Caller> caller = authenticator.authenticate(request);
+        if (caller.isDone()) {
+            dispatch(route, context, caller.join());
+            return;
+        }
+        request.pause();
+        Future.fromCompletionStage(caller, vertx.getOrCreateContext())
+                .map(known -> {
+                    dispatch(route, context, known);
+                    return known;
+                })
+                .onFailure(context::fail)
+                .onComplete(done -> request.resume());
+    }
+
+    /** Takes ownership of the caller. */
+    private void dispatch(Routes.Route route, RoutingContext context, Caller caller) {
+        try {
+            // An anonymous caller is admitted if the mode was relaxed after the listener's check.
+            AccessPolicy.checkEnabled(settings, mode());
+            if (lacksJsonType(context.request())) {
+                caller.release();
+                reject(context, 415, "Send the header Content-Type: application/json.");
+                return;
+            }
+            run(
+                    route,
+                    context.request(),
+                    new Exchange(context, route, authenticator, caller, settings.access() != HttpSettings.Access.READ));
+        } catch (RuntimeException e) {
+            caller.release();
+            throw e;
+        }
+    }
+
+    /** A page on another site cannot send this type without a preflight request, which is never granted. */
+    private static boolean lacksJsonType(HttpServerRequest request) {
+        return !AccessPolicy.reads(request)
                 && !request.method().equals(HttpMethod.DELETE)
                 && !JSON_TYPE
                         .matcher(requireNonNullElse(request.getHeader("Content-Type"), ""))
-                        .matches()) {
-            reject(context, 415, "Send the header Content-Type: application/json.");
-            return;
-        }
-        Exchange exchange = new Exchange(context, route, principal, settings.access() == HttpSettings.Access.WRITE);
-        BodyReader body = new BodyReader(bodies);
+                        .matches();
+    }
+
+    private void run(Routes.Route route, HttpServerRequest request, Exchange exchange) {
+        BodyReader body = new BodyReader(
+                bodies, route.kind() == Routes.Kind.LOGIN ? BodyReader.LOGIN_BYTES_MAX : BodyReader.BYTES_MAX);
+        String path = request.path();
         open.add(exchange);
         var unused = body.read(vertx, request)
-                .thenComposeAsync(exchange::run, workers)
+                .thenComposeAsync(exchange::run, env.workers())
                 .whenCompleteAsync(
                         (result, failure) -> {
                             body.release();
                             open.remove(exchange);
                             int status = exchange.respond(failure == null ? result : problem(failure));
-                            if (route.audited() || AUDIT.isDebugEnabled()) {
-                                AUDIT.atLevel(route.audited() ? Level.INFO : Level.DEBUG)
-                                        .log(
-                                                "api request principal={} client={} method={} path={} status={}",
-                                                principal,
-                                                request.remoteAddress(),
-                                                route.method(),
-                                                request.path().replaceAll("[^!-~]", "?"),
-                                                status);
-                            }
+                            log(route, path, exchange.principal(), status);
                         },
-                        workers);
+                        env.workers());
     }
 
-    private Principal authenticate(HttpServerRequest request) {
-        Optional<X509Certificate> certificate;
-        try {
-            certificate = request.isSSL()
-                    ? Optional.of((X509Certificate) request.sslSession().getPeerCertificates()[0])
-                    : Optional.empty();
-        } catch (SSLPeerUnverifiedException e) {
-            certificate = Optional.empty();
+    private void log(Routes.Route route, String path, Principal principal, int status) {
+        LOG.debug(
+                "api request principal={} client={} method={} path={} status={}",
+                principal,
+                principal.origin().address(),
+                route.method(),
+                path,
+                status);
+        if (route.kind() == Routes.Kind.CHANGE) {
+            AuditEvent.Outcome outcome = status < 400 ? AuditEvent.Outcome.SUCCESS : AuditEvent.Outcome.FAILURE;
+            env.security()
+                    .audit()
+                    .record(new AuditEvent(
+                            AuditEvent.Kind.ADMIN, outcome, principal, route.method(), path, "status " + status));
         }
-        return settings.authenticator().apply(certificate);
     }
 
     private static Problem problem(Throwable failure) {

@@ -16,14 +16,19 @@ final class BodyReader {
 
     static final int BYTES_MAX = 4 << 20;
 
+    /** For a caller who has not logged in. */
+    static final int LOGIN_BYTES_MAX = 8 << 10;
+
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final ByteBudget budget;
+    private final int bytesMax;
     private final CompletableFuture<byte[]> result = new CompletableFuture<>();
     private Buffer body = Buffer.buffer();
     private long charged;
 
-    BodyReader(ByteBudget budget) {
+    BodyReader(ByteBudget budget, int bytesMax) {
+        this.bytesMax = bytesMax;
         this.budget = budget;
     }
 
@@ -49,8 +54,8 @@ final class BodyReader {
         if (result.isDone()) {
             return;
         }
-        if (charged + chunk.length() > BYTES_MAX) {
-            fail(ErrorCode.MESSAGE_TOO_LARGE, "The body is larger than " + BYTES_MAX + " bytes.");
+        if (charged + chunk.length() > bytesMax) {
+            fail(ErrorCode.MESSAGE_TOO_LARGE, "The body is larger than " + bytesMax + " bytes.");
         } else if (budget.tryCharge(chunk.length())) {
             charged += chunk.length();
             body.appendBuffer(chunk);

@@ -1,5 +1,6 @@
 package io.gq.console;
 
+import io.gq.console.http.Credentials;
 import io.gq.console.http.Failures;
 import io.gq.console.http.Inputs;
 import io.gq.console.http.Json;
@@ -7,7 +8,9 @@ import io.gq.console.http.Problem;
 import io.gq.console.http.Request;
 import io.gq.console.http.Response;
 import io.gq.console.http.Routes;
+import io.gq.core.BrokerException;
 import io.gq.core.service.Principal;
+import io.gq.core.time.Scheduler;
 import io.vertx.core.Context;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerResponse;
@@ -24,17 +27,26 @@ final class Exchange implements Request {
     private final RoutingContext context;
     private final Context loop;
     private final Routes.Route route;
-    private final Principal principal;
+    private final HttpAuthenticator authenticator;
+    private final Scheduler.Cancellable watch;
     private final boolean writable;
     private final Map<String, String> query = new HashMap<>();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
+    private volatile Caller caller;
     private volatile byte[] content = {};
+    private volatile @Nullable String setCookie;
 
-    Exchange(RoutingContext context, Routes.Route route, Principal principal, boolean writable) {
+    Exchange(
+            RoutingContext context,
+            Routes.Route route,
+            HttpAuthenticator authenticator,
+            Caller caller,
+            boolean writable) {
         this.context = context;
         this.loop = context.vertx().getOrCreateContext();
         this.route = route;
-        this.principal = principal;
+        this.authenticator = authenticator;
+        this.caller = caller;
         this.writable = writable;
         for (Map.Entry<String, String> parameter :
                 Urls.parameters(context.request().query())) {
@@ -54,9 +66,31 @@ final class Exchange implements Request {
                     "The query parameter " + name + " is empty.");
         }
         context.addEndHandler(ended -> closed.complete(null));
+        watch = caller.onEnd(this::interrupt);
+    }
+
+    /** The handler of a change reports its own result, because the change may have been applied. */
+    private void interrupt(BrokerException reason) {
+        if (route.method().equals("GET")) {
+            loop.runOnContext(none -> {
+                HttpServerResponse response = context.response();
+                if (response.closed() || response.ended()) {
+                    return;
+                }
+                if (response.headWritten()) {
+                    response.end(event("problem", null, Problem.of(reason)));
+                } else {
+                    reject(response, Problem.of(reason));
+                }
+            });
+        }
+        loop.runOnContext(none -> closed.complete(null));
     }
 
     CompletableFuture<Object> run(byte[] body) {
+        caller.ended().ifPresent(reason -> {
+            throw reason;
+        });
         content = body;
         if (route.method().equals("DELETE")) {
             requireNoBody();
@@ -66,7 +100,32 @@ final class Exchange implements Request {
 
     @Override
     public Principal principal() {
-        return principal;
+        return caller.principal();
+    }
+
+    @Override
+    public @Nullable String csrfToken() {
+        return caller instanceof Caller.Browser browser ? browser.session().csrfToken() : null;
+    }
+
+    @Override
+    public CompletableFuture<Void> logIn(Credentials credentials) {
+        return authenticator
+                .logIn(context.request(), principal().origin(), credentials)
+                .thenAccept(browser -> {
+                    caller = browser;
+                    setCookie = authenticator
+                            .cookie()
+                            .header(context.request(), browser.session().id());
+                });
+    }
+
+    @Override
+    public void logOut() {
+        if (caller instanceof Caller.Browser browser) {
+            authenticator.logOut(browser);
+            setCookie = authenticator.cookie().header(context.request(), "");
+        }
     }
 
     @Override
@@ -102,9 +161,7 @@ final class Exchange implements Request {
 
     @Override
     public CompletableFuture<Void> sendEvent(String name, @Nullable String id, Object data) {
-        Buffer event = Buffer.buffer("event: " + name + (id == null ? "" : "\nid: " + id) + "\ndata: ")
-                .appendBytes(Json.write(data))
-                .appendString("\n\n");
+        Buffer event = event(name, id, data);
         CompletableFuture<Void> written = new CompletableFuture<>();
         loop.runOnContext(none -> {
             HttpServerResponse response = context.response();
@@ -123,8 +180,16 @@ final class Exchange implements Request {
         return written;
     }
 
-    /** Sends a handler's result or a {@link Problem}, and returns the status. */
+    private static Buffer event(String name, @Nullable String id, Object data) {
+        return Buffer.buffer("event: " + name + (id == null ? "" : "\nid: " + id) + "\ndata: ")
+                .appendBytes(Json.write(data))
+                .appendString("\n\n");
+    }
+
+    /** Sends a handler's result or a {@link Problem}, releases the caller, and returns the status. */
     int respond(@Nullable Object result) {
+        watch.cancel();
+        caller.release();
         if (result instanceof Problem problem) {
             finish(response -> reject(response, problem));
             return problem.status();
@@ -144,8 +209,11 @@ final class Exchange implements Request {
     private void finish(Consumer<HttpServerResponse> writer) {
         loop.runOnContext(none -> {
             HttpServerResponse response = context.response();
-            if (response.closed()) {
+            if (response.closed() || response.ended()) {
                 return;
+            }
+            if (setCookie != null) {
+                response.putHeader("Set-Cookie", setCookie);
             }
             if (response.headWritten()) {
                 response.end();
@@ -158,6 +226,9 @@ final class Exchange implements Request {
     static void reject(HttpServerResponse response, Problem problem) {
         if (problem.retriable()) {
             response.putHeader("Retry-After", "1");
+        }
+        if (problem.status() == 401) {
+            response.putHeader("WWW-Authenticate", "Bearer realm=\"gq\"");
         }
         response.setStatusCode(problem.status())
                 .putHeader("Content-Type", "application/problem+json")

@@ -6,8 +6,8 @@ import io.gq.console.http.Problem;
 import io.gq.console.http.Routes;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.security.SecurityMode;
 import io.gq.core.service.Address;
-import io.gq.core.service.Principal;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.file.FileSystemOptions;
@@ -22,9 +22,7 @@ import java.net.InetSocketAddress;
 import java.net.SocketException;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -139,8 +137,9 @@ public final class HttpListener {
                 .putHeader("Cross-Origin-Resource-Policy", "same-origin")
                 .putHeader("Referrer-Policy", "same-origin");
         try {
-            AccessPolicy.check(settings, request);
             ApiRouter router = api;
+            AccessPolicy.checkEnabled(settings, router == null ? SecurityMode.ENFORCED : router.mode());
+            AccessPolicy.checkSite(settings, request);
             if (home) {
                 request.response()
                         .setStatusCode(302)
@@ -165,10 +164,9 @@ public final class HttpListener {
      * Starts to serve the API.
      *
      * @param routes called for the first request, which keeps the API's classes out of the broker's startup time
-     * @param admission throws if a principal may not connect
      */
-    public void serve(Supplier<Routes> routes, Consumer<Principal> admission, Executor workers) {
-        api = new ApiRouter(vertx, settings, routes, admission, workers);
+    public void serve(Supplier<Routes> routes, HttpEnvironment env) {
+        api = new ApiRouter(vertx, settings, routes, env);
     }
 
     public int port() {

@@ -8,6 +8,8 @@ info:
     Times are epoch milliseconds. Percent-encode names and ids in paths.
 servers:
   - url: /api/v1
+# In enforced mode, only a client certificate can stand in for these. In the other modes, a caller may be anonymous.
+security: [{token: []}, {session: []}, {}]
 paths:
   /session:
     get:
@@ -18,6 +20,30 @@ paths:
         "200":
           description: OK
           content: {application/json: {schema: {$ref: "#/components/schemas/Session"}}}
+        default: {$ref: "#/components/responses/Problem"}
+    post:
+      operationId: logIn
+      tags: [Cluster]
+      summary: Log in and receive a session cookie
+      description: >-
+        For browsers; programs send a bearer token instead. It needs TLS or loopback. The session is valid on this broker only, for
+        12 hours or until it is unused for 30 minutes.
+      security: []
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/Credentials"}}}
+      responses:
+        "200":
+          description: OK
+          headers: {Set-Cookie: {schema: {type: string}}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/Session"}}}
+        default: {$ref: "#/components/responses/Problem"}
+    delete:
+      operationId: logOut
+      tags: [Cluster]
+      summary: End the session and its event streams
+      responses:
+        "204": {description: The session has ended}
         default: {$ref: "#/components/responses/Problem"}
   /cluster:
     get:
@@ -920,6 +946,15 @@ paths:
           description: Done
         default: {$ref: "#/components/responses/Problem"}
 components:
+  securitySchemes:
+    token: {type: http, scheme: bearer, description: A token from gq-admin create-token. It needs TLS or loopback.}
+    session:
+      type: apiKey
+      in: cookie
+      name: __Host-gq-1
+      description: >-
+        Set by POST /session. The name ends with the broker's id, and has no prefix without TLS. Requests other than GET must also
+        send the session's csrf_token in the header X-CSRF-Token.
   parameters:
     limit: {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 500, default: 50}}
     after: {name: after, in: query, schema: {type: string}, description: The next field of the previous page.}
@@ -956,12 +991,24 @@ components:
         data: {type: string}
         size: {type: integer, description: The complete size in bytes.}
         truncated: {type: boolean}
+    Credentials:
+      type: object
+      description: Either user and password, or token.
+      properties:
+        user: {type: string}
+        password: {type: string, format: password}
+        token: {type: string, format: password}
     Session:
       type: object
-      required: [principal, access, broker, version]
+      required: [principal, login_method, access, may_describe_cluster, security_mode, exposed_listeners, broker, version]
       properties:
         principal: {type: string}
-        access: {type: string, enum: [read, write]}
+        login_method: {type: string, enum: [none, password, token, certificate]}
+        csrf_token: {type: string, description: Present if the caller has a session cookie.}
+        access: {type: string, enum: [read, write], description: What http.api allows. ACLs apply in addition.}
+        may_describe_cluster: {type: boolean, description: "Whether the caller may see the brokers, their health and their rates."}
+        security_mode: {type: string, enum: [open, observe, enforced]}
+        exposed_listeners: {type: array, items: {type: string}, description: The client listeners that other machines can reach.}
         broker: {type: integer, description: The broker that responded.}
         version: {type: string}
     Cluster:

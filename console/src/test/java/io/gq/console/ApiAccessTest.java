@@ -10,10 +10,13 @@ import io.gq.console.HttpSettings.Access;
 import io.gq.console.http.Payload;
 import io.gq.console.http.Request;
 import io.gq.console.http.Routes;
+import io.gq.core.NodeId;
+import io.gq.core.security.AuditSink;
+import io.gq.core.security.SecurityServices;
 import io.gq.core.service.Address;
 import io.gq.core.service.HealthReport;
-import io.gq.core.service.Principal;
 import io.gq.core.tls.TlsFiles;
+import io.gq.testing.FakeAuthentication;
 import io.gq.testing.TestCertificates;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -24,6 +27,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -58,19 +62,17 @@ class ApiAccessTest {
             return request.closed();
         });
         listener = HttpListener.start(
-                new HttpSettings(
-                        new Address("127.0.0.1", 0),
-                        tls,
-                        access,
-                        List.of("gq.test"),
-                        100,
-                        certificate -> certificate
-                                .map(shown -> new Principal(
-                                        "user", shown.getSubjectX500Principal().getName()))
-                                .orElse(Principal.ANONYMOUS)),
+                new HttpSettings(new Address("127.0.0.1", 0), tls, access, List.of("gq.test"), 100),
                 new MonitoringPages(
                         Runnable::run, () -> HealthReport.of(List.of()), Map.of("/api/metrics", () -> "gq_up 1")));
-        listener.serve(() -> routes, principal -> {}, Runnable::run);
+        listener.serve(
+                () -> routes,
+                new HttpEnvironment(
+                        new NodeId(1),
+                        new SecurityServices(new FakeAuthentication(), null, null, AuditSink.NONE),
+                        System::nanoTime,
+                        new SecureRandom(),
+                        Runnable::run));
     }
 
     @AfterEach

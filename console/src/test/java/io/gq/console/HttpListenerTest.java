@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.gq.core.service.Address;
 import io.gq.core.service.HealthReport;
 import io.gq.core.service.HealthView;
-import io.gq.core.service.Principal;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -120,12 +119,6 @@ class HttpListenerTest {
     }
 
     private static HttpSettings settings(int port) {
-        return new HttpSettings(
-                new Address("127.0.0.1", port),
-                null,
-                HttpSettings.Access.OFF,
-                List.of(),
-                100,
-                certificate -> Principal.ANONYMOUS);
+        return new HttpSettings(new Address("127.0.0.1", port), null, HttpSettings.Access.OFF, List.of(), 100);
     }
 }

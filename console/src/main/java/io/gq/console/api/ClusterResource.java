@@ -12,7 +12,6 @@ import io.gq.console.http.Routes;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.NodeId;
-import io.gq.core.Version;
 import io.gq.core.service.BrokerDescription;
 import io.gq.core.service.ClusterDescription;
 import io.gq.core.service.OperationsService;
@@ -28,8 +27,6 @@ final class ClusterResource {
 
     /** The listener whose addresses the services report. */
     static final String LISTENER = "grpc";
-
-    private record Session(String principal, String access, int broker, String version) {}
 
     record Overview(
             String id,
@@ -81,13 +78,6 @@ final class ClusterResource {
     }
 
     void register(Routes routes) {
-        routes.get(
-                "/session",
-                request -> completedFuture(new Session(
-                        request.principal().toString(),
-                        request.writable() ? "write" : "read",
-                        cluster.self().value(),
-                        Version.NUMBER)));
         routes.get("/cluster", request -> completedFuture(overview(request.principal())));
         routes.get(
                 "/brokers",

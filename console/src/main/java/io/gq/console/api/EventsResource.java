@@ -85,9 +85,10 @@ final class EventsResource {
         }
 
         CompletableFuture<Boolean> tick() {
+            boolean recordsOnly = request.query("topic") != null && !cluster.mayDescribe(request.principal());
             return sendRecords()
-                    .thenCompose(none -> sendCluster())
-                    .thenCompose(none -> sendRates())
+                    .thenCompose(none ->
+                            recordsOnly ? completedFuture(null) : sendCluster().thenCompose(sent -> sendRates()))
                     .thenCompose(none -> cluster.delay(TICK))
                     .thenApply(none -> !end.passed() && !request.closed().isDone());
         }

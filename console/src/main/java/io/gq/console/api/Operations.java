@@ -61,6 +61,11 @@ final class Operations {
             this.initial = initial;
         }
 
+        /** The same user may return from another address or with another credential. */
+        private boolean belongsTo(Principal principal) {
+            return owner.type().equals(principal.type()) && owner.name().equals(principal.name());
+        }
+
         /** Counts acknowledged changes. After a failure the operation continues, and ends as failed. */
         synchronized void add(long count, @Nullable Problem failure) {
             done += count;
@@ -190,7 +195,7 @@ final class Operations {
 
     private synchronized CompletableFuture<Operation> localGet(Principal principal, Lookup lookup) {
         Progress progress = operations.get(lookup.id());
-        if (progress == null || !progress.owner.equals(principal)) {
+        if (progress == null || !progress.belongsTo(principal)) {
             throw Failures.notFound("Operation", lookup.id());
         }
         if (lookup.cancel()) {
@@ -201,7 +206,7 @@ final class Operations {
 
     private synchronized List<Operation> localList(Principal principal) {
         return operations.values().stream()
-                .filter(progress -> progress.owner.equals(principal))
+                .filter(progress -> progress.belongsTo(principal))
                 .map(Progress::view)
                 .toList();
     }

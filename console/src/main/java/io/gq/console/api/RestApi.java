@@ -24,6 +24,7 @@ public record RestApi(Routes routes, Cluster cluster) {
         new LeasesResource(cluster, new Leases(cluster)).register(routes);
         new JobsResource(cluster, writer, changes).register(routes);
         records.register(routes);
+        new SessionResource(cluster).register(routes);
         overview.register(routes);
         rates.register(routes);
         operations.register(routes);

@@ -1,5 +1,6 @@
 package io.gq.console.cluster;
 
+import io.gq.core.security.SecurityServices;
 import io.gq.core.service.ConfigService;
 import io.gq.core.service.OperationsService;
 import io.gq.core.service.Services;
@@ -19,6 +20,7 @@ import java.util.random.RandomGenerator;
  */
 public record Backend(
         Services services,
+        SecurityServices security,
         OperationsService operations,
         ConfigService config,
         IntConsumer producedBytes,

@@ -11,6 +11,8 @@ import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.Feature;
 import io.gq.core.NodeId;
+import io.gq.core.security.Operation;
+import io.gq.core.security.Resource;
 import io.gq.core.service.Principal;
 import io.gq.core.service.QueueService;
 import io.gq.core.service.Services;
@@ -205,6 +207,11 @@ public final class Cluster {
                     ErrorCode.UNSUPPORTED_VERSION,
                     operation + " requires feature level " + feature.level() + ". Run gq-admin finalize-upgrade.");
         }
+    }
+
+    /** Whether the caller may see the brokers, their health and their rates. */
+    public boolean mayDescribe(Principal principal) {
+        return backend.security().authorizer().allows(principal, Operation.DESCRIBE, Resource.CLUSTER);
     }
 
     public TopicDescription topic(Principal principal, String name) {

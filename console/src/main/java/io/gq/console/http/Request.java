@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** An authenticated request whose body has been read. Thread-safe. */
+/** A request whose body has been read. It is authenticated unless its route is public. Thread-safe. */
 public interface Request {
 
     int LIMIT_DEFAULT = 50;
@@ -17,6 +17,16 @@ public interface Request {
     int WAIT_MS_MAX = 60_000;
 
     Principal principal();
+
+    /** The value that changes must send as X-CSRF-Token, or null if the caller has no session cookie. */
+    @Nullable
+    String csrfToken();
+
+    /** Starts a session, sets its cookie and makes its user the {@link #principal}. */
+    CompletableFuture<Void> logIn(Credentials credentials);
+
+    /** Ends the session of the caller's cookie, if there is one. */
+    void logOut();
 
     /** Whether the listener accepts changes. */
     boolean writable();
@@ -36,7 +46,7 @@ public interface Request {
 
     byte[] content();
 
-    /** Completes when the response has ended, the client has disconnected or the broker is stopping. */
+    /** Completes when the response has ended, the client has disconnected, its session has ended or the broker is stopping. */
     CompletableFuture<Void> closed();
 
     /** Sends a server-sent event, and completes when it was written. */

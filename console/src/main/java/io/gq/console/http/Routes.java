@@ -12,26 +12,40 @@ public final class Routes {
         CompletableFuture<?> handle(Request request);
     }
 
-    /**
-     * @param parameters the query parameters that it accepts
-     * @param audited whether each request is logged with its principal
-     */
-    public record Route(String method, String path, List<String> parameters, boolean audited, Handler handler) {}
+    /** How the listener treats a route. */
+    public enum Kind {
+        /** Needs an authenticated caller, like all but {@link #LOGIN}. */
+        PLAIN,
+        /** Each request is written to the audit log. */
+        CHANGE,
+        /** Is public, and allowed even if the API is read-only. */
+        LOGIN,
+        /** Is allowed even if the API is read-only. */
+        LOGOUT
+    }
+
+    /** @param parameters the query parameters that it accepts */
+    public record Route(String method, String path, List<String> parameters, Kind kind, Handler handler) {}
 
     private final List<Route> routes = new ArrayList<>();
 
     public void get(String path, Handler handler, String... parameters) {
-        routes.add(new Route("GET", path, List.of(parameters), false, handler));
+        routes.add(new Route("GET", path, List.of(parameters), Kind.PLAIN, handler));
     }
 
     /** Adds an administrative change. */
     public void change(String method, String path, Handler handler, String... parameters) {
-        routes.add(new Route(method, path, List.of(parameters), true, handler));
+        routes.add(new Route(method, path, List.of(parameters), Kind.CHANGE, handler));
     }
 
     /** Adds a POST that is sent for every record or job, which is too frequent for the audit log. */
     public void data(String path, Handler handler) {
-        routes.add(new Route("POST", path, List.of(), false, handler));
+        routes.add(new Route("POST", path, List.of(), Kind.PLAIN, handler));
+    }
+
+    public void session(String path, Handler login, Handler logout) {
+        routes.add(new Route("POST", path, List.of(), Kind.LOGIN, login));
+        routes.add(new Route("DELETE", path, List.of(), Kind.LOGOUT, logout));
     }
 
     public List<Route> all() {

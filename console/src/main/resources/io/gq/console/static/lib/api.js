@@ -4,6 +4,9 @@ import { queryString } from './query.js';
 export const API_ROOT = '../api/v1';
 const READ_TIMEOUT_MS = 30_000;
 
+/** Set by the session module: the token that changes must send, and what to do if the broker rejects the session. */
+export const credentials = { csrfToken: '', onRejected: () => {} };
+
 export class ApiError extends Error {
   /** @param {Partial<Api['Problem']>} problem */
   constructor(problem) {
@@ -29,9 +32,10 @@ function expand(path, { ...params }) {
 export const apiAt = (root) => async (method, path, params, body, signal) => {
   const url = root + expand(path, /** @type {import('./query.js').Query} */ (params));
   const outcome_unknown = method !== 'get';
+  const csrfToken = outcome_unknown ? credentials.csrfToken : '';
   const response = await fetch(url, {
     method: method.toUpperCase(),
-    headers: { 'Content-Type': 'application/json' },
+    headers: { 'Content-Type': 'application/json', ...(csrfToken && { 'X-CSRF-Token': csrfToken }) },
     body: JSON.stringify(body),
     signal: signal && AbortSignal.any([signal, AbortSignal.timeout(READ_TIMEOUT_MS)]),
   }).catch(() => {
@@ -39,6 +43,7 @@ export const apiAt = (root) => async (method, path, params, body, signal) => {
     throw new ApiError({ detail: 'This broker is not responding.', hint, outcome_unknown });
   });
   if (response.ok) return response.status === 204 ? undefined : response.json();
+  if (response.status === 401 && path !== '/session') credentials.onRejected();
   const fallback = { detail: `The request failed with HTTP status ${response.status}.`, outcome_unknown };
   throw new ApiError(await response.json().catch(() => fallback));
 };

@@ -9,11 +9,15 @@ import { pollSoon, visible } from './resource.js';
 export const tail = signal(/** @type {Tail | null} */ (null));
 const attempts = signal(0);
 
-/** Keeps one event stream open while the tab is visible. Browsers allow only six connections per host over all tabs. */
-export function connectEvents() {
-  effect(() => {
+/**
+ * Keeps one event stream open while the tab is visible. Browsers allow only six connections per host over all tabs.
+ * @param {boolean} clusterEvents whether the caller may receive them
+ * @returns {() => void} disconnects
+ */
+export function connectEvents(clusterEvents) {
+  return effect(() => {
     const [followed, attempt] = [tail.value, attempts.value];
-    if (!visible.value) return undefined;
+    if (!visible.value || !(clusterEvents || followed)) return undefined;
     const source = new EventSource(`${API_ROOT}/events${queryString(followed?.query ?? {})}`);
     let timer = 0;
     source.addEventListener('cluster', pollSoon);

@@ -1,10 +1,11 @@
 import { cluster } from '../lib/cluster.js';
 import { bytes, compact, count } from '../lib/format.js';
 import { useApi } from '../lib/resource.js';
+import { session } from '../lib/session.js';
 import { Chart } from '../ui/chart.js';
 import { highlight, link } from '../ui/inline.js';
 import { columns, Heading, panel, stats } from '../ui/layout.js';
-import { incomplete, loaded } from '../ui/states.js';
+import { incomplete, loaded, notice } from '../ui/states.js';
 import { table } from '../ui/table.js';
 import { html } from '../vendor/vendor.js';
 import { BrokerTable } from './cluster/brokers.js';
@@ -74,6 +75,24 @@ function ranking(resource, rank, layout) {
 export function overviewScreen() {
   const groups = useApi('/groups', { limit: SAMPLE }, 10_000);
   const queues = useApi('/queues', { limit: SAMPLE }, 10_000);
+  const rankings = columns(
+    ranking(groups, (group) => group.lag ?? 0, {
+      label: 'Highest consumer lag',
+      section: 'groups',
+      columns: GROUP_COLUMNS,
+      empty: noGroups(),
+    }),
+    ranking(queues, ({ depth }) => depth.ready + depth.dead, {
+      label: 'Largest backlogs',
+      section: 'queues',
+      columns: QUEUE_COLUMNS.filter(([title]) => ['Queue', 'Ready', 'Dead', 'Oldest'].includes(title)),
+      empty: noQueues(),
+    }),
+  );
+  if (!session.value?.may_describe_cluster) {
+    const reason = 'To see the health, rates and brokers of the cluster, you need the permission to describe it.';
+    return [Heading({ title: 'Overview' }), notice('info', reason), rankings];
+  }
   return [
     Heading({ title: 'Overview' }),
     loaded(cluster.value, (data) => [
@@ -96,20 +115,7 @@ export function overviewScreen() {
       ]),
     ]),
     useCharts(),
-    columns(
-      ranking(groups, (group) => group.lag ?? 0, {
-        label: 'Highest consumer lag',
-        section: 'groups',
-        columns: GROUP_COLUMNS,
-        empty: noGroups(),
-      }),
-      ranking(queues, ({ depth }) => depth.ready + depth.dead, {
-        label: 'Largest backlogs',
-        section: 'queues',
-        columns: QUEUE_COLUMNS.filter(([title]) => ['Queue', 'Ready', 'Dead', 'Oldest'].includes(title)),
-        empty: noQueues(),
-      }),
-    ),
+    rankings,
     panel('Brokers', BrokerTable()),
   ];
 }

@@ -5,6 +5,7 @@ import { theme, toggleTheme } from '../lib/theme.js';
 import { icon } from '../ui/icons.js';
 import { badge, row } from '../ui/inline.js';
 import { component, html, useState } from '../vendor/vendor.js';
+import { accountButton } from './account.js';
 import { showShortcuts } from './keyboard.js';
 import { SECTIONS, sectionHref } from './sections.js';
 
@@ -15,7 +16,7 @@ function health() {
 }
 
 export const Sidebar = component(
-  /** @param {{ session?: Api['Session'] }} props */
+  /** @param {{ session: Api['Session'] }} props */
   ({ session }) => {
     const [open, setOpen] = useState(false);
     const current = route.value.path[0] ?? 'overview';
@@ -33,9 +34,11 @@ export const Sidebar = component(
         <nav aria-label="Sections">${links}</nav>
         <button class="nav-item" onClick=${toggleTheme}>${icon('theme')}${theme.value === 'dark' ? 'Light' : 'Dark'} theme</button>
         <button class="nav-item" onClick=${showShortcuts}>${icon('keyboard')}Shortcuts</button>
+        ${accountButton(session)}
         <div class="connection">
-          ${row(health(), session?.access === 'read' && badge('Read-only'))}
-          ${session && html`<small>Broker ${session.broker} · gq ${session.version}</small>`}
+          ${row(health(), session.access === 'read' && badge('Read-only'), session.security_mode !== 'enforced' && badge(`${words(session.security_mode)} mode`))}
+          ${session.login_method !== 'none' && html`<small>Logged in as ${session.principal.replace(/^user:/, '')}</small>`}
+          <small>Broker ${session.broker} · gq ${session.version}</small>
         </div>
       </div>
     </header>`;

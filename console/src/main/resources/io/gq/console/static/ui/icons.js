@@ -25,6 +25,7 @@ const PATHS = {
   leader: 'M3 7l5 5 4-7 4 7 5-5-2 12H5z',
   theme: 'M20 14A8.5 8.5 0 1 1 10 4c-2 7 3 12 10 10',
   keyboard: 'M2 6h20v12H2zM8 14h8M7 10h.01M12 10h.01M17 10h.01',
+  account: 'M12 4a4 4 0 1 0 .01 0M4 21c0-8 16-8 16 0',
   menu: 'M4 6h16M4 12h16M4 18h16',
 };
 

@@ -19,6 +19,7 @@ import io.gq.broker.service.Router;
 import io.gq.client.GqClient;
 import io.gq.client.jobs.JobQueue;
 import io.gq.client.jobs.NewJob;
+import io.gq.console.HttpEnvironment;
 import io.gq.console.HttpListener;
 import io.gq.console.HttpSettings;
 import io.gq.console.MonitoringPages;
@@ -32,15 +33,18 @@ import io.gq.core.Feature;
 import io.gq.core.NodeId;
 import io.gq.core.PeerId;
 import io.gq.core.Version;
+import io.gq.core.security.AuditSink;
+import io.gq.core.security.SecurityServices;
 import io.gq.core.service.Address;
 import io.gq.core.service.ClusterService;
 import io.gq.core.service.HealthReport;
-import io.gq.core.service.Principal;
 import io.gq.core.service.Services;
 import io.gq.core.service.TopicService;
 import io.gq.it.cluster.ClusterFixture;
+import io.gq.testing.FakeAuthentication;
 import java.io.IOException;
 import java.net.http.HttpResponse;
+import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -90,18 +94,19 @@ class RestApiBenchmark {
     void topics() throws IOException {
         ExecutorService workers = Executors.newFixedThreadPool(4);
         HttpListener listener = HttpListener.start(
-                new HttpSettings(
-                        new Address("127.0.0.1", 0),
-                        null,
-                        HttpSettings.Access.READ,
-                        List.of(),
-                        10,
-                        certificate -> Principal.ANONYMOUS),
+                new HttpSettings(new Address("127.0.0.1", 0), null, HttpSettings.Access.READ, List.of(), 10),
                 new MonitoringPages(workers, () -> HealthReport.of(List.of()), Map.of()));
         try {
-            listener.serve(RestApi.create(generatedBackend(workers))::routes, principal -> {}, workers);
+            listener.serve(
+                    RestApi.create(generatedBackend(workers))::routes,
+                    new HttpEnvironment(
+                            NODE,
+                            new SecurityServices(new FakeAuthentication(), null, null, AuditSink.NONE),
+                            System::nanoTime,
+                            new SecureRandom(),
+                            workers));
             Api api = new Api(listener.port());
-            api.get("/session");
+            api.get("/topics?limit=1");
             Stream.of("/topics", "/topics?q=99", "/partitions?state=leaderless", "/cluster")
                     .forEach(path -> measure(api, path));
         } finally {
@@ -160,6 +165,7 @@ class RestApiBenchmark {
                 List::of);
         return new Backend(
                 new Services(null, null, null, topics, cluster, null, null, null, null, null, null, null, null),
+                null,
                 new BrokerOperations(
                         (principal, operation, resource) -> true, images, hosted, null, null, 0, null, null),
                 null,

@@ -1,0 +1,16 @@
+package io.gq.console;
+
+import io.gq.core.NodeId;
+import io.gq.core.security.SecurityServices;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+
+/**
+ * What the HTTP listener needs from its broker to serve the API.
+ *
+ * @param secrets cryptographically strong and thread-safe
+ * @param workers runs the handlers
+ */
+public record HttpEnvironment(
+        NodeId node, SecurityServices security, LongSupplier nanoTime, RandomGenerator secrets, Executor workers) {}
