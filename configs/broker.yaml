@@ -204,7 +204,7 @@ storage:
   write_cache_bytes: 16MB
   # Total memory of the state store, including write_cache_bytes. 0 means half of table_memory_bytes, but at least write_cache_bytes.
   read_cache_bytes: 0
-  # Interval between retention checks.
+  # Interval between retention and compaction checks.
   cleanup_interval: 1m
   # Quota for the record batches of all replicas on this broker. It is treated like the size of the disk, so
   # disk_reserve_bytes applies to it too. Followers still accept what their leader has committed, so use a similar value
@@ -223,6 +223,14 @@ scrub:
   bytes_per_second: 2MB
   # Time between the starts of two passes. If a pass takes longer, the next one starts immediately.
   interval: 7d
+
+# The cleaner of topics with cleanup_policy=compact, which works on one replica at a time. See docs/compaction.md.
+compaction:
+  # Limit on the bytes that the cleaner reads and writes, together. 0 pauses it.
+  bytes_per_second: 64MB
+  # Heap for the keys of one pass, at 30 bytes per key; more keys take more passes. Limited to a quarter of the maximum
+  # heap size, and allocated only during a pass.
+  key_map_bytes: 128MB
 
 # Replica moves, whether started by an operator, a drain or a rebalance. See docs/moves.md.
 moves:

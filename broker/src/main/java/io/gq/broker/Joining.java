@@ -7,6 +7,7 @@ import io.gq.broker.host.Failover;
 import io.gq.broker.host.KnownRoster;
 import io.gq.broker.host.NodeHost;
 import io.gq.broker.host.OlderCopy;
+import io.gq.broker.metrics.CompactionMeters;
 import io.gq.broker.metrics.MeshMeters;
 import io.gq.broker.metrics.ScrubMeters;
 import io.gq.broker.peer.ClusterSearch;
@@ -213,6 +214,7 @@ final class Joining {
                         channels,
                         new MeshMeters(runtime.metrics(), state.member()::mesh)),
                 new ScrubMeters(runtime.metrics()),
+                new CompactionMeters(runtime.metrics(), state.hosted()),
                 Broker.VERSION,
                 stopping);
     }

@@ -10,6 +10,7 @@ import io.gq.controller.image.Wire;
 import io.gq.controller.placement.BrokerLoad;
 import io.gq.controller.placement.Candidate;
 import io.gq.controller.placement.ReplicaPlacer;
+import io.gq.controller.topic.CompactionRules;
 import io.gq.controller.topic.TopicConfig;
 import io.gq.controller.topic.TopicSetting;
 import io.gq.core.BrokerException;
@@ -149,6 +150,7 @@ public final class ControllerProposals {
             throw new BrokerException(ErrorCode.TOPIC_EXISTS, "topic '" + topic.name() + "' already exists");
         }
         Map<String, String> settings = settings(image, topic.config());
+        CompactionRules.checkTopic(image, topic.name(), settings);
         int partitions = topic.partitions() == 0 ? config.partitionsDefault() : topic.partitions();
         if (partitions < 1 || partitions > config.partitionsPerTopicMax()) {
             throw new BrokerException(
@@ -178,6 +180,7 @@ public final class ControllerProposals {
     public Proposal createQueue(
             ClusterImage image, TopicSpec topic, String name, boolean fromStart, QueuePolicy policy) {
         TopicImage found = find(image, topic);
+        CompactionRules.checkDeadLetterTopic(image, policy.deadLetterTopic());
         QueueImage queue =
                 new QueueImage(new QueueId(uuid()), name, found.partitions().size(), fromStart, policy);
         return propose(
@@ -196,6 +199,7 @@ public final class ControllerProposals {
      * @throws BrokerException UNKNOWN_TOPIC, QUEUE_EXISTS
      */
     public Proposal putShareQueue(ClusterImage image, TopicId topic, QueueImage queue, @Nullable QueueImage replaced) {
+        CompactionRules.checkDeadLetterTopic(image, queue.policy().deadLetterTopic());
         PutQueueCommand.Builder put =
                 PutQueueCommand.newBuilder().setTopicId(Wire.topicId(topic)).setQueue(Wire.queue(queue));
         if (replaced != null) {
@@ -226,6 +230,9 @@ public final class ControllerProposals {
      * @throws BrokerException UNKNOWN_QUEUE
      */
     public Proposal alterQueue(ClusterImage image, QueueImage expected, QueuePolicy policy) {
+        if (!policy.deadLetterTopic().equals(expected.policy().deadLetterTopic())) {
+            CompactionRules.checkDeadLetterTopic(image, policy.deadLetterTopic());
+        }
         return propose(
                 image,
                 command(image)
@@ -266,7 +273,11 @@ public final class ControllerProposals {
                 TopicSetting.named(key);
             }
         }
-        checkDurability(found, set, unset);
+        Map<String, String> after = new HashMap<>(found.config());
+        unset.forEach(after::remove);
+        after.putAll(set);
+        checkDurability(found, after);
+        CompactionRules.checkTopic(image, found.name(), after);
         return propose(
                 image,
                 command(image)
@@ -278,11 +289,9 @@ public final class ControllerProposals {
     }
 
     /** Each class has a Raft server of its own: a topic's groups cannot move from one to the other. */
-    private void checkDurability(TopicImage topic, Map<String, String> set, List<String> unset) {
+    private void checkDurability(TopicImage topic, Map<String, String> settings) {
         String key = TopicSetting.DURABILITY.key();
-        Map<String, String> after = new HashMap<>(topic.config());
-        unset.forEach(after::remove);
-        after.putAll(set);
+        Map<String, String> after = new HashMap<>(settings);
         after.keySet().retainAll(Set.of(key));
         String wanted = durability(TopicConfig.of(after, config.topicDefaults()));
         String stands = durability(configInForce(topic));

@@ -44,6 +44,7 @@ public enum ErrorCode {
     UNSUPPORTED_COMPRESSION(1208, Kind.FATAL, "use none, gzip, snappy, lz4 or zstd"),
     UNSUPPORTED_VERSION(1209, Kind.FATAL, "use the newer version; for brokers see docs/upgrade.md"),
     UPGRADE_UNFINISHED(1210, Kind.FATAL, "upgrade or start the listed brokers, then finalize again"),
+    KEY_REQUIRED(1220, Kind.FATAL, "give every record for a compacted topic a key"),
 
     // 1300: idempotent producers.
     OUT_OF_ORDER_SEQUENCE(

@@ -27,6 +27,9 @@ public enum Feature {
     RECORD_DELETION(3),
     /** Topic settings that are stored only to be reported to Kafka clients. */
     KAFKA_TOPIC_SETTINGS(3),
+    /** Compacted topics: their command, and the progress of the cleaner in checkpoints and snapshots. */
+    COMPACTION(3),
+
     /** Replica moves: their commands in the controller's log, and the assignment that a partition records in its own. */
     REPLICA_MOVES(3),
     /** Joining, draining, removing and rebalancing brokers: the roster in the controller's log. */

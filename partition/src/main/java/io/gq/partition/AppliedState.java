@@ -83,6 +83,11 @@ final class AppliedState {
             case APPEND -> append((PartitionCommand.Append) command, log.startOffset());
             case TRIM -> trim((PartitionCommand.Trim) command, log);
             case QUEUE -> queue((PartitionCommand.Queue) command, index, log);
+            case COMPACT -> {
+                tables.raiseCleanTo(Math.min(
+                        ((PartitionCommand.Compact) command).cleanTo(), Math.min(holdOffset(), committedOffset)));
+                yield Outcome.DONE;
+            }
             case CANCEL -> cancel((PartitionCommand.Cancel) command);
             case ASSIGN -> {
                 tables.assign(((PartitionCommand.Assign) command).assignment());
@@ -176,7 +181,7 @@ final class AppliedState {
     }
 
     /** Returns the first offset that a queue has not settled, or that stores an open transaction, a delayed record or a half message. */
-    private long holdOffset() {
+    synchronized long holdOffset() {
         return Stream.of(
                         OptionalLong.of(tables.transactions().firstOpenOffset()),
                         tables.queues().firstUnsettled(),
@@ -220,12 +225,14 @@ final class AppliedState {
 
     /** A snapshot of this state and of the log's committed entries that the receiver lacks. */
     synchronized PartitionSnapshot snapshot(SegmentedLog log, SnapshotProgress receiver) {
-        long startOffset = log.startOffset();
-        long fromOffset = receiver.copyFrom(startOffset, committedOffset);
-        SnapshotFrames.Manifest manifest =
-                new SnapshotFrames.Manifest(position, startOffset, committedOffset, lastTimestampMs, fromOffset);
-        return new PartitionSnapshot(
-                manifest, tables.snapshot(), new CommittedEntries(log, fromOffset, committedOffset));
+        SegmentedLog.Pin pin = log.pin(); // the progress must describe the segments that are sent
+        try (pin) {
+            SnapshotFrames.Manifest whole = new SnapshotFrames.Manifest(
+                    position, log.startOffset(), committedOffset, lastTimestampMs, 0, tables.cleanTo(), log.cleaning());
+            long fromOffset = receiver.copyFrom(whole);
+            return new PartitionSnapshot(
+                    whole.from(fromOffset), tables.snapshot(), new CommittedEntries(log, fromOffset, committedOffset));
+        }
     }
 
     /** Goes on from what a snapshot brought. */

@@ -5,6 +5,8 @@ import io.gq.core.UnsupportedVersionException;
 import io.gq.core.replication.DamagedReplicaException;
 import io.gq.core.replication.LogPosition;
 import io.gq.core.store.StateStore;
+import io.gq.partition.log.CleaningProgress;
+import io.gq.partition.log.CompactedCopy;
 import io.gq.partition.log.LogCheckpoint;
 import io.gq.partition.log.SegmentMark;
 import io.gq.partition.log.SegmentName;
@@ -16,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A partition's rows in the state store. One batch holds a whole checkpoint, so position, log and tables always fit together.
@@ -24,7 +27,9 @@ import java.util.TreeMap;
  *   c                           version u8, term i64, index i64, startOffset i64, highWatermark i64, timestampMs i64
  *   s  baseOffset generation    version u8, rows i32, bytes i64, endOffset i64          a segment, as far as it is covered
  *   u                           version u8, fromOffset i64                              an incomplete copy begins there
+ *                               then {@link CompactedCopy}, if it is one
  *   t  baseOffset generation    as s                                                    a segment of the incomplete copy
+ *   k                           version u8, {@link CleaningProgress}                    only in a compacted log
  *   other letters               {@link PartitionTables}
  * </pre>
  *
@@ -37,9 +42,10 @@ final class CheckpointStore {
     private static final byte SEGMENT = 's';
     private static final byte STAGED_FROM = 'u';
     private static final byte STAGED = 't';
+    private static final byte CLEANING = 'k';
 
     /** Taken by the rows above. */
-    static final String LETTERS = "csut";
+    static final String LETTERS = "csutk";
 
     private final GroupId group;
     private final StateStore store;
@@ -83,15 +89,23 @@ final class CheckpointStore {
         scan(SEGMENT, segments);
         scan(STAGED, staged);
         byte[] from = store.get(group, new byte[] {STAGED_FROM});
+        byte[] cleaning = store.get(group, new byte[] {CLEANING});
         LogCheckpoint log = new LogCheckpoint(
                 meta.position().index(),
                 meta.startOffset(),
                 meta.highWatermark(),
                 new ArrayList<>(segments.values()),
                 from == null ? List.of() : new ArrayList<>(staged.values()),
-                from == null ? 0 : versioned(from).getLong());
+                from == null ? 0 : versioned(from).getLong(),
+                from == null ? null : compacted(from),
+                cleaning == null ? CleaningProgress.NONE : CleaningProgress.decode(versioned(cleaning)));
         tables.load();
         return new Loaded(meta, log);
+    }
+
+    private static @Nullable CompactedCopy compacted(byte[] row) {
+        ByteBuffer in = versioned(row).position(1 + Long.BYTES);
+        return in.hasRemaining() ? CompactedCopy.decode(in) : null;
     }
 
     /** As {@link #load}, for a replica that will build on the checkpoint, which must therefore be durable. */
@@ -109,12 +123,22 @@ final class CheckpointStore {
      *
      * @param batch holds the changes of the tables
      */
-    void save(StateStore.Batch batch, Meta meta, List<SegmentMark> marks, boolean keepStaged) throws IOException {
+    void save(StateStore.Batch batch, Meta meta, List<SegmentMark> marks, CleaningProgress cleaning, boolean keepStaged)
+            throws IOException {
         if (segmentsUnknown) {
             batch.deleteRange(new byte[] {SEGMENT}, new byte[] {SEGMENT + 1});
             segments.clear();
         }
         batch.put(new byte[] {META}, encode(meta));
+        if (cleaning.isNone()) {
+            batch.delete(new byte[] {CLEANING});
+        } else {
+            batch.put(
+                    new byte[] {CLEANING},
+                    cleaning.encode(ByteBuffer.allocate(1 + CleaningProgress.BYTES)
+                                    .put(VERSION))
+                            .array());
+        }
         Map<SegmentName, SegmentMark> after = replace(batch, SEGMENT, segments, marks);
         if (!keepStaged) {
             batch.delete(new byte[] {STAGED_FROM});
@@ -131,14 +155,15 @@ final class CheckpointStore {
     }
 
     /** Stores how far an incomplete copy came, durable when it returns. */
-    void saveStaged(long fromOffset, List<SegmentMark> marks) throws IOException {
+    void saveStaged(long fromOffset, @Nullable CompactedCopy compacted, List<SegmentMark> marks) throws IOException {
         StateStore.Batch batch = store.batch(group);
-        batch.put(
-                new byte[] {STAGED_FROM},
-                ByteBuffer.allocate(1 + Long.BYTES)
-                        .put(VERSION)
-                        .putLong(fromOffset)
-                        .array());
+        ByteBuffer from = ByteBuffer.allocate(1 + Long.BYTES + (compacted == null ? 0 : CompactedCopy.BYTES))
+                .put(VERSION)
+                .putLong(fromOffset);
+        if (compacted != null) {
+            compacted.encode(from);
+        }
+        batch.put(new byte[] {STAGED_FROM}, from.array());
         Map<SegmentName, SegmentMark> after = replace(batch, STAGED, staged, marks);
         store.commit(batch);
         staged.clear();

@@ -43,6 +43,7 @@ import org.jspecify.annotations.Nullable;
  *   DELAY (12): timestampMs i64, {@link DelayChanges}
  *   QUEUE_3 (11): timestampMs i64, {@link QueueCommand}
  *   ASSIGN (14): timestampMs i64, epoch i64, a list of node ids
+ *   COMPACT (15): timestampMs i64, cleanTo i64, then zeros, as for TRIM
  *   HALF (30): timestampMs i64, {@link HalfCommand}
  * </pre>
  */
@@ -76,6 +77,7 @@ public final class CommandCodec {
         DELAY(12),
         TRIM_GUARDED(13),
         ASSIGN(14),
+        COMPACT(15),
         HALF(30);
 
         private final byte code;
@@ -128,6 +130,8 @@ public final class CommandCodec {
             case QUEUE -> encode((PartitionCommand.Queue) command);
             case CANCEL -> encode((PartitionCommand.Cancel) command);
             case ASSIGN -> encode(Form.ASSIGN, command, ((PartitionCommand.Assign) command).assignment()::encode);
+            case COMPACT ->
+                encode(Form.COMPACT, command, out -> out.i64(((PartitionCommand.Compact) command).cleanTo()));
             case DELAY -> encode(Form.DELAY, command, ((PartitionCommand.Delay) command).changes()::encode);
             case HALF -> encode(Form.HALF, command, ((PartitionCommand.Half) command).command()::encode);
             case IDS -> encode(Form.IDS, command, ((PartitionCommand.Ids) command).command()::encode);
@@ -166,9 +170,9 @@ public final class CommandCodec {
                 : encode(Form.QUEUE, queue, out -> QueueCommands.encode(queue.command(), out));
     }
 
-    /** The same command, drawn out with zeros to at least so many bytes. */
-    public static ByteBuffer encodePadded(PartitionCommand.Trim trim, int bytes) {
-        ByteBuffer encoded = encode(trim);
+    /** A trim or a compaction, drawn out with zeros to at least so many bytes. */
+    public static ByteBuffer encodePadded(PartitionCommand command, int bytes) {
+        ByteBuffer encoded = encode(command);
         return ByteBuffer.allocate(Math.max(bytes, encoded.remaining()))
                 .put(encoded)
                 .clear();
@@ -238,7 +242,12 @@ public final class CommandCodec {
             PartitionCommand decoded = switch (form) {
                 case APPEND -> append(in);
                 case APPEND_INLINE -> inline(append(in), in);
-                case TRIM, TRIM_GUARDED -> trim(in, form == Form.TRIM_GUARDED);
+                case TRIM, TRIM_GUARDED ->
+                    padded(
+                            new PartitionCommand.Trim(
+                                    in.getLong(), in.getLong(), in.getLong(), form == Form.TRIM_GUARDED),
+                            in);
+                case COMPACT -> padded(new PartitionCommand.Compact(in.getLong(), in.getLong()), in);
                 case QUEUE -> new PartitionCommand.Queue(in.getLong(), QueueCommands.decode(new Decoder(in)), false);
                 case QUEUE_3 -> new PartitionCommand.Queue(in.getLong(), QueueCommand.decode(new Decoder(in)), true);
                 case CANCEL -> new PartitionCommand.Cancel(in.getLong(), in.getLong(), Delays.decode(in));
@@ -270,12 +279,11 @@ public final class CommandCodec {
         }
     }
 
-    private static PartitionCommand.Trim trim(ByteBuffer in, boolean guarded) {
-        PartitionCommand.Trim trim = new PartitionCommand.Trim(in.getLong(), in.getLong(), in.getLong(), guarded);
+    private static PartitionCommand padded(PartitionCommand command, ByteBuffer in) {
         while (in.hasRemaining() && in.get(in.position()) == 0) {
             in.get();
         }
-        return trim;
+        return command;
     }
 
     private static PartitionCommand.Append more(PartitionCommand.Append append, ByteBuffer in) {

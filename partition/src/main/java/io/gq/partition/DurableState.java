@@ -8,10 +8,13 @@ import io.gq.core.replication.LogPosition;
 import io.gq.core.replication.Outcome;
 import io.gq.core.replication.SnapshotReader;
 import io.gq.core.store.StateStore;
+import io.gq.partition.log.CleaningProgress;
+import io.gq.partition.log.LogCleaner;
 import io.gq.partition.log.SegmentedLog;
 import io.gq.partition.log.StagedLog;
 import io.gq.partition.table.RowTable;
 import java.io.IOException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,6 +32,9 @@ final class DurableState {
     private static final Logger LOG = LoggerFactory.getLogger(DurableState.class);
     /** The backoff after a failed background checkpoint. */
     private static final int RETRY_ENTRIES = 100;
+
+    /** Longer than a checkpoint takes. A snapshot that is being installed holds the lock for much longer. */
+    private static final long SWAP_WAIT_S = 5;
 
     private final GroupId group;
     private final CheckpointStore checkpoints;
@@ -196,9 +202,28 @@ final class DurableState {
         }
     }
 
+    /** As {@link LogCleaner.Replica#checkpointAfter}. */
+    void checkpointAfter(LogCleaner.Change change) throws IOException {
+        try {
+            if (!writing.tryLock(SWAP_WAIT_S, TimeUnit.SECONDS)) {
+                throw new LogCleaner.Interrupted("A checkpoint or a snapshot is being written.");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new LogCleaner.Interrupted("The broker is stopping.");
+        }
+        try {
+            change.run();
+            checkpoint();
+        } finally {
+            writing.unlock();
+        }
+    }
+
     /** Returns whether the checkpoint keeps the incomplete copy. */
     private boolean save(SegmentedLog log, @Nullable StagedLog staged) throws IOException {
         StateStore.Batch batch = checkpoints.batch();
+        CleaningProgress cleaning = log.cleaning();
         CheckpointStore.Meta meta;
         boolean keepStaged;
         try {
@@ -210,8 +235,8 @@ final class DurableState {
                 tables.save(batch);
             }
             rows().writeChanges(batch);
-            keepStaged = staged != null && staged.fromOffset() >= meta.highWatermark();
-            checkpoints.save(batch, meta, segments.sync(), keepStaged);
+            keepStaged = staged != null && staged.isUsefulAt(meta.highWatermark());
+            checkpoints.save(batch, meta, segments.sync(), cleaning, keepStaged);
         } catch (IOException | RuntimeException e) {
             synchronized (applied) {
                 tables.notSaved();

@@ -28,6 +28,7 @@ public sealed interface PartitionCommand {
         ASSIGN,
         DELAY,
         IDS,
+        COMPACT,
         HALF
     }
 
@@ -254,6 +255,23 @@ public sealed interface PartitionCommand {
         @Override
         public Kind kind() {
             return Kind.ASSIGN;
+        }
+
+        @Override
+        public boolean level3() {
+            return true;
+        }
+    }
+
+    /**
+     * Lets every replica compact its segments.
+     *
+     * @param cleanTo records below it may be removed; beyond the hold offset or the high watermark it counts as the lower of them
+     */
+    record Compact(long timestampMs, long cleanTo) implements PartitionCommand {
+        @Override
+        public Kind kind() {
+            return Kind.COMPACT;
         }
 
         @Override

@@ -2,6 +2,7 @@ package io.gq.partition;
 
 import io.gq.partition.log.LogConfig;
 import io.gq.partition.log.RetentionPolicy;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Settings of one partition; all may be changed while it runs ({@link PartitionStateMachine#reconfigure}).
@@ -13,6 +14,7 @@ import io.gq.partition.log.RetentionPolicy;
  * @param producersMax producers remembered; the one longest silent goes first
  * @param timestampType whose clock labels the records
  * @param deduplicationMs a batch whose content was taken within that time is not taken again; 0: it is
+ * @param compaction null unless the partition is compacted
  */
 public record PartitionConfig(
         LogConfig log,
@@ -21,7 +23,8 @@ public record PartitionConfig(
         long producerExpiryMs,
         int producersMax,
         TimestampType timestampType,
-        long deduplicationMs) {
+        long deduplicationMs,
+        @Nullable CompactionPolicy compaction) {
 
     /** The defaults of every setting. */
     public static final PartitionConfig DEFAULT = new PartitionConfig(
@@ -31,7 +34,8 @@ public record PartitionConfig(
             24L * 3600 * 1000,
             10_000,
             TimestampType.CREATE,
-            0);
+            0,
+            null);
 
     public PartitionConfig {
         atLeastOne("batchBytesMax", batchBytesMax);
@@ -41,32 +45,86 @@ public record PartitionConfig(
 
     public PartitionConfig withLog(LogConfig newLog) {
         return new PartitionConfig(
-                newLog, retention, batchBytesMax, producerExpiryMs, producersMax, timestampType, deduplicationMs);
+                newLog,
+                retention,
+                batchBytesMax,
+                producerExpiryMs,
+                producersMax,
+                timestampType,
+                deduplicationMs,
+                compaction);
     }
 
     public PartitionConfig withRetention(RetentionPolicy newRetention) {
         return new PartitionConfig(
-                log, newRetention, batchBytesMax, producerExpiryMs, producersMax, timestampType, deduplicationMs);
+                log,
+                newRetention,
+                batchBytesMax,
+                producerExpiryMs,
+                producersMax,
+                timestampType,
+                deduplicationMs,
+                compaction);
     }
 
     public PartitionConfig withBatchBytesMax(int newBatchBytesMax) {
         return new PartitionConfig(
-                log, retention, newBatchBytesMax, producerExpiryMs, producersMax, timestampType, deduplicationMs);
+                log,
+                retention,
+                newBatchBytesMax,
+                producerExpiryMs,
+                producersMax,
+                timestampType,
+                deduplicationMs,
+                compaction);
     }
 
     public PartitionConfig withProducers(long newExpiryMs, int newProducersMax) {
         return new PartitionConfig(
-                log, retention, batchBytesMax, newExpiryMs, newProducersMax, timestampType, deduplicationMs);
+                log,
+                retention,
+                batchBytesMax,
+                newExpiryMs,
+                newProducersMax,
+                timestampType,
+                deduplicationMs,
+                compaction);
     }
 
     public PartitionConfig withTimestampType(TimestampType newTimestampType) {
         return new PartitionConfig(
-                log, retention, batchBytesMax, producerExpiryMs, producersMax, newTimestampType, deduplicationMs);
+                log,
+                retention,
+                batchBytesMax,
+                producerExpiryMs,
+                producersMax,
+                newTimestampType,
+                deduplicationMs,
+                compaction);
     }
 
     public PartitionConfig withDeduplication(long newDeduplicationMs) {
         return new PartitionConfig(
-                log, retention, batchBytesMax, producerExpiryMs, producersMax, timestampType, newDeduplicationMs);
+                log,
+                retention,
+                batchBytesMax,
+                producerExpiryMs,
+                producersMax,
+                timestampType,
+                newDeduplicationMs,
+                compaction);
+    }
+
+    public PartitionConfig withCompaction(@Nullable CompactionPolicy newCompaction) {
+        return new PartitionConfig(
+                log,
+                retention,
+                batchBytesMax,
+                producerExpiryMs,
+                producersMax,
+                timestampType,
+                deduplicationMs,
+                newCompaction);
     }
 
     private static void atLeastOne(String name, long value) {

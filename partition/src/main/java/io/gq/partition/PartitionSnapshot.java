@@ -57,6 +57,7 @@ final class PartitionSnapshot implements SnapshotReader {
 
     @Override
     public void close() {
+        entries.close();
         tables.close();
     }
 }

@@ -22,8 +22,10 @@ import io.gq.partition.content.KnownIds;
 import io.gq.partition.delay.DelayTable;
 import io.gq.partition.half.HalfMessageTable;
 import io.gq.partition.level2.ContentTable;
+import io.gq.partition.log.CleaningProgress;
 import io.gq.partition.log.DiskFlusher;
 import io.gq.partition.log.LastWrites;
+import io.gq.partition.log.LogCleaner;
 import io.gq.partition.log.LogScrub;
 import io.gq.partition.log.LogVerdict;
 import io.gq.partition.log.LogVerification;
@@ -77,6 +79,7 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
     private volatile PartitionConfig config;
     private volatile @Nullable SegmentedLog log;
     private volatile @Nullable PartitionPayloads payloads;
+    private volatile @Nullable LogCleaner cleaner;
     private volatile long leaderTerm = NOT_LEADING;
     private volatile Features features = () -> Feature.LEVEL_FIRST;
 
@@ -151,6 +154,7 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
         durable.opened(position, opened);
         log = opened;
         payloads = new PartitionPayloads(opened);
+        cleaner = new LogCleaner(opened, new ReplicaCleaning(this, durable));
         LOG.info(
                 "partition opened group={} checkpoint={} logStart={} highWatermark={} logEnd={}",
                 group,
@@ -169,6 +173,10 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
     @Override
     public void close() throws IOException {
         follow();
+        LogCleaner cleaning = cleaner;
+        if (cleaning != null) {
+            cleaning.close();
+        }
         durable.close();
         verification.close();
         tables.appendTimes().close();
@@ -343,6 +351,33 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
         log().beginSegment();
     }
 
+    // ---- compaction
+
+    /** The first offset that must be neither deleted nor compacted; {@code Long.MAX_VALUE} if there is none. */
+    public long holdOffset() {
+        return applied.holdOffset();
+    }
+
+    @Override
+    public long cleanTo() {
+        return tables.cleanTo();
+    }
+
+    @Override
+    public CleaningProgress cleaning() {
+        return log().cleaning();
+    }
+
+    /** The bytes of the entries that end at or below the offset. Reads the disk. */
+    public long bytesBelow(long offset) {
+        return log().bytesBelow(offset);
+    }
+
+    /** The cleaner of the open replica. It does nothing unless somebody runs its steps. */
+    public LogCleaner cleaner() {
+        return Objects.requireNonNull(cleaner, "not open");
+    }
+
     // ---- durable states
 
     @Override
@@ -442,7 +477,7 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
 
     @Override
     public PartitionDigest digest() {
-        return PartitionDigest.of(log());
+        return PartitionDigest.of(log(), cleanTo());
     }
 
     @Override
@@ -452,7 +487,7 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
 
     @Override
     public LogVerdict verify(long fromOffset, long toOffset) throws IOException {
-        return new LogVerification(log(), fromOffset, toOffset).run();
+        return new LogVerification(log(), fromOffset, toOffset, this::cleanTo).run();
     }
 
     @Override

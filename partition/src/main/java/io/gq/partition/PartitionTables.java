@@ -41,6 +41,7 @@ final class PartitionTables {
     private static final byte[] LEVEL = {'L'};
 
     private static final byte[] ASSIGNMENT = {'A'};
+    private static final byte[] CLEAN_TO = {'C'};
 
     private final ProducerStateTable producers;
     private final TransactionTable transactions;
@@ -56,6 +57,7 @@ final class PartitionTables {
     private final HalfMessageTable halfMessages;
     private final List<PartitionTable> all = new ArrayList<>();
     private volatile boolean upgraded;
+    private volatile long cleanTo;
     private volatile LoggedAssignment assignment = LoggedAssignment.NONE;
 
     /** @param more tables beside those that every partition has */
@@ -159,6 +161,17 @@ final class PartitionTables {
         }
     }
 
+    long cleanTo() {
+        return cleanTo;
+    }
+
+    void raiseCleanTo(long offset) {
+        if (offset > cleanTo) {
+            rows.put(CLEAN_TO, new Encoder().i64(offset).toArray());
+            cleanTo = offset;
+        }
+    }
+
     boolean upgraded() {
         return upgraded;
     }
@@ -185,6 +198,8 @@ final class PartitionTables {
         assignment = assigned == null
                 ? LoggedAssignment.NONE
                 : LoggedAssignment.decode(new Decoder(ByteBuffer.wrap(assigned)));
+        byte[] compacted = rows.get(CLEAN_TO);
+        cleanTo = compacted == null ? 0 : new Decoder(compacted).i64();
         delays.reload();
         ids.reload();
         transactions.reload();

@@ -2,6 +2,7 @@ package io.gq.partition;
 
 import io.gq.core.GroupId;
 import io.gq.core.record.RecordBatch;
+import io.gq.partition.log.CleaningProgress;
 import io.gq.partition.log.LogScrub;
 import io.gq.partition.log.LogVerdict;
 import io.gq.partition.log.SegmentInfo;
@@ -33,6 +34,12 @@ public interface PartitionView {
     long bytes();
 
     List<SegmentInfo> segments();
+
+    /** The offset below which the leader has released records for compaction; 0 if it never has. */
+    long cleanTo();
+
+    /** How far this replica has compacted its own segments. */
+    CleaningProgress cleaning();
 
     PartitionConfig config();
 

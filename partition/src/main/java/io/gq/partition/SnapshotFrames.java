@@ -2,6 +2,7 @@ package io.gq.partition;
 
 import io.gq.core.UnsupportedVersionException;
 import io.gq.core.replication.LogPosition;
+import io.gq.partition.log.CleaningProgress;
 import io.gq.partition.log.StoredEntry;
 import io.gq.partition.producer.ProducerState;
 import io.gq.partition.producer.StoredProducers;
@@ -17,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   version u8 = 1, kind u8, body, crc u32 (CRC32C of all before)
- *   MANIFEST  (1): term i64, index i64, startOffset i64, highWatermark i64, timestampMs i64, fromOffset i64
+ *   MANIFEST  (1): term i64, index i64, startOffset i64, highWatermark i64, timestampMs i64, fromOffset i64,
+ *                  and from a compacted log: cleanTo i64, {@link CleaningProgress}
  *   PRODUCERS (2): {@link StoredProducers}, or behind a count of 0 {@link AppendTimes}
  *   ENTRY     (3): term i64, index i64, baseOffset i64, endOffset i64, length i32, payloadCrc u32, maxTimestampMs i64
  *   CHUNK     (4): bytes
@@ -31,6 +33,8 @@ final class SnapshotFrames {
 
     private static final byte VERSION = 1;
     private static final int CRC_BYTES = Integer.BYTES;
+    private static final int MANIFEST_BYTES = 6 * Long.BYTES;
+    private static final int COMPACTED_BYTES = Long.BYTES + CleaningProgress.BYTES;
 
     private SnapshotFrames() {}
 
@@ -57,8 +61,28 @@ final class SnapshotFrames {
         }
     }
 
-    /** @param fromOffset what the receiver is known to hold ends there */
-    record Manifest(LogPosition position, long startOffset, long highWatermark, long timestampMs, long fromOffset) {}
+    /**
+     * @param fromOffset what the receiver is known to hold ends there
+     * @param cleanTo as in the tables that follow
+     * @param cleaning of the entries that follow
+     */
+    record Manifest(
+            LogPosition position,
+            long startOffset,
+            long highWatermark,
+            long timestampMs,
+            long fromOffset,
+            long cleanTo,
+            CleaningProgress cleaning) {
+
+        Manifest(LogPosition position, long startOffset, long highWatermark, long timestampMs, long fromOffset) {
+            this(position, startOffset, highWatermark, timestampMs, fromOffset, 0, CleaningProgress.NONE);
+        }
+
+        Manifest from(long offset) {
+            return new Manifest(position, startOffset, highWatermark, timestampMs, offset, cleanTo, cleaning);
+        }
+    }
 
     /** A frame whose checksum was right. */
     record Frame(Kind kind, ByteBuffer body) {}
@@ -77,19 +101,26 @@ final class SnapshotFrames {
     }
 
     static ByteBuffer manifest(Manifest m) {
-        ByteBuffer out = begin(Kind.MANIFEST, 6 * Long.BYTES);
+        ByteBuffer out = begin(Kind.MANIFEST, MANIFEST_BYTES + COMPACTED_BYTES);
         out.putLong(m.position().term()).putLong(m.position().index());
         out.putLong(m.startOffset())
                 .putLong(m.highWatermark())
                 .putLong(m.timestampMs())
                 .putLong(m.fromOffset());
-        return end(out);
+        return end(m.cleanTo() == 0 ? out : m.cleaning().encode(out.putLong(m.cleanTo())));
     }
 
     static Manifest manifest(Frame frame) throws IOException {
-        ByteBuffer in = body(frame, 6 * Long.BYTES);
+        boolean compacted = frame.body().remaining() > MANIFEST_BYTES;
+        ByteBuffer in = body(frame, MANIFEST_BYTES + (compacted ? COMPACTED_BYTES : 0));
         return new Manifest(
-                new LogPosition(in.getLong(), in.getLong()), in.getLong(), in.getLong(), in.getLong(), in.getLong());
+                new LogPosition(in.getLong(), in.getLong()),
+                in.getLong(),
+                in.getLong(),
+                in.getLong(),
+                in.getLong(),
+                compacted ? in.getLong() : 0,
+                compacted ? CleaningProgress.decode(in) : CleaningProgress.NONE);
     }
 
     /** A frame of a table. */

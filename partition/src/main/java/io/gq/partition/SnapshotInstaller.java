@@ -3,6 +3,7 @@ package io.gq.partition;
 import io.gq.core.replication.SnapshotReader;
 import io.gq.partition.SnapshotFrames.Frame;
 import io.gq.partition.SnapshotFrames.Manifest;
+import io.gq.partition.log.CompactedCopy;
 import io.gq.partition.log.SegmentMark;
 import io.gq.partition.log.SegmentedLog;
 import io.gq.partition.log.StagedLog;
@@ -85,22 +86,35 @@ final class SnapshotInstaller {
 
     private StagedLog stage(Manifest manifest) throws IOException {
         StagedLog found = log.staged().orElse(null);
-        if (found != null
-                && found.endOffset() == manifest.fromOffset()
-                && SnapshotProgress.of(log, -1).goesOn(manifest.startOffset(), manifest.highWatermark())) {
+        SnapshotProgress held = SnapshotProgress.of(log, -1);
+        if (found != null && found.endOffset() == manifest.fromOffset() && held.goesOn(manifest)) {
+            CompactedCopy earlier = found.compacted();
+            found.compacted(
+                    earlier == null
+                            ? source(manifest, false)
+                            : earlier.continued(manifest.cleanTo(), manifest.cleaning()));
             return found;
         }
         if (found != null) {
-            saveStaged(log.highWatermark(), List.of());
+            saveStaged(log.highWatermark(), null, List.of());
             log.unstage();
         }
-        boolean connects = manifest.startOffset() <= log.highWatermark();
-        return log.stage(connects ? log.highWatermark() : manifest.startOffset());
+        boolean replacing = held.needsReplacement(manifest);
+        boolean connects = !replacing && manifest.startOffset() <= log.highWatermark();
+        StagedLog staged = log.stage(connects ? log.highWatermark() : manifest.startOffset());
+        staged.compacted(source(manifest, replacing));
+        return staged;
+    }
+
+    private @Nullable CompactedCopy source(Manifest manifest, boolean replacing) {
+        return manifest.cleanTo() == 0
+                ? null
+                : new CompactedCopy(log.highWatermark(), replacing, manifest.cleanTo(), manifest.cleaning());
     }
 
     private void append(StagedLog staged, Manifest manifest, StoredEntry entry, ByteBuffer payload) throws IOException {
         boolean firstOfNewStart = staged.isEmpty()
-                && staged.fromOffset() > log.highWatermark()
+                && (staged.fromOffset() > log.highWatermark() || staged.isReplacing())
                 && entry.baseOffset() <= staged.fromOffset()
                 && entry.endOffset() > staged.fromOffset();
         if (entry.baseOffset() != staged.endOffset() && !firstOfNewStart) {
@@ -118,13 +132,14 @@ final class SnapshotInstaller {
 
     private void mark(StagedLog staged) throws IOException {
         List<SegmentMark> marks = staged.sync();
-        saveStaged(staged.fromOffset(), marks);
+        saveStaged(staged.fromOffset(), staged.compacted(), marks);
         unmarkedBytes = 0;
     }
 
-    private void saveStaged(long fromOffset, List<SegmentMark> marks) throws IOException {
+    private void saveStaged(long fromOffset, @Nullable CompactedCopy compacted, List<SegmentMark> marks)
+            throws IOException {
         try {
-            checkpoints.saveStaged(fromOffset, marks);
+            checkpoints.saveStaged(fromOffset, compacted, marks);
         } catch (IOException e) {
             storageFailed = true;
             throw e;

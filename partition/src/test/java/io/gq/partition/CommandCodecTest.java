@@ -102,6 +102,7 @@ class CommandCodecTest {
             case QUEUE -> QUEUE;
             case CANCEL -> CANCEL;
             case DELAY -> new PartitionCommand.Delay(1, DelayChanges.BARRIER);
+            case COMPACT -> new PartitionCommand.Compact(1, 2);
             case ASSIGN -> new PartitionCommand.Assign(1, new LoggedAssignment(2, List.of(new NodeId(3))));
             case HALF -> new PartitionCommand.Half(1, new HalfCommand.Forget(2, 3));
             case IDS -> new PartitionCommand.Ids(1, new IdCommand.Sweep(2, 3));

@@ -24,12 +24,14 @@ import java.util.random.RandomGenerator;
 /**
  * Has the replicas of a partition read all that they hold. First each says how far it is; then all make a digest over what every one of
  * them holds as committed, so that the digests can be compared. Their tables are compared at a marker in the log.
+ * While a replica is being compacted, the digests cover only the part of the log above the compacted one.
  * Safe for use by many threads.
  */
 public final class PartitionVerification {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
     private static final Duration MARKER_TIMEOUT = Duration.ofSeconds(5);
+    private static final int ATTEMPTS = 3;
     private static final Set<String> WHOLE = Set.of("LEADER", "FOLLOWER", "CANDIDATE", "LEARNER");
 
     private final Router router;
@@ -47,6 +49,41 @@ public final class PartitionVerification {
         PartitionImage partition =
                 Router.partition(router.topic(TopicSpec.named(request.getTopic())), request.getPartition());
         Duration timeout = request.getTimeoutMs() == 0 ? TIMEOUT : Duration.ofMillis(request.getTimeoutMs());
+        return verifyComparably(partition, 0, timeout, ATTEMPTS);
+    }
+
+    private CompletableFuture<VerifyPartitionResponse> verifyComparably(
+            PartitionImage partition, long fromMin, Duration timeout, int attempts) {
+        return verifyFrom(partition, fromMin, timeout).thenCompose(response -> {
+            List<ReplicaVerification> read = response.getReplicasList().stream()
+                    .filter(replica -> !replica.getDigest().isEmpty())
+                    .toList();
+            long cleanTo = read.stream()
+                    .mapToLong(ReplicaVerification::getCleanTo)
+                    .max()
+                    .orElse(0);
+            boolean comparable = read.stream()
+                    .allMatch(replica -> replica.getCleanTo() == cleanTo
+                            && (!replica.getCompacting() || response.getFromOffset() >= cleanTo));
+            if (comparable) {
+                return CompletableFuture.completedFuture(response);
+            }
+            return attempts > 1
+                    ? verifyComparably(partition, cleanTo, timeout, attempts - 1)
+                    : CompletableFuture.completedFuture(withoutDigests(response));
+        });
+    }
+
+    /** The replicas were checked, but compaction moves on faster than they can be compared. */
+    private static VerifyPartitionResponse withoutDigests(VerifyPartitionResponse response) {
+        VerifyPartitionResponse.Builder uncompared =
+                response.toBuilder().setFromOffset(Math.max(response.getFromOffset(), response.getToOffset()));
+        uncompared.getReplicasBuilderList().forEach(ReplicaVerification.Builder::clearDigest);
+        return uncompared.build();
+    }
+
+    private CompletableFuture<VerifyPartitionResponse> verifyFrom(
+            PartitionImage partition, long fromMin, Duration timeout) {
         List<CompletableFuture<ReplicaStatus>> asked = new ArrayList<>();
         for (NodeId node : partition.replicas()) {
             asked.add(replicas.describe(node, partition.group(), false)
@@ -55,7 +92,7 @@ public final class PartitionVerification {
         long token = random.nextLong(1, Long.MAX_VALUE);
         return all(asked)
                 .thenCompose(statuses -> markTables(partition.group(), statuses, token, timeout)
-                        .thenCompose(marked -> verify(partition, statuses, token, marked, timeout)));
+                        .thenCompose(marked -> verify(partition, statuses, fromMin, token, marked, timeout)));
     }
 
     /** Returns whether the marker was committed. Without it, tables are comparable only if the replicas are idle. */
@@ -85,11 +122,15 @@ public final class PartitionVerification {
     }
 
     private CompletableFuture<VerifyPartitionResponse> verify(
-            PartitionImage partition, List<ReplicaStatus> statuses, long token, boolean marked, Duration timeout) {
+            PartitionImage partition,
+            List<ReplicaStatus> statuses,
+            long fromMin,
+            long token,
+            boolean marked,
+            Duration timeout) {
         List<ReplicaStatus> whole =
                 statuses.stream().filter(s -> WHOLE.contains(s.getRole())).toList();
-        long from =
-                whole.stream().mapToLong(ReplicaStatus::getLogStartOffset).max().orElse(0);
+        long from = whole.stream().mapToLong(ReplicaStatus::getLogStartOffset).reduce(fromMin, Math::max);
         long to =
                 whole.stream().mapToLong(ReplicaStatus::getHighWatermark).min().orElse(0);
         VerifyReplicaRequest scope = VerifyReplicaRequest.newBuilder()

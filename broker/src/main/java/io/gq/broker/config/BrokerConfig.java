@@ -45,6 +45,7 @@ public record BrokerConfig(
         AppendConfig append,
         StorageConfig storage,
         ScrubConfig scrub,
+        CompactionConfig compaction,
         MovesConfig moves,
         RaftSettings raft,
         ClusterConfig cluster,

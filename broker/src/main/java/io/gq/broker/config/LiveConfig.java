@@ -32,6 +32,8 @@ public final class LiveConfig {
             "balance.interval",
             "balance.moves_max",
             "fetch.connection_bytes_max",
+            "compaction.bytes_per_second",
+            "compaction.key_map_bytes",
             "fetch.partition_bytes_max",
             "fetch.process_bytes_max",
             "fetch.response_bytes_max",

@@ -84,6 +84,8 @@ final class Options {
                         s.duration("storage.disk_check_interval", "1s"))),
                 s.section(() ->
                         new ScrubConfig(s.size("scrub.bytes_per_second", "2MB"), s.duration("scrub.interval", "7d"))),
+                s.section(() -> new CompactionConfig(
+                        s.size("compaction.bytes_per_second", "64MB"), s.size("compaction.key_map_bytes", "128MB"))),
                 s.section(() -> new MovesConfig(
                         s.size("moves.bytes_per_second", "16MB"), s.integer("moves.concurrent_max", 4))),
                 s.section(() -> new RaftSettings(

@@ -28,6 +28,7 @@ import io.gq.core.TopicId;
 import io.gq.core.replication.Leadership;
 import io.gq.core.time.ClockAgreement;
 import io.gq.core.time.Scheduler;
+import io.gq.partition.log.CleanerMetrics;
 import io.gq.proto.v1.BrokerLoad;
 import io.gq.proto.v1.Endpoint;
 import io.gq.proto.v1.HeartbeatRequest;
@@ -70,7 +71,7 @@ public final class ClusterMember {
      *
      * @param background runs short work that may wait, with as many threads as it needs
      * @param hosting opens, deletes and repairs partitions, a few at a time
-     * @param scrubbing reads whole partitions again, one at a time
+     * @param scrubbing scrubs, verifies and compacts partitions, one at a time
      */
     public record Environment(
             BrokerConfig config,
@@ -98,6 +99,7 @@ public final class ClusterMember {
             Supplier<BrokerLoad> load,
             Failover.Resources failover,
             ScrubMetrics scrubMetrics,
+            CleanerMetrics cleanerMetrics,
             String version,
             BooleanSupplier stopping) {}
 
@@ -121,6 +123,7 @@ public final class ClusterMember {
     private final CopyThrottle moveThrottle;
     private final MoveDuty moves;
     private final Scrubber scrubber;
+    private final CompactionDuty compaction;
 
     public ClusterMember(Environment env, Founding.Membership membership) {
         String clusterId = membership.clusterId();
@@ -275,6 +278,17 @@ public final class ClusterMember {
                 env.scrubbing(),
                 env.clock(),
                 env.nanoClock());
+        compaction = new CompactionDuty(
+                () -> env.hosted().all().stream()
+                        .filter(partition ->
+                                partition.serving() && partition.view().cleanTo() > 0)
+                        .toList(),
+                () -> env.live().current().compaction(),
+                time::nowMs,
+                env.cleanerMetrics(),
+                env.scheduler(),
+                env.scrubbing(),
+                env.config().storage().cleanupInterval());
         nodeReplicas = new NodeReplicas(
                 env.self(),
                 controllerHost,
@@ -337,6 +351,7 @@ public final class ClusterMember {
         preferredLeaders.start();
         fullDisk.start();
         scrubber.start();
+        compaction.start();
         env.live().onChange(BrokerConfig::scrub, scrubber::reconfigure);
         env.live().onChange(BrokerConfig::balance, preferredLeaders::reconfigure);
     }
@@ -344,6 +359,7 @@ public final class ClusterMember {
     /** Nothing new is begun; leaders are still here. */
     public void quiesce() {
         scrubber.stop();
+        compaction.stop();
         retention.stop();
         delivery.stop();
         moves.stop();

@@ -15,10 +15,12 @@ import io.gq.partition.LeadershipListener;
 import io.gq.partition.PartitionConfig;
 import io.gq.partition.PartitionStateMachine;
 import io.gq.partition.PartitionView;
+import io.gq.partition.append.CompactionProposer;
 import io.gq.partition.append.IdMaintenance;
 import io.gq.partition.append.PartitionAppender;
 import io.gq.partition.append.RetentionProposer;
 import io.gq.partition.delay.leader.DelayedDispatcher;
+import io.gq.partition.log.LogCleaner;
 import io.gq.partition.log.LogScrub;
 import io.gq.partition.queue.leader.QueueLeader;
 import io.gq.raft.RatisGroup;
@@ -28,9 +30,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** A replica of a partition that is open on this node, with everything that serves it. Safe for use by many threads. */
-public final class HostedPartition implements ScrubTarget {
+public final class HostedPartition implements ScrubTarget, CompactionDuty.Target {
 
     private static final long APPLIED_ANEW_MAX = 50_000;
+    private static final Duration CHECKPOINT_TIMEOUT = Duration.ofSeconds(30);
 
     private final GroupId id;
     private final TopicPartition name;
@@ -38,6 +41,7 @@ public final class HostedPartition implements ScrubTarget {
     private final PartitionStateMachine machine;
     private final PartitionAppender appender;
     private final RetentionProposer retention;
+    private final CompactionProposer compaction;
     private final DelayedDispatcher deliveries;
     private final IdMaintenance ids;
     private final CommitWaiters waiters;
@@ -52,6 +56,7 @@ public final class HostedPartition implements ScrubTarget {
             PartitionStateMachine machine,
             PartitionAppender appender,
             RetentionProposer retention,
+            CompactionProposer compaction,
             DelayedDispatcher deliveries,
             CommitWaiters waiters) {
         this.id = id;
@@ -60,6 +65,7 @@ public final class HostedPartition implements ScrubTarget {
         this.machine = machine;
         this.appender = appender;
         this.retention = retention;
+        this.compaction = compaction;
         this.deliveries = deliveries;
         this.ids = new IdMaintenance(machine, group);
         this.waiters = waiters;
@@ -92,6 +98,21 @@ public final class HostedPartition implements ScrubTarget {
         return machine.scrub();
     }
 
+    @Override
+    public LogCleaner cleaner() {
+        return machine.cleaner();
+    }
+
+    @Override
+    public void purgeLog() {
+        var unused = group.checkpoint(CHECKPOINT_TIMEOUT);
+    }
+
+    @Override
+    public String toString() {
+        return name.toString();
+    }
+
     public PartitionAppender appender() {
         return appender;
     }
@@ -104,9 +125,10 @@ public final class HostedPartition implements ScrubTarget {
         return waiters;
     }
 
-    /** Proposes what retention asks for, and lets go of files that nothing needs any more. Any replica; may touch the disk. */
+    /** Proposes what retention and compaction ask for, and lets go of files that nothing needs any more. Any replica; may touch the disk. */
     void keepTidy(ClockAgreement agreed, Duration timeout) {
         retention.run(agreed, deliveries::relocateBelow);
+        compaction.run(agreed.nowMs(), deliveries::relocateBelow);
         long logStart = machine.logStartOffset();
         if (machine.segments().stream().anyMatch(s -> s.endOffset() <= logStart)) {
             group.checkpoint(timeout).join();

@@ -3,6 +3,7 @@ package io.gq.broker.host;
 import io.gq.broker.metadata.ImageHolder;
 import io.gq.controller.image.ClusterImage.GroupImage;
 import io.gq.controller.image.TopicImage;
+import io.gq.controller.topic.Cleanup;
 import io.gq.controller.topic.TopicConfig;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
@@ -15,6 +16,7 @@ import io.gq.core.replication.LogTail;
 import io.gq.core.replication.PayloadExtent;
 import io.gq.core.replication.StateMachine;
 import io.gq.core.store.StateStore;
+import io.gq.partition.CompactionPolicy;
 import io.gq.partition.PartitionConfig;
 import io.gq.partition.PartitionExamination;
 import io.gq.partition.PartitionMachineFactory;
@@ -22,6 +24,7 @@ import io.gq.partition.PartitionStateMachine;
 import io.gq.partition.ReplicaListener;
 import io.gq.partition.TimestampType;
 import io.gq.partition.append.AppenderConfig;
+import io.gq.partition.append.CompactionProposer;
 import io.gq.partition.append.PartitionAppender;
 import io.gq.partition.append.RetentionProposer;
 import io.gq.partition.delay.leader.DelayedDispatcher;
@@ -35,6 +38,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.InstantSource;
+import java.util.OptionalLong;
 import java.util.function.Function;
 
 /** Makes the machines of this node's partitions, gives them their settings, and disposes of their files. */
@@ -153,13 +157,19 @@ public final class PartitionMachines implements StateMachineFactory, PayloadExam
                 machine,
                 appender,
                 new RetentionProposer(machine, group, clock, settings.trimBytes()),
+                new CompactionProposer(machine, group, clock, settings.trimBytes()),
                 new DelayedDispatcher(machine, group, appender, deliveries, factory.metrics()),
                 waiters);
     }
 
     PartitionConfig config(GroupImage assigned) {
         TopicConfig topic = configInForce.apply(assigned.topic());
-        RetentionPolicy retention = new RetentionPolicy(topic.retentionMs(), topic.retentionBytes());
+        Cleanup cleanup = topic.cleanup();
+        RetentionPolicy retention = cleanup.deletes()
+                ? new RetentionPolicy(topic.retentionMs(), topic.retentionBytes())
+                : new RetentionPolicy(RetentionPolicy.UNLIMITED, RetentionPolicy.UNLIMITED);
+        // Two concurrent changes can enable both, although the controller rejects the combination.
+        boolean deduplicates = topic.deduplicationEnabled() && !cleanup.compacts();
         long segmentBytes = retention.segmentBytesMax(topic.segmentBytes());
         return new PartitionConfig(
                 new LogConfig(
@@ -173,6 +183,17 @@ public final class PartitionMachines implements StateMachineFactory, PayloadExam
                 settings.producerExpiryMs(),
                 settings.producersMax(),
                 topic.timestampType() == TopicConfig.TimestampType.APPEND ? TimestampType.APPEND : TimestampType.CREATE,
-                topic.deduplicationEnabled() && images.has(Feature.DEDUPLICATION) ? topic.deduplicationWindowMs() : 0);
+                deduplicates && images.has(Feature.DEDUPLICATION) ? topic.deduplicationWindowMs() : 0,
+                cleanup.compacts() ? compaction(cleanup) : null);
+    }
+
+    private static CompactionPolicy compaction(Cleanup cleanup) {
+        return new CompactionPolicy(
+                cleanup.deleteRetentionMs() == TopicConfig.UNLIMITED
+                        ? OptionalLong.empty()
+                        : OptionalLong.of(cleanup.deleteRetentionMs()),
+                cleanup.compactionLagMsMin(),
+                cleanup.compactionLagMsMax() == TopicConfig.UNLIMITED ? Long.MAX_VALUE : cleanup.compactionLagMsMax(),
+                cleanup.dirtyRatioMin());
     }
 }

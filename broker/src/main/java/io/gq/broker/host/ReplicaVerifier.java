@@ -104,6 +104,8 @@ final class ReplicaVerifier {
                 .setEndOffset(verdict.endOffset())
                 .setBytes(verdict.bytes())
                 .setDigest(verdict.digest())
+                .setCleanTo(verdict.cleanTo())
+                .setCompacting(verdict.cleaning())
                 .addAllDamage(
                         verdict.damage().stream().map(LogScrub.Damage::what).toList())
                 .build();

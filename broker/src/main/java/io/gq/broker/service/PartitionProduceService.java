@@ -8,6 +8,7 @@ import io.gq.core.NodeId;
 import io.gq.core.TopicName;
 import io.gq.core.record.RecordBatch;
 import io.gq.core.record.RecordBatches;
+import io.gq.core.record.RecordKeys;
 import io.gq.core.record.Repeat;
 import io.gq.core.service.Principal;
 import io.gq.core.service.ProduceService;
@@ -84,6 +85,10 @@ public final class PartitionProduceService implements ProduceService {
                 throw new BrokerException(ErrorCode.DISK_FULL, noRoom.get());
             }
             RecordBatches.checkProduced(batch, Integer.MAX_VALUE); // the appender knows what the topic takes
+            if (replica.view().config().compaction() != null) {
+                RecordKeys.require(
+                        RecordBatch.at(batch, batch.position()), replica.name().topic());
+            }
             timed = delaying.look(batch);
         } catch (BrokerException e) {
             return CompletableFuture.failedFuture(stopping.getAsBoolean() ? stoppingInstead(e) : e);

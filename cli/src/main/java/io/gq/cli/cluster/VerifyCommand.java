@@ -111,6 +111,7 @@ public final class VerifyCommand extends AdminCommand {
         json.put("partition", verified.partition().partition());
         json.put("clean", verified.clean());
         json.put("equal", verified.equal());
+        json.put("records_compared", verified.recordsCompared());
         json.put("tables_compared", verified.tablesCompared());
         json.put("tables_equal", verified.tablesEqual());
         json.put("digest_from_offset", verified.fromOffset());
@@ -158,8 +159,9 @@ public final class VerifyCommand extends AdminCommand {
                         result(p, r));
             }
         }
-        return table.text() + "\n" + notCompared(verified) + verified.size() + " partitions, " + replicas
-                + " replicas: " + (clean ? "all data is intact" : "verification FAILED") + "\n";
+        return table.text() + "\n" + notCompared(verified) + stillCompacting(verified) + verified.size()
+                + " partitions, " + replicas + " replicas: " + (clean ? "all data is intact" : "verification FAILED")
+                + "\n";
     }
 
     private static String result(PartitionVerification p, ReplicaVerification r) {
@@ -182,6 +184,14 @@ public final class VerifyCommand extends AdminCommand {
                 ? ""
                 : "Partitions whose tables were not compared on all replicas: " + count
                         + " (a replica is unavailable, lagging or older than 0.3.0).\n";
+    }
+
+    private static String stillCompacting(List<PartitionVerification> verified) {
+        long count = verified.stream().filter(p -> !p.recordsCompared()).count();
+        return count == 0
+                ? ""
+                : "Partitions whose compacted records were checked but not compared: " + count
+                        + " (a replica is still compacting).\n";
     }
 
     private static String abbreviated(String digest) {

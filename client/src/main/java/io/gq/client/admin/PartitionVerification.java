@@ -25,6 +25,12 @@ public record PartitionVerification(
                         && replica.tableIndex() == replicas.get(0).tableIndex());
     }
 
+    /** Returns false if the digests omit the oldest records, because a replica was still compacting them. */
+    public boolean recordsCompared() {
+        return replicas.stream().noneMatch(replica -> replica.error().isEmpty())
+                || replicas.stream().anyMatch(replica -> replica.startOffset() >= fromOffset);
+    }
+
     /** Returns false if two replicas reported different table digests at the same log index. */
     public boolean tablesEqual() {
         Map<Long, String> digests = new HashMap<>();

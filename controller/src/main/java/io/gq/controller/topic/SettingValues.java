@@ -1,6 +1,8 @@
 package io.gq.controller.topic;
 
 import io.gq.core.ByteSize;
+import java.math.BigDecimal;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -94,6 +96,51 @@ sealed interface SettingValues {
         @Override
         public String expected() {
             return words.size() == 1 ? words.get(0) + ", the only value so far" : "one of " + String.join(", ", words);
+        }
+
+        @Override
+        public String unit() {
+            return "";
+        }
+    }
+
+    /** One or more of a few words, separated by commas. */
+    record SomeOf(List<String> words) implements SettingValues {
+
+        @Override
+        public String canonical(String text) {
+            OneOf word = new OneOf(words);
+            List<String> given =
+                    Arrays.stream(text.split(",", -1)).map(word::canonical).toList();
+            return String.join(",", words.stream().filter(given::contains).toList());
+        }
+
+        @Override
+        public String expected() {
+            return "one or more of " + String.join(", ", words) + ", separated by commas";
+        }
+
+        @Override
+        public String unit() {
+            return "";
+        }
+    }
+
+    /** A decimal number from 0 to 1. */
+    record Ratio() implements SettingValues {
+
+        @Override
+        public String canonical(String text) {
+            double ratio = new BigDecimal(text.trim()).doubleValue();
+            if (ratio < 0 || ratio > 1) {
+                throw new IllegalArgumentException(text);
+            }
+            return Double.toString(ratio);
+        }
+
+        @Override
+        public String expected() {
+            return "0 to 1";
         }
 
         @Override

@@ -31,7 +31,8 @@ public record TopicConfig(
         String compressionType,
         boolean deduplicationEnabled,
         long deduplicationWindowMs,
-        Durability durability) {
+        Durability durability,
+        Cleanup cleanup) {
 
     public static final long UNLIMITED = -1;
 
@@ -127,6 +128,11 @@ public record TopicConfig(
             case COMPRESSION_TYPE -> compressionType;
             case DEDUPLICATION_ENABLED -> Boolean.toString(deduplicationEnabled);
             case DEDUPLICATION_WINDOW_MS -> Long.toString(deduplicationWindowMs);
+            case CLEANUP_POLICY -> cleanup.policy();
+            case DELETE_RETENTION_MS -> Long.toString(cleanup.deleteRetentionMs());
+            case MIN_COMPACTION_LAG_MS -> Long.toString(cleanup.compactionLagMsMin());
+            case MAX_COMPACTION_LAG_MS -> Long.toString(cleanup.compactionLagMsMax());
+            case MIN_CLEANABLE_DIRTY_RATIO -> Double.toString(cleanup.dirtyRatioMin());
             case DURABILITY -> durability.name().toLowerCase(Locale.ROOT);
         };
     }
@@ -142,7 +148,14 @@ public record TopicConfig(
                 word(values, TopicSetting.COMPRESSION_TYPE),
                 Boolean.parseBoolean(word(values, TopicSetting.DEDUPLICATION_ENABLED)),
                 number(values, TopicSetting.DEDUPLICATION_WINDOW_MS),
-                Durability.valueOf(word(values, TopicSetting.DURABILITY).toUpperCase(Locale.ROOT)));
+                Durability.valueOf(word(values, TopicSetting.DURABILITY).toUpperCase(Locale.ROOT)),
+                new Cleanup(
+                        word(values, TopicSetting.CLEANUP_POLICY).contains(Cleanup.DELETE),
+                        word(values, TopicSetting.CLEANUP_POLICY).contains(Cleanup.COMPACT),
+                        number(values, TopicSetting.DELETE_RETENTION_MS),
+                        number(values, TopicSetting.MIN_COMPACTION_LAG_MS),
+                        number(values, TopicSetting.MAX_COMPACTION_LAG_MS),
+                        Double.parseDouble(word(values, TopicSetting.MIN_CLEANABLE_DIRTY_RATIO))));
     }
 
     private static long number(Map<TopicSetting, String> values, TopicSetting setting) {

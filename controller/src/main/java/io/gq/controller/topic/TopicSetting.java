@@ -9,6 +9,11 @@ import java.util.List;
 
 /** The settings a topic has: name, unit, default, allowed values and meaning of each. */
 public enum TopicSetting {
+    CLEANUP_POLICY(
+            "cleanup_policy",
+            "delete",
+            new SettingValues.SomeOf(List.of(Cleanup.COMPACT, Cleanup.DELETE)),
+            "How old records are removed: by retention_ms and retention_bytes (delete), by keeping only the latest record of each key (compact), or both (compact,delete)."),
     RETENTION_MS(
             "retention_ms",
             "604800000",
@@ -58,6 +63,26 @@ public enum TopicSetting {
             "600000",
             new SettingValues.Millis(1, Long.MAX_VALUE, false),
             "How long duplicates are detected if deduplication_enabled is true."),
+    DELETE_RETENTION_MS(
+            "delete_retention_ms",
+            "86400000",
+            new SettingValues.Millis(0, Long.MAX_VALUE, true),
+            "In a compacted topic, keep a tombstone for at least this long after its key's values were removed. -1 keeps tombstones forever."),
+    MIN_COMPACTION_LAG_MS(
+            "min_compaction_lag_ms",
+            "0",
+            new SettingValues.Millis(0, Long.MAX_VALUE, false),
+            "Never compact records that were appended more recently than this."),
+    MAX_COMPACTION_LAG_MS(
+            "max_compaction_lag_ms",
+            "-1",
+            new SettingValues.Millis(1, Long.MAX_VALUE, true),
+            "Start a compaction, including the active segment, once a record has waited this long. -1 is unlimited."),
+    MIN_CLEANABLE_DIRTY_RATIO(
+            "min_cleanable_dirty_ratio",
+            "0.5",
+            new SettingValues.Ratio(),
+            "Start a compaction once this share of a partition's closed segments has not been compacted yet."),
     DURABILITY(
             "durability",
             "fsync",

@@ -30,7 +30,8 @@ class TopicConfigTest {
                         "producer",
                         false,
                         600_000,
-                        Durability.FSYNC));
+                        Durability.FSYNC,
+                        new Cleanup(true, false, 86_400_000, 0, TopicConfig.UNLIMITED, 0.5)));
         assertThat(TopicConfig.of(Map.of())).isEqualTo(TopicConfig.DEFAULTS);
     }
 

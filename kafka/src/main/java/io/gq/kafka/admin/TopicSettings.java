@@ -24,6 +24,11 @@ final class TopicSettings {
     private static final String NO_TIMESTAMP_CHECK = NEVER + ", because gq accepts every timestamp";
 
     private static final List<Row> ROWS = List.of(
+            applied("cleanup.policy", "cleanup_policy", value -> value),
+            limit("delete.retention.ms", "delete_retention_ms", 0),
+            applied("min.compaction.lag.ms", "min_compaction_lag_ms", atLeast(0)),
+            limit("max.compaction.lag.ms", "max_compaction_lag_ms", 1),
+            applied("min.cleanable.dirty.ratio", "min_cleanable_dirty_ratio", TopicSettings::ratio),
             applied("retention.ms", "retention_ms", TopicSettings::retention),
             applied("retention.bytes", "retention_bytes", TopicSettings::retention),
             applied("segment.bytes", "segment_bytes", atLeast(1)),
@@ -54,7 +59,7 @@ final class TopicSettings {
             applied(GQ_PREFIX + "durability", "durability", value -> value),
 
             // Any other value would promise behavior that gq does not have.
-            fixed("cleanup.policy", "delete", "delete, because gq does not support compaction"),
+
             fixed("unclean.leader.election.enable", "false", "false; see gq-admin recover-partitions"),
             fixed("remote.storage.enable", "false", "false, because gq has no tiered storage"),
             fixed("message.timestamp.before.max.ms", NEVER, NO_TIMESTAMP_CHECK),
@@ -71,11 +76,7 @@ final class TopicSettings {
             ignored("index.interval.bytes", "4096", atLeast(0)),
             ignored("segment.index.bytes", "10485760", atLeast(4)),
             ignored("segment.jitter.ms", "0", atLeast(0)),
-            ignored("preallocate", "false", TopicSettings::flag),
-            ignored("delete.retention.ms", "86400000", atLeast(0)),
-            ignored("min.compaction.lag.ms", "0", atLeast(0)),
-            ignored("max.compaction.lag.ms", NEVER, atLeast(1)),
-            ignored("min.cleanable.dirty.ratio", "0.5", TopicSettings::ratio));
+            ignored("preallocate", "false", TopicSettings::flag));
 
     /**
      * @param key under which the topic stores it
@@ -128,6 +129,16 @@ final class TopicSettings {
 
     private static Row applied(String name, String key, UnaryOperator<String> toGq) {
         return new Row(name, key, "", toGq, value -> value);
+    }
+
+    /** Kafka spells "no limit" as the largest number, gq as -1. */
+    private static Row limit(String name, String key, long min) {
+        return new Row(
+                name,
+                key,
+                "",
+                value -> atLeast(min).apply(value).replace(NEVER, "-1"),
+                value -> value.equals("-1") ? NEVER : value);
     }
 
     private static Row renamed(String name, String key, Map<String, String> words) {

@@ -112,6 +112,7 @@ public final class KafkaErrors {
             case INVALID_PARTITIONS -> Errors.INVALID_PARTITIONS;
             case INVALID_REPLICAS -> Errors.INVALID_REPLICATION_FACTOR;
             case MESSAGE_TOO_LARGE -> Errors.MESSAGE_TOO_LARGE;
+            case KEY_REQUIRED -> Errors.INVALID_RECORD;
             case CORRUPT_BATCH -> Errors.CORRUPT_MESSAGE;
             case UNSUPPORTED_COMPRESSION -> Errors.UNSUPPORTED_COMPRESSION_TYPE;
             case UNSUPPORTED_VERSION, UPGRADE_UNFINISHED -> Errors.UNSUPPORTED_VERSION;

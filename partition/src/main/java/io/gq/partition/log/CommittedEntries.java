@@ -1,5 +1,6 @@
 package io.gq.partition.log;
 
+import io.gq.core.record.BatchThinning;
 import io.gq.core.record.RecordBatch;
 import io.gq.core.record.RecordBatches;
 import java.io.IOException;
@@ -7,11 +8,13 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The committed entries of a log from an offset on, oldest first, each payload checked as it is read. One thread. */
-public final class CommittedEntries {
+/** The committed entries of a log from an offset on, oldest first, each payload checked as it is read. Pauses the cleaner until it is closed. One thread. */
+public final class CommittedEntries implements AutoCloseable {
 
     private final SegmentedLog log;
+    private final SegmentedLog.Pin pin;
     private final List<LogSegment> segments;
+    private final long heldOffset;
     private final long fromOffset;
     private final long endOffset;
     private int segment;
@@ -20,7 +23,9 @@ public final class CommittedEntries {
     /** @param endOffset a high watermark: entries from it on are left out */
     public CommittedEntries(SegmentedLog log, long fromOffset, long endOffset) {
         this.log = log;
+        this.pin = log.pin();
         this.segments = log.segments();
+        this.heldOffset = fromOffset;
         this.fromOffset = Math.max(fromOffset, log.startOffset());
         this.endOffset = endOffset;
     }
@@ -40,10 +45,35 @@ public final class CommittedEntries {
                 EntryRow found = row(from, row++);
                 return found.baseOffset() >= endOffset
                         ? null
-                        : stored(found, log.reader().payload(from, found));
+                        : stored(found, fromHeldOffset(log.reader().payload(from, found)));
             }
         }
         return null;
+    }
+
+    /** The reader's log ends between two batches, but compaction may have merged those into one entry, or into one empty batch. */
+    private ByteBuffer fromHeldOffset(ByteBuffer payload) {
+        if (RecordBatch.at(payload, 0).baseOffset() >= heldOffset) {
+            return payload;
+        }
+        ByteBuffer rest = ByteBuffer.allocate(payload.remaining());
+        for (RecordBatch batch : RecordBatches.in(payload)) {
+            if (batch.baseOffset() >= heldOffset) {
+                rest.put(batch.bytes());
+            } else if (batch.nextOffset() > heldOffset) {
+                rest.put(
+                        batch.recordsCount() > 0
+                                ? batch.bytes()
+                                : BatchThinning.placeholder(
+                                        heldOffset, (int) (batch.nextOffset() - heldOffset), batch.leaderEpoch()));
+            }
+        }
+        return rest.flip();
+    }
+
+    @Override
+    public void close() {
+        pin.close();
     }
 
     private EntryRow row(LogSegment segment, int number) throws IOException {
@@ -64,10 +94,10 @@ public final class CommittedEntries {
                 row.term(),
                 row.index(),
                 maxTimestampMs,
-                row.baseOffset(),
+                RecordBatch.at(payload, 0).baseOffset(),
                 row.endOffset(),
-                row.length(),
-                row.payloadCrc(),
+                payload.remaining(),
+                Crc.of(payload),
                 maxTimestampMs);
         return new Stored(entry, payload);
     }

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Reads what is committed, while the log is written, rolled and trimmed. Safe for use by many threads. */
+/** Reads what is committed, while the log is written, rolled, trimmed and compacted. Safe for use by many threads. */
 final class LogReader {
 
     private final SegmentedLog log;
@@ -26,7 +26,7 @@ final class LogReader {
         long highWatermark = log.highWatermark(); // before the segments: they are at least as new then
         try {
             checkRange(offset);
-            Slice slice = offset >= highWatermark ? null : readCommitted(offset, bytesMax, highWatermark);
+            Slice slice = offset >= highWatermark ? null : stable(() -> readCommitted(offset, bytesMax, highWatermark));
             checkRange(offset);
             return slice == null ? new Slice(ByteBuffer.allocate(0), offset, highWatermark, log.startOffset()) : slice;
         } catch (IOException e) {
@@ -34,22 +34,65 @@ final class LogReader {
         }
     }
 
+    private interface Read<T extends @Nullable Object> {
+        T run() throws IOException;
+    }
+
+    /** Repeats a read during which segments were replaced, so that readers need no lock and no reference count. */
+    private <T extends @Nullable Object> T stable(Read<T> read) throws IOException {
+        while (true) {
+            int rewrites = log.rewrites();
+            try {
+                T result = read.run();
+                if (rewrites == log.rewrites()) {
+                    return result;
+                }
+            } catch (IOException e) {
+                if (rewrites == log.rewrites()) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    long bytesBelow(long offset) {
+        try {
+            return stable(() -> {
+                long bytes = 0;
+                for (LogSegment segment : log.segments()) {
+                    int rows = segment.rows();
+                    int number = rows == 0 ? 0 : segment.index().firstEndingAfter(offset, rows);
+                    if (number < rows) {
+                        return bytes + segment.index().row(number).position();
+                    }
+                    bytes += segment.bytes();
+                }
+                return bytes;
+            });
+        } catch (IOException e) {
+            throw failed(log.startOffset(), e);
+        }
+    }
+
     RecordBatch readNested(long offset, int position, int length) {
         if (offset >= log.highWatermark()) {
             throw new BrokerException(ErrorCode.NOT_READY, "Offset " + offset + " is not readable yet.");
         }
-        List<LogSegment> segments = log.segments();
         checkRange(offset);
         try {
-            LogSegment segment = segments.get(floor(segments, offset));
-            long at = positionOf(segment, offset) + position;
-            ByteBuffer bytes = ByteBuffer.allocate(length);
-            segment.file().read(bytes, at);
-            RecordBatch batch = RecordBatch.at(bytes.flip(), 0);
-            if (bytes.limit() < length || batch.sizeInBytes() != length || batch.computeCrc() != batch.crc()) {
-                throw BatchCursor.damaged(segment, at, "checksum is wrong");
-            }
-            return batch;
+            return stable(() -> {
+                List<LogSegment> segments = log.segments();
+                checkRange(offset);
+                LogSegment segment = segments.get(floor(segments, offset));
+                long at = positionOf(segment, offset) + position;
+                ByteBuffer bytes = ByteBuffer.allocate(length);
+                segment.file().read(bytes, at);
+                RecordBatch batch = RecordBatch.at(bytes.flip(), 0);
+                if (bytes.limit() < length || batch.sizeInBytes() != length || batch.computeCrc() != batch.crc()) {
+                    throw BatchCursor.damaged(segment, at, "checksum is wrong");
+                }
+                return batch;
+            });
         } catch (IOException e) {
             throw failed(offset, e);
         }
@@ -119,30 +162,34 @@ final class LogReader {
     Optional<TimestampOffset> find(long timestampMs) {
         long highWatermark = log.highWatermark();
         try {
-            for (LogSegment segment : log.segments()) {
-                int rows = segment.rows();
-                int number = rows == 0
-                        ? 0
-                        : Math.max(
-                                segment.index().firstFromTimestamp(timestampMs, rows),
-                                segment.index().firstEndingAfter(log.startOffset(), rows));
-                if (number < rows) {
-                    BatchCursor cursor =
-                            new BatchCursor(segment, segment.index().row(number).position(), segment.bytes());
-                    for (; !cursor.atEnd() && cursor.header().baseOffset() < highWatermark; cursor.advance()) {
-                        if (cursor.header().maxTimestamp() >= timestampMs) {
-                            Optional<TimestampOffset> found = findIn(RecordBatch.at(cursor.bytes(), 0), timestampMs);
-                            if (found.isPresent()) {
-                                return found;
-                            }
+            return stable(() -> find(timestampMs, highWatermark));
+        } catch (IOException e) {
+            throw failed(log.startOffset(), e);
+        }
+    }
+
+    private Optional<TimestampOffset> find(long timestampMs, long highWatermark) throws IOException {
+        for (LogSegment segment : log.segments()) {
+            int rows = segment.rows();
+            int number = rows == 0
+                    ? 0
+                    : Math.max(
+                            segment.index().firstFromTimestamp(timestampMs, rows),
+                            segment.index().firstEndingAfter(log.startOffset(), rows));
+            if (number < rows) {
+                BatchCursor cursor =
+                        new BatchCursor(segment, segment.index().row(number).position(), segment.bytes());
+                for (; !cursor.atEnd() && cursor.header().baseOffset() < highWatermark; cursor.advance()) {
+                    if (cursor.header().maxTimestamp() >= timestampMs) {
+                        Optional<TimestampOffset> found = findIn(RecordBatch.at(cursor.bytes(), 0), timestampMs);
+                        if (found.isPresent()) {
+                            return found;
                         }
                     }
                 }
             }
-            return Optional.empty();
-        } catch (IOException e) {
-            throw failed(log.startOffset(), e);
         }
+        return Optional.empty();
     }
 
     private Optional<TimestampOffset> findIn(RecordBatch batch, long timestampMs) {
@@ -156,7 +203,8 @@ final class LogReader {
 
     /** Every committed batch that begins at or after the log start, whole and checked. */
     void visit(Consumer<ByteBuffer> visitor) {
-        try {
+        SegmentedLog.Pin pin = log.pin();
+        try (pin) {
             visitFrom(log.startOffset(), log.highWatermark(), visitor);
         } catch (IOException e) {
             throw failed(log.startOffset(), e);
@@ -181,6 +229,10 @@ final class LogReader {
 
     /** The payload of an entry that is written, checked against its checksum. */
     ByteBuffer payload(long term, long index) throws IOException {
+        return stable(() -> findPayload(term, index));
+    }
+
+    private ByteBuffer findPayload(long term, long index) throws IOException {
         List<LogSegment> all = log.segments();
         for (int i = all.size() - 1; i >= 0; i--) {
             LogSegment segment = all.get(i);

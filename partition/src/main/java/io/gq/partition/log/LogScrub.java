@@ -81,6 +81,7 @@ public final class LogScrub implements Closeable {
     private @Nullable SegmentCheck open(long end) throws IOException {
         while (check == null || nextOffset >= segmentEnd) {
             close();
+            int rewrites = log.rewrites();
             SegmentInfo info = log.infos().stream()
                     .filter(i -> i.endOffset() > nextOffset)
                     .findFirst()
@@ -94,7 +95,9 @@ public final class LogScrub implements Closeable {
                     open(found);
                 }
             }
-            if (check == null && log.infos().contains(info)) {
+            if (rewrites != log.rewrites()) {
+                close(); // the segment may end elsewhere than the one it replaced
+            } else if (check == null && log.infos().contains(info)) {
                 throw new IOException("segment at " + info.baseOffset() + " could not be opened");
             }
         }

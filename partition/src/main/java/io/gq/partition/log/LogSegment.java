@@ -296,6 +296,7 @@ final class LogSegment {
     /** The claimed row lies within a checkpoint, and so does its payload. */
     void checkpointed(EntryRow row) throws IOException {
         stored().index.note(row);
+        syncedRows++; // otherwise the next checkpoint would sync a file that retention may be deleting
         writtenBytes = row.endPosition();
         synchronized (syncing) {
             syncedBytes = writtenBytes;

@@ -6,10 +6,12 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +36,8 @@ final class LogState {
     private volatile long startOffset;
     private volatile long highWatermark;
     private volatile long endOffset;
+    private volatile CleaningProgress cleaning;
+    private volatile int rewrites;
 
     LogState(Path directory, StorageFiles files, LogRecovery.Recovered recovered) {
         this.directory = directory;
@@ -47,6 +51,7 @@ final class LogState {
         this.highWatermark = committedOffset;
         this.endOffset = recovered.endOffset();
         this.writtenOffset = endOffset;
+        this.cleaning = recovered.checkpoint().cleaning();
         this.reclaimer = new Reclaimer(recovered.leftovers(), recovered.purgedIndex(), committedIndex, startOffset);
     }
 
@@ -64,6 +69,19 @@ final class LogState {
 
     long endOffset() {
         return endOffset;
+    }
+
+    CleaningProgress cleaning() {
+        return cleaning;
+    }
+
+    void cleaning(CleaningProgress progress) {
+        cleaning = progress;
+    }
+
+    /** Rises after committed segments were replaced, and before the old ones become unreadable. Needs no lock. */
+    int rewrites() {
+        return rewrites;
     }
 
     long committedIndex() {
@@ -115,7 +133,7 @@ final class LogState {
         segments = List.copyOf(live);
     }
 
-    private void sealLast(List<WriteQueue.Write> work) {
+    void sealLast(List<WriteQueue.Write> work) {
         LogSegment last = lastSegment();
         if (last != null && !last.sealed()) {
             last.seal();
@@ -242,17 +260,46 @@ final class LogState {
         return work;
     }
 
+    /** Puts one segment in the place of consecutive ones. Returns false if they are no longer part of the log. */
+    boolean swap(List<LogSegment> inputs, LogSegment output, CleaningProgress progress) {
+        int at = Collections.indexOfSubList(segments, inputs);
+        if (at < 0) {
+            return false;
+        }
+        Invariant.check(
+                output.endOffset() == inputs.get(inputs.size() - 1).endOffset(),
+                "segment %s ends at offset %d (expected: where %s end)",
+                output,
+                output.endOffset(),
+                inputs);
+        List<LogSegment> live = new ArrayList<>(segments);
+        live.subList(at, at + inputs.size()).clear();
+        live.add(at, output);
+        replaceSegments(live);
+        cleaning = progress;
+        reclaimer.replaced(inputs);
+        return true;
+    }
+
+    @SuppressWarnings("NonAtomicVolatileUpdate") // written only under the log's lock
+    private void replaceSegments(List<LogSegment> live) {
+        segments = List.copyOf(live);
+        rewrites++;
+    }
+
     /**
-     * Continues with a copy in place of everything above the high watermark; or of everything, if the copy begins elsewhere.
+     * Continues with a copy in place of everything above the high watermark; or of everything, if the copy {@link StagedLog#isReplacing is replacing} or
+     * begins elsewhere.
      *
      * @param work to be done by the writer
      */
     void adopt(StagedLog copy, long index, long newStartOffset, long newHighWatermark, List<WriteQueue.Write> work) {
         cut(committedIndex + 1);
+
         List<LogSegment> live = new ArrayList<>(segments);
-        if (copy.fromOffset() != committedOffset) {
-            live.forEach(s -> reclaimer.leftovers().add(s, index));
-            live.forEach(LogSegment::abandon);
+        List<LogSegment> dropped = new ArrayList<>();
+        if (copy.isReplacing() || copy.fromOffset() != committedOffset) {
+            dropped.addAll(live);
             live.clear();
         } else {
             sealLast(work);
@@ -260,7 +307,13 @@ final class LogState {
         copy.seal();
         live.addAll(copy.segments());
         startOffset = Math.max(startOffset, newStartOffset);
-        segments = List.copyOf(live);
+        replaceSegments(live);
+        dropped.forEach(s -> reclaimer.leftovers().add(s, index));
+        dropped.forEach(LogSegment::abandon);
+        if (copy.isReplacing()) {
+            cleaning = Objects.requireNonNull(copy.compacted()).cleaning();
+        }
+        reclaimer.purged(index + 1); // Raft drops its log with the snapshot, and does not report that as a purge
         endOffset = newHighWatermark;
         writtenOffset = newHighWatermark;
         committedOffset = newHighWatermark;

@@ -7,6 +7,10 @@ import java.util.List;
 final class Reclaimer {
 
     private final Leftovers leftovers;
+    /** Replaced by the cleaner, but possibly still named by the stored checkpoint. */
+    private final List<LogSegment> replaced = new ArrayList<>();
+
+    private final List<LogSegment> deletable = new ArrayList<>();
     private long purgedIndex;
     private long durableIndex;
     private long durableStartOffset;
@@ -28,8 +32,32 @@ final class Reclaimer {
         purgedIndex = Math.max(purgedIndex, index);
     }
 
+    long purgedIndex() {
+        return purgedIndex;
+    }
+
+    /** Whether a checkpoint covers the segment, and nothing follows its last entry. */
+    boolean isSettled(LogSegment segment) {
+        return segment.lastIndex() <= durableIndex && !leftovers.in(segment);
+    }
+
+    /** No checkpoint is being written, so the next one that becomes durable does not name these segments. */
+    void replaced(List<LogSegment> segments) {
+        replaced.addAll(segments);
+    }
+
+    /** The segments that have left the log and are still open. */
+    List<LogSegment> retired() {
+        List<LogSegment> retired = new ArrayList<>(leftovers.segments());
+        retired.addAll(replaced);
+        retired.addAll(deletable);
+        return retired;
+    }
+
     /** A checkpoint is durable. */
     void checkpointed(long index, long startOffset) {
+        deletable.addAll(replaced);
+        replaced.clear();
         durableIndex = Math.max(durableIndex, index);
         durableStartOffset = Math.max(durableStartOffset, startOffset);
     }
@@ -44,7 +72,8 @@ final class Reclaimer {
     /** Takes out of {@code live} the segments that may go. The answer is to be run without the lock. */
     Maintenance.Work take(List<LogSegment> live) {
         planned = false;
-        List<LogSegment> gone = new ArrayList<>();
+        List<LogSegment> gone = new ArrayList<>(deletable);
+        deletable.clear();
         List<Maintenance.Work> cuts = new ArrayList<>();
         for (LogSegment segment : leftovers.coveredBy(durableIndex)) {
             int rows = segment.reservedRows();
@@ -75,7 +104,6 @@ final class Reclaimer {
         return segment.reservedRows() > 0
                 && segment.endOffset() <= durableStartOffset
                 && segment.lastIndex() < purgedIndex
-                && segment.lastIndex() <= durableIndex
-                && !leftovers.in(segment);
+                && isSettled(segment);
     }
 }

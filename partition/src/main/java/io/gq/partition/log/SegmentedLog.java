@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +51,7 @@ public final class SegmentedLog implements Closeable {
     private final Object lock = new Object();
     private final LogState state;
     private boolean closed;
+    private int pins;
     private @Nullable StagedLog staged;
 
     private volatile @Nullable Exception failure;
@@ -69,7 +71,9 @@ public final class SegmentedLog implements Closeable {
         this.config = config;
         this.state = new LogState(directory, files, recovered);
         if (!recovered.staged().isEmpty()) {
-            stage(recovered.checkpoint().stagedFromOffset()).resume(recovered.staged());
+            StagedLog copy = stage(recovered.checkpoint().stagedFromOffset());
+            copy.compacted(recovered.checkpoint().compacted());
+            copy.resume(recovered.staged());
         }
     }
 
@@ -411,6 +415,115 @@ public final class SegmentedLog implements Closeable {
         publish();
     }
 
+    // ---- compacting
+
+    /** How far this replica has compacted its segments. */
+    public CleaningProgress cleaning() {
+        return state.cleaning();
+    }
+
+    /** Keeps the cleaner from replacing segments until it is closed, which may be done repeatedly. */
+    public interface Pin extends AutoCloseable {
+        @Override
+        void close();
+    }
+
+    /** For reading many segments as they were at one moment. */
+    public Pin pin() {
+        synchronized (lock) {
+            pins++;
+        }
+        AtomicBoolean held = new AtomicBoolean(true);
+        return () -> {
+            if (held.getAndSet(false)) {
+                synchronized (lock) {
+                    pins--;
+                }
+            }
+        };
+    }
+
+    boolean isPinned() {
+        synchronized (lock) {
+            return pins > 0;
+        }
+    }
+
+    int rewrites() {
+        return state.rewrites();
+    }
+
+    /** Starts the retention of tombstones that were found while there was no agreed time. */
+    void startAging(long nowMs) {
+        synchronized (lock) {
+            CleaningProgress progress = state.cleaning();
+            if (progress.agingSinceMs() == CleaningProgress.NO_TIME) {
+                state.cleaning(progress.withAging(progress.agingTo(), nowMs));
+            }
+        }
+    }
+
+    /** Counts the log as compacted up to the offset if retention has already deleted that much. */
+    boolean skipTrimmed(long cleanTo) {
+        synchronized (lock) {
+            CleaningProgress progress = state.cleaning();
+            if (cleanTo > state.startOffset() || cleanTo < progress.cleanedTo()) {
+                return false;
+            }
+            state.cleaning(progress.withCleanedTo(cleanTo).withAging(0, CleaningProgress.NO_TIME));
+            return true;
+        }
+    }
+
+    /**
+     * Seals the segments with offsets below {@code cleanTo} and returns them. Returns none while Raft may still ask for one of those
+     * entries, or recovery may still look behind the end of a segment.
+     */
+    List<LogSegment> sealForCleaning(long cleanTo) throws IOException {
+        List<WriteQueue.Write> work = new ArrayList<>();
+        List<LogSegment> below;
+        boolean settled;
+        long purgedIndex;
+        synchronized (lock) {
+            checkWritable();
+            below = state.segments().stream()
+                    .filter(s -> s.name().baseOffset() < cleanTo)
+                    .toList();
+            if (below.size() == state.segments().size()) {
+                state.sealLast(work);
+            }
+            settled = !below.isEmpty()
+                    && cleanTo <= state.highWatermark()
+                    && below.stream().allMatch(state.reclaimer()::isSettled);
+            purgedIndex = state.reclaimer().purgedIndex();
+        }
+        work.forEach(queue::add);
+        reclaim();
+        if (!settled) {
+            return List.of();
+        }
+        LogSegment last = below.get(below.size() - 1);
+        EntryRow newest = last.index().row(last.index().firstEndingAfter(cleanTo - 1, last.rows()));
+        return newest.index() < purgedIndex ? below : List.of();
+    }
+
+    /** A place for one segment of any size. */
+    StagedLog newRewrite(long baseOffset) {
+        return new StagedLog(baseOffset, this::newSegment, new LogConfig(Long.MAX_VALUE, Long.MAX_VALUE, 0, 0, true));
+    }
+
+    /**
+     * Continues with the durable output in place of the inputs, which are deleted after the next checkpoint. No checkpoint may be in
+     * progress.
+     */
+    void swap(List<LogSegment> inputs, LogSegment output, CleaningProgress progress) throws LogCleaner.Interrupted {
+        synchronized (lock) {
+            if (failure != null || pins > 0 || !state.swap(inputs, output, progress)) {
+                throw new LogCleaner.Interrupted("The segments " + inputs + " cannot be replaced now.");
+            }
+        }
+    }
+
     // ---- reading
 
     /**
@@ -431,6 +544,11 @@ public final class SegmentedLog implements Closeable {
     /** The first committed record whose timestamp is at least {@code timestampMs}. */
     public Optional<TimestampOffset> find(long timestampMs) {
         return reader.find(timestampMs);
+    }
+
+    /** The bytes of the entries that end at or below the offset. */
+    public long bytesBelow(long offset) {
+        return reader.bytesBelow(offset);
     }
 
     LogReader reader() {
@@ -506,6 +624,11 @@ public final class SegmentedLog implements Closeable {
     }
 
     @Override
+    public String toString() {
+        return directory.toString();
+    }
+
+    @Override
     public void close() throws IOException {
         List<LogSegment> all = new ArrayList<>();
         synchronized (lock) {
@@ -517,9 +640,7 @@ public final class SegmentedLog implements Closeable {
                 failure = new IOException("log closed");
             }
             all.addAll(state.segments());
-            state.reclaimer().leftovers().segments().stream()
-                    .filter(s -> !all.contains(s))
-                    .forEach(all::add);
+            state.reclaimer().retired().stream().filter(s -> !all.contains(s)).forEach(all::add);
             if (staged != null) {
                 all.addAll(staged.segments());
             }

@@ -6,9 +6,10 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Entries copied from a peer, in segments of their own beside the log, until the copy is complete and the log adopts them. One thread.
+ * Entries copied from a peer or rewritten by the cleaner, in segments of their own beside the log, until the log adopts them. One thread.
  */
 public final class StagedLog {
 
@@ -19,6 +20,7 @@ public final class StagedLog {
     private WriteQueue.Syncs unsynced = new WriteQueue.Syncs();
     private long endOffset;
     private boolean failed;
+    private volatile @Nullable CompactedCopy compacted;
 
     StagedLog(long fromOffset, LongFunction<LogSegment> newSegment, LogConfig config) {
         this.fromOffset = fromOffset;
@@ -42,6 +44,28 @@ public final class StagedLog {
     /** The offset after the last record copied. */
     public long endOffset() {
         return endOffset;
+    }
+
+    /** Null unless the entries come from a compacted log. */
+    public @Nullable CompactedCopy compacted() {
+        return compacted;
+    }
+
+    /** Must precede the entries that it describes. */
+    public void compacted(@Nullable CompactedCopy source) {
+        compacted = source;
+    }
+
+    /** Whether the copy replaces the whole log, even if their offsets overlap. */
+    public boolean isReplacing() {
+        CompactedCopy source = compacted;
+        return source != null && source.replacing();
+    }
+
+    /** Whether a log with this high watermark can still use the copy. */
+    public boolean isUsefulAt(long highWatermark) {
+        CompactedCopy source = compacted;
+        return highWatermark <= (source != null && source.replacing() ? source.heldOffset() : fromOffset);
     }
 
     public boolean isEmpty() {

@@ -7,6 +7,7 @@ import io.gq.core.QueueId;
 import io.gq.core.TopicId;
 import io.gq.core.queue.LetterId;
 import io.gq.core.record.Compression;
+import io.gq.core.replication.LogPosition;
 import io.gq.fuzz.Bounded;
 import io.gq.fuzz.Input;
 import io.gq.partition.CommandCodec.MalformedCommandException;
@@ -146,7 +147,7 @@ public final class CommandCodecFuzzTest {
         try {
             SnapshotProgress held = SnapshotProgress.decode(ByteBuffer.wrap(data));
             assertThat(Input.array(held.encode())).isEqualTo(data);
-            held.copyFrom(5, 50);
+            held.copyFrom(new SnapshotFrames.Manifest(LogPosition.NONE, 5, 50, 0, 0));
         } catch (IOException expected) {
             assertThat(expected).hasMessageStartingWith("held: ");
         }

@@ -75,21 +75,42 @@ final class Backlog {
             } else if (!BatchCache.hasRecords(BatchCache.header(batches))) {
                 draft.add(QueueStep.Enter.skip(from, BatchCache.header(batches).nextOffset()));
             } else {
-                return run(
-                        from,
-                        Math.min(from + Math.min(max, draft.lastStableOffset - from), ids.nextSkipped(from + 1)),
-                        batches,
-                        bytesMax);
+                RecordBatch first = BatchCache.header(batches);
+                long limit = Math.min(from + Math.min(max, draft.lastStableOffset - from), ids.nextSkipped(from + 1));
+                if (!isThinned(first)) {
+                    return run(from, limit, batches, bytesMax);
+                }
+                if (draft.log.record(from) != null) {
+                    return run(from, endOfRun(from, Math.min(limit, first.nextOffset())), batches, bytesMax);
+                }
+                draft.add(QueueStep.Enter.skip(from, endOfRun(from, first.nextOffset())));
             }
         }
         return null;
+    }
+
+    /** Whether compaction has removed some of the batch's records. */
+    private static boolean isThinned(RecordBatch batch) {
+        return batch.recordsCount() <= batch.lastOffsetDelta();
+    }
+
+    /** Returns the end of the offsets from {@code from} on that all have a record, or all have none. */
+    private long endOfRun(long from, long limit) {
+        boolean present = draft.log.record(from) != null;
+        long to = from + 1;
+        while (to < limit && (draft.log.record(to) != null) == present) {
+            to++;
+        }
+        return to;
     }
 
     private static Run run(long from, long limit, ByteBuffer batches, int bytesMax) {
         int bytes = 0;
         long to = from;
         for (RecordBatch batch : RecordBatches.in(batches)) {
-            if (to >= limit || !BatchCache.hasRecords(batch) || (bytes > 0 && bytes + batch.sizeInBytes() > bytesMax)) {
+            if (to >= limit
+                    || !BatchCache.hasRecords(batch)
+                    || (bytes > 0 && (isThinned(batch) || bytes + batch.sizeInBytes() > bytesMax))) {
                 break;
             }
             bytes += batch.sizeInBytes();

@@ -77,6 +77,11 @@ public final class LetterLedger {
     public CompletableFuture<Integer> redrive(Map<LetterId, ByteBuffer> batches) {
         return inTurn(() -> {
             QueueId id = ready().id();
+            if (ready().machine().config().compaction() != null) {
+                throw new BrokerException(
+                        ErrorCode.INVALID_REQUEST,
+                        "Dead letters cannot be redriven into a compacted topic, because they would overwrite newer values of their keys.");
+            }
             List<CompletableFuture<Boolean>> appends = batches.entrySet().stream()
                     .filter(letter -> isDead(letter.getKey()))
                     .map(letter -> appender.redrive(letter.getValue(), id, letter.getKey()))

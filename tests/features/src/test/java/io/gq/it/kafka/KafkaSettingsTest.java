@@ -59,7 +59,7 @@ class KafkaSettingsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "cleanup.policy, compact, compaction", "retention.ms, soon, a number", "retention.sm, 1, Unknown topic setting",
+        "cleanup.policy, shred, compact", "retention.ms, soon, a number", "retention.sm, 1, Unknown topic setting",
         "min.insync.replicas, 0, >= 1", "max.message.bytes, 10485760, max_message_size",
                 "compression.type, none, uncompressed"
     })

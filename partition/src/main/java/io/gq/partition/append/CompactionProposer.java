@@ -1,0 +1,102 @@
+package io.gq.partition.append;
+
+import io.gq.core.replication.Outcome;
+import io.gq.core.replication.ReplicatedGroup;
+import io.gq.partition.CommandCodec;
+import io.gq.partition.CompactionPolicy;
+import io.gq.partition.PartitionCommand;
+import io.gq.partition.PartitionStateMachine;
+import io.gq.partition.log.SegmentInfo;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongConsumer;
+
+/** Decides on the leader when a compacted partition is cleaned, and up to which offset. Thread-safe. */
+public final class CompactionProposer {
+
+    private final PartitionStateMachine machine;
+    private final ReplicatedGroup group;
+    private final InstantSource clock;
+    private final int commandBytes;
+    private final AtomicBoolean inFlight = new AtomicBoolean();
+
+    /** @param commandBytes the command is padded to this size, for the reason given at {@link RetentionProposer} */
+    public CompactionProposer(
+            PartitionStateMachine machine, ReplicatedGroup group, InstantSource clock, int commandBytes) {
+        this.machine = machine;
+        this.group = group;
+        this.clock = clock;
+        this.commandBytes = commandBytes;
+    }
+
+    /**
+     * Proposes a compaction if this replica leads, has finished the previous one, and the policy calls for another.
+     *
+     * @param nowMs the agreed time; no record has an age without it
+     * @param relocate receives the offset up to which the log could be compacted but for delayed records
+     */
+    public Optional<CompletableFuture<Outcome>> run(OptionalLong nowMs, LongConsumer relocate) {
+        CompactionPolicy policy = machine.config().compaction();
+        if (policy == null
+                || machine.leaderTerm() == PartitionStateMachine.NOT_LEADING
+                || !machine.level3()
+                || machine.cleaning().cleanedTo() < machine.cleanTo()) {
+            return Optional.empty();
+        }
+        long dirtyFrom = Math.max(machine.cleanTo(), machine.logStartOffset());
+        boolean overdue = endOfOlder(policy.lagMsMax(), nowMs) > dirtyFrom;
+        long wanted = Math.min(
+                Math.min(overdue ? machine.highWatermark() : closedEnd(nowMs), oldEnough(policy, nowMs)),
+                machine.queues().firstUnsettled().orElse(Long.MAX_VALUE));
+        if (!isDue(policy, overdue, dirtyFrom, wanted)) {
+            return Optional.empty();
+        }
+        if (machine.delays().firstOffset().orElse(Long.MAX_VALUE) < wanted) {
+            relocate.accept(wanted);
+        }
+        long cleanTo = Math.min(wanted, machine.holdOffset());
+        if (!isDue(policy, overdue, dirtyFrom, cleanTo) || !inFlight.compareAndSet(false, true)) {
+            return Optional.empty();
+        }
+        return Optional.of(compactTo(cleanTo).whenComplete((outcome, failure) -> inFlight.set(false)));
+    }
+
+    /** Proposes to compact below the offset, whatever the policy. Replicas stop at the hold offset. */
+    public CompletableFuture<Outcome> compactTo(long cleanTo) {
+        long timestampMs = Math.max(machine.lastTimestampMs(), clock.millis());
+        return group.propose(
+                CommandCodec.encodePadded(new PartitionCommand.Compact(timestampMs, cleanTo), commandBytes), null);
+    }
+
+    private boolean isDue(CompactionPolicy policy, boolean overdue, long dirtyFrom, long cleanTo) {
+        if (cleanTo <= dirtyFrom) {
+            return false;
+        }
+        long totalBytes = machine.bytesBelow(cleanTo);
+        return overdue || totalBytes - machine.bytesBelow(dirtyFrom) >= policy.dirtyRatioMin() * totalBytes;
+    }
+
+    /** As in Kafka, the active segment is spared, so consumers that keep up receive every record. */
+    private long closedEnd(OptionalLong nowMs) {
+        long highWatermark = machine.highWatermark();
+        List<SegmentInfo> segments = machine.segments();
+        if (segments.isEmpty()) {
+            return highWatermark;
+        }
+        long activeFrom = Math.max(segments.get(segments.size() - 1).baseOffset(), machine.cleanTo());
+        boolean aged = endOfOlder(machine.config().log().segmentMs(), nowMs) > activeFrom;
+        return aged ? highWatermark : Math.min(activeFrom, highWatermark);
+    }
+
+    private long oldEnough(CompactionPolicy policy, OptionalLong nowMs) {
+        return policy.lagMsMin() == 0 ? Long.MAX_VALUE : endOfOlder(policy.lagMsMin(), nowMs);
+    }
+
+    private long endOfOlder(long ageMs, OptionalLong nowMs) {
+        return nowMs.isPresent() ? machine.appendTimes().endOfOlder(ageMs, nowMs.getAsLong()) : 0;
+    }
+}
