@@ -106,6 +106,7 @@ final class FrontDoors {
                         new QueuesEndpoint(node.services().queues()),
                         new ScalingEndpoint(node.services().scaling()),
                         new SchedulesEndpoint(node.services().schedules()),
+                        node.transactions().endpoint(),
                         forwarding,
                         peers),
                 Map.of(

@@ -52,8 +52,6 @@ import io.gq.core.service.FetchService;
 import io.gq.core.service.MoveService;
 import io.gq.core.service.PartitionBudgets;
 import io.gq.core.service.ProcessBudgets;
-import io.gq.core.service.ProduceService;
-import io.gq.core.service.ProducerIdService;
 import io.gq.core.service.ScalingService;
 import io.gq.core.service.ScheduleService;
 import io.gq.core.service.Services;
@@ -86,6 +84,7 @@ final class NodeServices {
     private final Services services;
     private final SecurityServices security;
     private final QueuePeer queuePeer;
+    private final NodeTransactions transactions;
 
     /** @param stopping whether this node is in a graceful stop */
     NodeServices(
@@ -129,6 +128,9 @@ final class NodeServices {
         security = nodeSecurity.start(proposals, changes);
         TopicService topics = topics();
         ShardedGroupService groups = groups();
+        ProducerIds producerIds = producerIds();
+        transactions = new NodeTransactions(runtime, state, router, groups, clients, producerIds);
+        groups.start(transactions.cluster());
         NodeQueues queues = queues(clients, topics);
         queuePeer = queues.peer(groups);
         ResourceNames names = new ImageNames(state.images()::image);
@@ -143,7 +145,7 @@ final class NodeServices {
                         topics,
                         cluster(),
                         scaling(),
-                        producerIds(),
+                        producerIds,
                         groups,
                         queues.groupProtocols(groups, queueService),
                         queueService,
@@ -180,6 +182,10 @@ final class NodeServices {
         return replicas;
     }
 
+    NodeTransactions transactions() {
+        return transactions;
+    }
+
     QueuePeer queuePeer() {
         return queuePeer;
     }
@@ -210,7 +216,7 @@ final class NodeServices {
         return new PartitionRecovery.Replicated(ControllerHost.groupOf(storage.clusterId()), 0, roster.voters());
     }
 
-    private ProduceService produce() {
+    private PartitionProduceService produce() {
         return new PartitionProduceService(
                 router,
                 new DiskRoom(runtime.node(), storage.guard()::refusal, state.peers()),
@@ -294,7 +300,7 @@ final class NodeServices {
                 config.controllers().size(),
                 config.cluster().requestTimeout()));
         GroupMeters.register(runtime.metrics(), groups::lags);
-        groups.start();
+
         return groups;
     }
 
@@ -338,7 +344,7 @@ final class NodeServices {
                 runtime.threads().calls());
     }
 
-    private ProducerIdService producerIds() {
+    private ProducerIds producerIds() {
         return new ProducerIds(
                 count -> controller.propose(
                         proposals

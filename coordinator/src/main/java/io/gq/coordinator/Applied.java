@@ -3,6 +3,7 @@ package io.gq.coordinator;
 import com.google.protobuf.ByteString;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.proto.v1.TransactionRecord;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -12,8 +13,21 @@ import org.jspecify.annotations.Nullable;
  *
  * @param error why the group did not change; null if it did
  * @param refused partitions whose offsets were not committed, though others may have been
+ * @param transaction the transactional id as the command left it; null for other commands
  */
-record Applied(@Nullable ErrorCode error, String message, List<Refused> refused) {
+record Applied(
+        @Nullable ErrorCode error,
+        String message,
+        List<Refused> refused,
+        @Nullable TransactionRecord transaction) {
+
+    Applied(@Nullable ErrorCode error, String message, List<Refused> refused) {
+        this(error, message, refused, null);
+    }
+
+    static Applied of(TransactionRecord transaction) {
+        return new Applied(null, "", List.of(), transaction);
+    }
 
     static final Applied DONE = new Applied(null, "", List.of());
 

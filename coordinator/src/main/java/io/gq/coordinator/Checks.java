@@ -12,6 +12,7 @@ import io.gq.core.Feature;
 import io.gq.core.Features;
 import io.gq.core.service.ClassicGroupService;
 import io.gq.core.service.GroupService;
+import io.gq.core.service.TransactionService;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -43,11 +44,28 @@ final class Checks {
         name("instance_id", instance, 0);
     }
 
+    static void transactionalId(String id) {
+        name("transactional_id", id, 1, TransactionService.ID_MAX);
+    }
+
+    static void transactionTimeout(Duration timeout) {
+        if (timeout.toMillis() < 1 || timeout.compareTo(TransactionService.TIMEOUT_MAX) > 0) {
+            throw new BrokerException(
+                    ErrorCode.INVALID_TRANSACTION_TIMEOUT,
+                    "transaction timeout: " + timeout.toMillis() + " ms (expected: 1 ms to "
+                            + TransactionService.TIMEOUT_MAX.toHours() + " h)");
+        }
+    }
+
     static void kafkaGroups(Features features, String operation) {
-        if (!features.has(Feature.KAFKA_GROUPS)) {
+        feature(features, Feature.KAFKA_GROUPS, operation);
+    }
+
+    static void feature(Features features, Feature feature, String operation) {
+        if (!features.has(feature)) {
             throw new BrokerException(
                     ErrorCode.UNSUPPORTED_VERSION,
-                    operation + " requires feature level " + Feature.KAFKA_GROUPS.level()
+                    operation + " requires feature level " + feature.level()
                             + ". Upgrade every broker, then run gq-admin finalize-upgrade.");
         }
     }
@@ -107,14 +125,18 @@ final class Checks {
     }
 
     private static void name(String what, String name, int lengthMin) {
+        name(what, name, lengthMin, NAME_MAX);
+    }
+
+    private static void name(String what, String name, int lengthMin, int lengthMax) {
         if (name.length() < lengthMin
-                || name.length() > NAME_MAX
+                || name.length() > lengthMax
                 || name.chars().anyMatch(Character::isISOControl)) {
             String shown = name.length() > 64 ? name.substring(0, 64) + "..." : name;
             throw invalid(
                     what,
                     "'" + shown.replaceAll("\\p{Cntrl}", "?") + "'",
-                    lengthMin + " to " + NAME_MAX + " characters, none of them a control character");
+                    lengthMin + " to " + lengthMax + " characters, none of them a control character");
         }
     }
 

@@ -1,6 +1,5 @@
 package io.gq.coordinator;
 
-import com.google.protobuf.ByteString;
 import io.gq.core.BrokerException;
 import io.gq.core.CoordinatorTopic;
 import io.gq.core.ErrorCode;
@@ -11,16 +10,13 @@ import io.gq.core.service.GroupService;
 import io.gq.core.service.GroupView;
 import io.gq.core.service.KafkaGroupService;
 import io.gq.core.time.Scheduler;
-import io.gq.proto.v1.CommitOffsets;
 import io.gq.proto.v1.CoordinatorCommand;
 import io.gq.proto.v1.DeleteGroup;
-import io.gq.proto.v1.PartitionOffset;
-import io.gq.proto.v1.TopicOffsets;
+import io.gq.proto.v1.StagedOffsets;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -30,7 +26,6 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,6 +56,8 @@ public final class GroupCoordinator {
     private final ConsumerHeartbeats consumers;
     private final ShareGroups shares;
     private final OffsetDeletion deletion;
+    private final TransactionCoordinator transactions;
+    private final TransactionalOffsets transactionalOffsets;
     private volatile @Nullable LogTime leading;
 
     /** Log time goes on from where it was when this replica became the leader. */
@@ -69,16 +66,18 @@ public final class GroupCoordinator {
     public GroupCoordinator(
             ShardLog log,
             Supplier<TopicCatalog> catalog,
+            TransactionCluster cluster,
             Scheduler scheduler,
             LongSupplier nanoTime,
             RandomGenerator random,
             GroupMetrics metrics) {
-        this(log, catalog, scheduler, nanoTime, random, metrics, SNAPSHOT_BYTES_MIN);
+        this(log, catalog, cluster, scheduler, nanoTime, random, metrics, SNAPSHOT_BYTES_MIN);
     }
 
     GroupCoordinator(
             ShardLog log,
             Supplier<TopicCatalog> catalog,
+            TransactionCluster cluster,
             Scheduler scheduler,
             LongSupplier nanoTime,
             RandomGenerator random,
@@ -96,6 +95,8 @@ public final class GroupCoordinator {
         this.consumers = new ConsumerHeartbeats(machine, writer, sessions, catalog, nanoTime);
         this.shares = new ShareGroups(machine, catalog, nanoTime);
         this.deletion = new OffsetDeletion(writer);
+        this.transactions = new TransactionCoordinator(machine, writer, log, catalog, cluster, scheduler);
+        this.transactionalOffsets = new TransactionalOffsets(machine, writer, log, this::checkCommitter, scheduler);
     }
 
     private long logTimeMs() {
@@ -122,10 +123,14 @@ public final class GroupCoordinator {
         writer.applied(step);
         if (leading != null) {
             step.group().ifPresent(group -> changed(group, step.event()));
+            if (step.applied().transaction() != null) {
+                transactions.changed(step.applied().transaction().getTransactionalId());
+            }
         }
     }
 
     private void changed(String name, String event) {
+        transactionalOffsets.changed(name);
         heartbeats.look(name);
         classic.look(name);
         if (machine.group(name).isEmpty()) {
@@ -150,6 +155,7 @@ public final class GroupCoordinator {
         handovers.begin(machine.groups());
         leading = new LogTime(machine.timeMs(), nanoTime.getAsLong());
         classic.lead();
+        transactions.checkActive(logTimeMs());
         deletion.purgeDeletedTopics(machine.groups(), catalog.get());
         for (Group group : machine.groups()) {
             group.members().values().forEach(member -> sessions.heard(group.name(), member));
@@ -167,15 +173,18 @@ public final class GroupCoordinator {
             classic.refuse(notLeading());
             writer.stop();
             heartbeats.refuse(notLeading());
+            transactions.follow(notLeading());
+            transactionalOffsets.follow(notLeading());
         }
     }
 
-    /** Removes who fell silent. Every half second or so. */
+    /** Removes silent members and aborts transactions that have timed out. Called every few hundred milliseconds. */
     public void removeSilent() {
         if (leading == null) {
             return;
         }
         shares.expireSessions();
+        transactions.checkActive(logTimeMs());
         for (Sessions.Silent silent : sessions.expired()) {
             Sessions.Key key = silent.key();
             machine.group(key.group())
@@ -199,6 +208,7 @@ public final class GroupCoordinator {
         if (leading == null) {
             return;
         }
+        transactions.expireIdle(logTimeMs());
         TopicCatalog topics = catalog.get();
         deletion.purgeDeletedTopics(machine.groups(), topics);
         for (Group group : machine.groups()) {
@@ -229,6 +239,21 @@ public final class GroupCoordinator {
         requireConsumerGroup(heartbeat.group());
         handovers.reading(heartbeat.group(), Objects.requireNonNullElse(heartbeat.owned(), List.of()));
         return consumers.heartbeat(heartbeat);
+    }
+
+    public TransactionCoordinator transactions() {
+        requireLeading();
+        return transactions;
+    }
+
+    /** What transactions have staged, as this replica knows it. */
+    public List<StagedOffsets> stagedOffsets() {
+        return machine.staged().all();
+    }
+
+    public TransactionalOffsets transactionalOffsets() {
+        requireLeading();
+        return transactionalOffsets;
     }
 
     public ShareGroups shares() {
@@ -285,6 +310,12 @@ public final class GroupCoordinator {
             Membership member, List<GroupService.Offset> offsets) {
         requireLeading();
         Checks.commitSize(offsets);
+        checkCommitter(member);
+        return commit(member.group(), member.member(), member.generation(), offsets);
+    }
+
+    private void checkCommitter(Membership member) {
+        requireConsumerGroup(member.group());
         Group group = machine.group(member.group()).orElse(null);
         if (group != null && !group.classic() && group.members().containsKey(member.member())) {
             if (member.generation() > group.epoch()) {
@@ -293,40 +324,22 @@ public final class GroupCoordinator {
         } else if (!member.member().isEmpty() || member.generation() >= 0) {
             classic.heard(member);
         }
-        return commit(member.group(), member.member(), member.generation(), offsets);
     }
 
     public CompletableFuture<List<@Nullable BrokerException>> commit(
             String group, String member, int epoch, List<GroupService.Offset> offsets) {
         requireConsumerGroup(group);
-        Checks.group(group);
-        Map<ByteString, TopicOffsets.Builder> topics = new LinkedHashMap<>();
-        for (GroupService.Offset offset : offsets) {
-            Checks.offset(offset);
-            topics.computeIfAbsent(
-                            Ids.of(offset.topic()),
-                            id -> TopicOffsets.newBuilder().setTopicId(id).setName(offset.name()))
-                    .addPartitions(PartitionOffset.newBuilder()
-                            .setPartition(offset.partition())
-                            .setOffset(offset.offset())
-                            .setMetadata(offset.metadata()));
-        }
-        CommitOffsets.Builder commit =
-                CommitOffsets.newBuilder().setGroup(group).setMemberId(member).setEpoch(epoch);
-        topics.values().forEach(commit::addTopics);
-        return writer.write(CoordinatorCommand.newBuilder().setCommitOffsets(commit))
-                .thenApply(applied -> answers(offsets, applied.orThrow()));
+        return writer.write(CoordinatorCommand.newBuilder()
+                        .setCommitOffsets(OffsetCommit.of(group, member, epoch, offsets)))
+                .thenApply(applied -> OffsetCommit.results(offsets, applied.orThrow()));
     }
 
-    private static List<@Nullable BrokerException> answers(List<GroupService.Offset> offsets, Applied applied) {
-        Map<String, BrokerException> refused = applied.refused().stream()
-                .collect(Collectors.toMap(
-                        one -> Ids.topic(one.topic()) + "-" + one.partition(),
-                        one -> new BrokerException(one.error(), one.message()),
-                        (one, other) -> one));
-        List<@Nullable BrokerException> answers = new ArrayList<>(offsets.size());
-        offsets.forEach(offset -> answers.add(refused.get(offset.topic() + "-" + offset.partition())));
-        return answers;
+    /** Like {@link #committed}, but first waits for the transactions that have staged offsets. */
+    public CompletableFuture<List<GroupService.Offset>> stableOffsets(String group) {
+        return known(group)
+                .thenCompose(found -> transactionalOffsets.awaitStable(group))
+                .thenApply(
+                        done -> machine.group(group).map(Descriptions::offsets).orElse(List.of()));
     }
 
     public CompletableFuture<List<GroupService.Offset>> committed(String group) {

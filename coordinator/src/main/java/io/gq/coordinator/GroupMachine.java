@@ -14,13 +14,17 @@ import io.gq.proto.v1.DeleteGroup;
 import io.gq.proto.v1.DeleteOffsets;
 import io.gq.proto.v1.GroupMember;
 import io.gq.proto.v1.GroupOffsets;
+import io.gq.proto.v1.MarkOffsets;
 import io.gq.proto.v1.PutMember;
 import io.gq.proto.v1.ReleasePartitions;
 import io.gq.proto.v1.RemoveMember;
 import io.gq.proto.v1.SnapshotEnd;
 import io.gq.proto.v1.SnapshotPart;
+import io.gq.proto.v1.StageOffsets;
+import io.gq.proto.v1.StagedOffsets;
 import io.gq.proto.v1.TopicOffsets;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -30,7 +34,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The groups of one shard: what the records of its log come to. Deterministic; one thread applies, any thread reads.
+ * The groups and transactions of one shard: what the records of its log come to. Deterministic; one thread applies, any thread reads.
  *
  * <pre>
  *   log:  [ SnapshotBegin, SnapshotPart..., SnapshotEnd ]  command  command ...
@@ -49,7 +53,11 @@ public final class GroupMachine {
     private volatile long timeMs;
     private volatile long lastOffset = -1;
     private volatile long bytesSinceSnapshot;
-    private @Nullable Map<String, Group> loading;
+    private volatile TransactionMachine transactions = new TransactionMachine();
+    private volatile StagedCommits staged = new StagedCommits();
+    private @Nullable Loading loading;
+
+    private record Loading(Map<String, Group> groups, TransactionMachine transactions, StagedCommits staged) {}
 
     /**
      * @param group that the record is about; empty if it is about none
@@ -64,6 +72,14 @@ public final class GroupMachine {
     /** As they are now; changes meanwhile may show. */
     public Iterable<Group> groups() {
         return groups.values();
+    }
+
+    TransactionMachine transactions() {
+        return transactions;
+    }
+
+    StagedCommits staged() {
+        return staged;
     }
 
     /** Log time of the last record. */
@@ -83,14 +99,14 @@ public final class GroupMachine {
 
     /** @throws UnsupportedVersionException if a newer version wrote the record; the replica must go no further then */
     Step apply(long offset, ByteBuffer value) {
-        Step step = apply(value);
+        Step step = dispatch(offset, value);
         long before = bytesSinceSnapshot; // only this thread writes it
         bytesSinceSnapshot = before + value.remaining();
         lastOffset = offset;
         return step;
     }
 
-    private Step apply(ByteBuffer value) {
+    private Step dispatch(long offset, ByteBuffer value) {
         CoordinatorCommand command;
         try {
             command = CoordinatorCommand.parseFrom(value.duplicate());
@@ -108,7 +124,9 @@ public final class GroupMachine {
                 // the first record of a log, or one that follows what the snapshot was taken from
                 boolean whole = lastOffset == -1
                         || lastOffset == command.getSnapshotBegin().getAfterOffset();
-                loading = whole ? new ConcurrentHashMap<>() : null;
+                loading = whole
+                        ? new Loading(new ConcurrentHashMap<>(), new TransactionMachine(), new StagedCommits())
+                        : null;
                 yield step(command, null, whole ? Applied.DONE : SNAPSHOT_BROKEN);
             }
             case SNAPSHOT_PART -> {
@@ -116,7 +134,7 @@ public final class GroupMachine {
                 yield step(command, null, loading == null ? SNAPSHOT_BROKEN : Applied.DONE);
             }
             case SNAPSHOT_END -> {
-                yield step(command, null, end(command.getSnapshotEnd()) ? Applied.DONE : SNAPSHOT_BROKEN);
+                yield step(command, null, end(command.getSnapshotEnd(), offset) ? Applied.DONE : SNAPSHOT_BROKEN);
             }
             case PUT_MEMBER -> {
                 PutMember put = command.getPutMember();
@@ -146,6 +164,17 @@ public final class GroupMachine {
             case DELETE_OFFSETS ->
                 step(command, command.getDeleteOffsets().getGroup(), delete(command.getDeleteOffsets()));
             case DELETE_GROUP -> step(command, command.getDeleteGroup().getGroup(), delete(command.getDeleteGroup()));
+            case TRANSACTION -> {
+                loading = null; // interrupts a snapshot, like a group's command
+                yield step(command, null, transactions.apply(command.getTransaction(), timeMs));
+            }
+            case STAGE_OFFSETS ->
+                step(
+                        command,
+                        command.getStageOffsets().getStaged().getOffsets().getGroup(),
+                        stage(command.getStageOffsets()));
+            case MARK_OFFSETS ->
+                step(command, command.getMarkOffsets().getGroup(), mark(command.getMarkOffsets(), offset));
             case COMMAND_NOT_SET -> throw unknown(command);
         };
     }
@@ -277,7 +306,49 @@ public final class GroupMachine {
         }
         OffsetCommit.Result result = OffsetCommit.apply(before, command, timeMs);
         groups.put(command.getGroup(), result.group());
+        staged.supersede(OffsetCommit.accepted(command, result.refused()));
         return new Applied(null, "", result.refused());
+    }
+
+    private Applied stage(StageOffsets command) {
+        StagedOffsets offsets = command.getStaged();
+        CommitOffsets commit = offsets.getOffsets();
+        if (staged.markedAfter(offsets.getProducerId(), command.getConfirmedAfterOffset())) {
+            return TransactionErrors.completing(offsets.getTransactionalId());
+        }
+        Group group = groups.getOrDefault(commit.getGroup(), Group.named(commit.getGroup(), timeMs));
+        if (!commit.getMemberId().isEmpty()) {
+            if (!group.members().containsKey(commit.getMemberId())) {
+                return Refusals.unknownMember(commit.getGroup(), commit.getMemberId());
+            }
+            if (group.classic() && group.generation().getNumber() != commit.getEpoch()) {
+                return Refusals.staleGeneration(commit.getGroup(), commit.getEpoch());
+            }
+        }
+        List<Applied.Refused> refused =
+                OffsetCommit.apply(group, commit, timeMs).refused();
+        // Without its member, the commit is not checked again at the marker.
+        CommitOffsets accepted = OffsetCommit.accepted(commit, refused).toBuilder()
+                .clearMemberId()
+                .clearEpoch()
+                .build();
+        if (accepted.getTopicsCount() > 0) {
+            groups.put(group.name(), group);
+            staged.stage(offsets.toBuilder().setOffsets(accepted).build());
+        }
+        return new Applied(null, "", refused);
+    }
+
+    private Applied mark(MarkOffsets command, long offset) {
+        staged.end(
+                command.getGroup(),
+                command.getMarker(),
+                offset,
+                commit -> groups.computeIfPresent(
+                        command.getGroup(),
+                        (name, group) ->
+                                OffsetCommit.apply(group, commit, timeMs).group()));
+        return Applied.DONE;
     }
 
     private Applied delete(DeleteOffsets command) {
@@ -293,6 +364,7 @@ public final class GroupMachine {
         CommitOffsets deletion = OffsetCommit.deleting(command.getGroup(), command.getTopicsList());
         groups.put(
                 command.getGroup(), OffsetCommit.apply(before, deletion, timeMs).group());
+        staged.supersede(deletion);
         return Applied.DONE;
     }
 
@@ -304,6 +376,12 @@ public final class GroupMachine {
         if (!before.members().isEmpty()) {
             return Refusals.notEmpty(before, "deleting it");
         }
+        if (!staged.of(command.getGroup()).isEmpty()) {
+            return Applied.refused(
+                    ErrorCode.GROUP_NOT_EMPTY,
+                    "An incomplete transaction has staged offsets for group '" + command.getGroup()
+                            + "'. Wait for it or abort it.");
+        }
         if (command.getIdleSinceMs() != 0 && !before.idleSince(command.getIdleSinceMs())) {
             return Applied.refused(ErrorCode.INVALID_REQUEST, "Group '" + command.getGroup() + "' is no longer idle.");
         }
@@ -312,10 +390,12 @@ public final class GroupMachine {
     }
 
     private void load(SnapshotPart part) {
-        Map<String, Group> into = loading;
-        if (into == null) {
+        if (loading == null) {
             return;
         }
+        Map<String, Group> into = loading.groups();
+        part.getTransactionsList().forEach(loading.transactions()::put);
+        part.getStagedList().forEach(loading.staged()::load);
         part.getGroupsList().forEach(record -> into.put(record.getName(), Group.of(record)));
         for (GroupOffsets offsets : part.getOffsetsList()) {
             Group group = into.get(offsets.getGroup());
@@ -334,13 +414,19 @@ public final class GroupMachine {
         }
     }
 
-    private boolean end(SnapshotEnd end) {
-        Map<String, Group> loaded = loading;
+    private boolean end(SnapshotEnd end, long offset) {
+        Loading loaded = loading;
         loading = null;
-        if (loaded == null || loaded.size() != end.getGroups()) {
+        if (loaded == null
+                || loaded.groups().size() != end.getGroups()
+                || loaded.transactions().all().size() != end.getTransactions()
+                || loaded.staged().all().size() != end.getStaged()) {
             return false;
         }
-        groups = loaded;
+        loaded.staged().loaded(offset);
+        groups = loaded.groups();
+        transactions = loaded.transactions();
+        staged = loaded.staged();
         bytesSinceSnapshot = 0;
         return true;
     }

@@ -7,12 +7,14 @@ import io.gq.proto.v1.PartitionOffset;
 import io.gq.proto.v1.SnapshotBegin;
 import io.gq.proto.v1.SnapshotEnd;
 import io.gq.proto.v1.SnapshotPart;
+import io.gq.proto.v1.StagedOffsets;
 import io.gq.proto.v1.TopicOffsets;
+import io.gq.proto.v1.TransactionRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** All groups as records, from which {@link GroupMachine} makes them again. */
+/** All groups and transactions as records, from which {@link GroupMachine} makes them again. */
 final class GroupSnapshot {
 
     private static final int PART_BYTES = 256 << 10;
@@ -21,15 +23,15 @@ final class GroupSnapshot {
     private GroupSnapshot() {}
 
     /**
-     * @param afterOffset of the last record that went into the groups
+     *
      * @param out given the commands in their order, none larger than {@link #PART_BYTES} but for a group that is so itself
      */
-    static void write(long afterOffset, Iterable<Group> groups, Consumer<CoordinatorCommand.Builder> out) {
+    static void write(GroupMachine machine, Consumer<CoordinatorCommand.Builder> out) {
         out.accept(CoordinatorCommand.newBuilder()
-                .setSnapshotBegin(SnapshotBegin.newBuilder().setAfterOffset(afterOffset)));
+                .setSnapshotBegin(SnapshotBegin.newBuilder().setAfterOffset(machine.lastOffset())));
         Parts parts = new Parts(out);
         int count = 0;
-        for (Group group : groups) {
+        for (Group group : machine.groups()) {
             count++;
             parts.add(group.toRecord());
             for (TopicOffsets topic : group.offsets().values()) {
@@ -44,9 +46,17 @@ final class GroupSnapshot {
                 }
             }
         }
+        List<TransactionRecord> transactions =
+                List.copyOf(machine.transactions().all());
+        transactions.forEach(parts::add);
+        List<StagedOffsets> staged = machine.staged().all();
+        staged.forEach(parts::add);
         parts.flush();
         out.accept(CoordinatorCommand.newBuilder()
-                .setSnapshotEnd(SnapshotEnd.newBuilder().setGroups(count)));
+                .setSnapshotEnd(SnapshotEnd.newBuilder()
+                        .setGroups(count)
+                        .setTransactions(transactions.size())
+                        .setStaged(staged.size())));
     }
 
     private static List<List<PartitionOffset>> pieces(List<PartitionOffset> all) {
@@ -82,6 +92,16 @@ final class GroupSnapshot {
         void add(GroupOffsets offsets) {
             grow(offsets.getSerializedSize());
             part.addOffsets(offsets);
+        }
+
+        void add(TransactionRecord transaction) {
+            grow(transaction.getSerializedSize());
+            part.addTransactions(transaction);
+        }
+
+        void add(StagedOffsets staged) {
+            grow(staged.getSerializedSize());
+            part.addStaged(staged);
         }
 
         /** What is large comes alone, since a record has its limit. */

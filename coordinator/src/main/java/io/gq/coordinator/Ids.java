@@ -18,7 +18,7 @@ public final class Ids {
         return ByteString.copyFrom(bytes);
     }
 
-    static TopicId topic(ByteString bytes) {
+    public static TopicId topic(ByteString bytes) {
         ByteBuffer in = bytes.asReadOnlyByteBuffer();
         return new TopicId(new UUID(in.getLong(), in.getLong()));
     }

@@ -1,16 +1,22 @@
 package io.gq.coordinator;
 
 import com.google.protobuf.ByteString;
+import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.service.GroupService;
 import io.gq.proto.v1.Claim;
 import io.gq.proto.v1.CommitOffsets;
 import io.gq.proto.v1.PartitionList;
 import io.gq.proto.v1.PartitionOffset;
 import io.gq.proto.v1.TopicOffsets;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +30,63 @@ final class OffsetCommit {
     record Result(Group group, List<Applied.Refused> refused) {}
 
     private OffsetCommit() {}
+
+    /** @throws BrokerException if the group name or an offset is invalid */
+    static CommitOffsets of(String group, String member, int epoch, List<GroupService.Offset> offsets) {
+        Checks.group(group);
+        Map<ByteString, TopicOffsets.Builder> topics = new LinkedHashMap<>();
+        for (GroupService.Offset offset : offsets) {
+            Checks.offset(offset);
+            topics.computeIfAbsent(
+                            Ids.of(offset.topic()),
+                            id -> TopicOffsets.newBuilder().setTopicId(id).setName(offset.name()))
+                    .addPartitions(PartitionOffset.newBuilder()
+                            .setPartition(offset.partition())
+                            .setOffset(offset.offset())
+                            .setMetadata(offset.metadata()));
+        }
+        CommitOffsets.Builder commit =
+                CommitOffsets.newBuilder().setGroup(group).setMemberId(member).setEpoch(epoch);
+        topics.values().forEach(commit::addTopics);
+        return commit.build();
+    }
+
+    /** Returns for each offset why it was rejected, or null. */
+    static List<@Nullable BrokerException> results(List<GroupService.Offset> offsets, Applied applied) {
+        Map<String, BrokerException> refused = applied.refused().stream()
+                .collect(Collectors.toMap(
+                        one -> Ids.topic(one.topic()) + "-" + one.partition(),
+                        one -> new BrokerException(one.error(), one.message()),
+                        (one, other) -> one));
+        List<@Nullable BrokerException> results = new ArrayList<>(offsets.size());
+        offsets.forEach(offset -> results.add(refused.get(offset.topic() + "-" + offset.partition())));
+        return results;
+    }
+
+    /** Returns the commit with only the matching partitions, and without topics that have none. */
+    static CommitOffsets filter(CommitOffsets commit, BiPredicate<ByteString, Integer> matches) {
+        CommitOffsets.Builder filtered = commit.toBuilder().clearTopics();
+        for (TopicOffsets topic : commit.getTopicsList()) {
+            List<PartitionOffset> kept = topic.getPartitionsList().stream()
+                    .filter(offset -> matches.test(topic.getTopicId(), offset.getPartition()))
+                    .toList();
+            if (!kept.isEmpty()) {
+                filtered.addTopics(topic.toBuilder().clearPartitions().addAllPartitions(kept));
+            }
+        }
+        return filtered.build();
+    }
+
+    /** Returns the part of the commit that was not rejected. */
+    static CommitOffsets accepted(CommitOffsets commit, List<Applied.Refused> refused) {
+        if (refused.isEmpty()) {
+            return commit;
+        }
+        Set<Map.Entry<ByteString, Integer>> rejected = refused.stream()
+                .map(one -> Map.entry(one.topic(), one.partition()))
+                .collect(Collectors.toSet());
+        return filter(commit, (topic, partition) -> !rejected.contains(Map.entry(topic, partition)));
+    }
 
     /** Returns a commit that deletes the offsets of these partitions. */
     static CommitOffsets deleting(String group, List<PartitionList> topics) {

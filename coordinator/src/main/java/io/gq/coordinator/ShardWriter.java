@@ -177,7 +177,7 @@ final class ShardWriter {
         List<CompletableFuture<Applied>> outcomes = new ArrayList<>();
         long[] bytes = new long[1];
         synchronized (this) {
-            GroupSnapshot.write(machine.lastOffset(), machine.groups(), command -> {
+            GroupSnapshot.write(machine, command -> {
                 CompletableFuture<Applied> outcome = new CompletableFuture<>();
                 List<ByteBuffer> batch = new ArrayList<>();
                 synchronized (this) {

@@ -132,7 +132,7 @@ class ClassicConsumersTest {
         }
 
         GroupMachine restored = new GroupMachine();
-        GroupSnapshot.write(0, shard.leader().machine().groups(), command -> {
+        GroupSnapshot.write(shard.leader().machine(), command -> {
             assertThat(command.build().getSerializedSize()).isLessThan(300 << 10);
             restored.apply(
                     restored.lastOffset() + 1, command.build().toByteString().asReadOnlyByteBuffer());

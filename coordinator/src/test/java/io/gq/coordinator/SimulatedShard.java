@@ -28,6 +28,7 @@ import java.util.concurrent.CompletionException;
 final class SimulatedShard {
 
     final ManualScheduler scheduler = new ManualScheduler();
+    final SimulatedCluster cluster = new SimulatedCluster(this);
     final List<GroupCoordinator> replicas = new ArrayList<>();
     final List<Integer> rebalances = new ArrayList<>();
     final List<Duration> unread = new ArrayList<>();
@@ -66,6 +67,7 @@ final class SimulatedShard {
         return new GroupCoordinator(
                 new Log(number),
                 this::catalog,
+                cluster,
                 scheduler,
                 () -> Duration.between(
                                 io.gq.testing.ManualClock.START,

@@ -14,6 +14,7 @@ import io.gq.controller.placement.BrokerLoad;
 import io.gq.coordinator.GroupCoordinator;
 import io.gq.coordinator.GroupMetrics;
 import io.gq.coordinator.TopicCatalog;
+import io.gq.coordinator.TransactionCluster;
 import io.gq.core.BrokerException;
 import io.gq.core.CoordinatorTopic;
 import io.gq.core.GroupId;
@@ -22,11 +23,13 @@ import io.gq.core.service.GroupService;
 import io.gq.core.service.GroupView;
 import io.gq.core.service.Principal;
 import io.gq.core.time.Scheduler;
+import io.gq.proto.v1.StagedOffsets;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -49,6 +52,7 @@ public final class ShardedGroupService implements GroupService {
     private final CoordinatorTopicMaker topic;
     private final Map<GroupId, Shard> shards = new ConcurrentHashMap<>();
     private volatile ImageCatalog catalog;
+    private volatile @Nullable TransactionCluster transactionCluster;
 
     /**
      * @param loads how much each broker has to do
@@ -83,7 +87,8 @@ public final class ShardedGroupService implements GroupService {
     }
 
     /** Begins to host shards. Ends with the scheduler. */
-    public void start() {
+    public void start(TransactionCluster cluster) {
+        transactionCluster = cluster;
         env.images().onImage(image -> {
             look();
             shards.values().forEach(shard -> shard.coordinator().review());
@@ -127,7 +132,14 @@ public final class ShardedGroupService implements GroupService {
         Shard shard = new Shard(
                 replica,
                 log,
-                new GroupCoordinator(log, this::catalog, env.scheduler(), env.nanoClock(), env.random(), env.metrics()),
+                new GroupCoordinator(
+                        log,
+                        this::catalog,
+                        Objects.requireNonNull(transactionCluster),
+                        env.scheduler(),
+                        env.nanoClock(),
+                        env.random(),
+                        env.metrics()),
                 env.scheduler());
         shard.start();
         return shard;
@@ -166,8 +178,8 @@ public final class ShardedGroupService implements GroupService {
                 .get(CoordinatorTopic.shardOf(group, topic.partitions().size()));
     }
 
-    /** @throws BrokerException with a retriable code if the group's shard has no leader */
-    NodeId leaderOf(String group) {
+    /** @throws BrokerException with a retriable code if the shard of the group or transactional id has no leader */
+    public NodeId leaderOf(String group) {
         TopicImage made = coordinatorTopic();
         PartitionImage partition = shardOf(made, group);
         return env.leaders()
@@ -189,8 +201,23 @@ public final class ShardedGroupService implements GroupService {
         return views;
     }
 
-    /** @throws BrokerException with a retriable code unless this broker leads the group's shard */
-    GroupCoordinator coordinator(String group) {
+    /** Returns the shards that this broker leads. One that is still loading rejects calls with a retriable code. */
+    public List<GroupCoordinator> leading() {
+        return shards.values().stream()
+                .filter(shard -> shard.replica().leadsReady())
+                .map(Shard::coordinator)
+                .toList();
+    }
+
+    /** Returns what transactions have staged in the groups that this broker coordinates. */
+    public List<StagedOffsets> stagedOffsets() {
+        return leading().stream()
+                .flatMap(shard -> shard.stagedOffsets().stream())
+                .toList();
+    }
+
+    /** @throws BrokerException with a retriable code unless this broker leads the shard of the group or transactional id */
+    public GroupCoordinator coordinator(String group) {
         TopicImage made = coordinatorTopic();
         PartitionImage partition = shardOf(made, group);
         Shard shard = shards.get(partition.group());
@@ -218,7 +245,7 @@ public final class ShardedGroupService implements GroupService {
 
     @Override
     public CompletableFuture<List<Offset>> committed(Principal principal, String group) {
-        return at(group, coordinator -> coordinator.committed(group));
+        return at(group, coordinator -> coordinator.stableOffsets(group));
     }
 
     @Override

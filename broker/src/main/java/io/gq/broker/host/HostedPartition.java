@@ -22,9 +22,12 @@ import io.gq.partition.append.RetentionProposer;
 import io.gq.partition.delay.leader.DelayedDispatcher;
 import io.gq.partition.log.LogCleaner;
 import io.gq.partition.log.LogScrub;
+import io.gq.partition.producer.ProducerState;
 import io.gq.partition.queue.leader.QueueLeader;
+import io.gq.partition.transaction.TransactionTable;
 import io.gq.raft.RatisGroup;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -115,6 +118,15 @@ public final class HostedPartition implements ScrubTarget, CompactionDuty.Target
 
     public PartitionAppender appender() {
         return appender;
+    }
+
+    public TransactionTable transactions() {
+        return machine.transactions();
+    }
+
+    /** Returns a copy of the idempotent and transactional producers, by producer id. */
+    public Map<Long, ProducerState> producers() {
+        return machine.producers().all();
     }
 
     public ReplicaTraffic traffic() {

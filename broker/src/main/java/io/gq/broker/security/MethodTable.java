@@ -111,6 +111,9 @@ public final class MethodTable {
     private static final List<String> PEER = List.of(
             "gq.v1.Config/Apply",
             "gq.v1.Forwarding/Forward",
+            "gq.v1.TransactionPeer/Enlist",
+            "gq.v1.TransactionPeer/WriteMarker",
+            "gq.v1.TransactionPeer/Resolve",
             "gq.v1.Peer/Probe",
             "gq.v1.Peer/Found",
             "gq.v1.Peer/Report",

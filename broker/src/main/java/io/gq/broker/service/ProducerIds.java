@@ -38,7 +38,7 @@ public final class ProducerIds implements ProducerIdService {
     }
 
     /** An id nobody has. */
-    CompletableFuture<Long> take() {
+    public CompletableFuture<Long> take() {
         CompletableFuture<Long> taken = new CompletableFuture<>();
         synchronized (this) {
             if (next < end) {

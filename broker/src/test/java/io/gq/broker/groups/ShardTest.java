@@ -38,6 +38,7 @@ class ShardTest {
     private final GroupCoordinator coordinator = new GroupCoordinator(
             log,
             () -> new ImageCatalog(ClusterImage.EMPTY),
+            null, // these tests start no transaction
             scheduler,
             () -> 0,
             Seeds.of(1).random(),

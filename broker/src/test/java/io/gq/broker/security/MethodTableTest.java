@@ -15,6 +15,7 @@ import io.gq.proto.v1.QueuesGrpc;
 import io.gq.proto.v1.ScalingGrpc;
 import io.gq.proto.v1.SchedulesGrpc;
 import io.gq.proto.v1.SecurityGrpc;
+import io.gq.proto.v1.TransactionPeerGrpc;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServiceDescriptor;
 import io.grpc.health.v1.HealthGrpc;
@@ -43,6 +44,7 @@ class MethodTableTest {
                         SecurityGrpc.getServiceDescriptor(),
                         PeerGrpc.getServiceDescriptor(),
                         ForwardingGrpc.getServiceDescriptor(),
+                        TransactionPeerGrpc.getServiceDescriptor(),
                         HealthGrpc.getServiceDescriptor(),
                         ServerReflectionGrpc.getServiceDescriptor())
                 .map(ServiceDescriptor::getMethods)

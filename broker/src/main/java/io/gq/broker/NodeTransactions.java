@@ -1,0 +1,46 @@
+package io.gq.broker;
+
+import io.gq.broker.groups.ShardedGroupService;
+import io.gq.broker.peer.PeerClients;
+import io.gq.broker.service.ProducerIds;
+import io.gq.broker.service.Router;
+import io.gq.broker.transactions.Deadline;
+import io.gq.broker.transactions.LocalTransactionPeer;
+import io.gq.broker.transactions.OrphanedTransactions;
+import io.gq.broker.transactions.TransactionPeerEndpoint;
+import io.gq.broker.transactions.TransactionRouter;
+import io.gq.coordinator.TransactionCluster;
+
+/** Assembles a node's transaction services. */
+final class NodeTransactions {
+
+    private final TransactionRouter peers;
+
+    /** Starts to check for orphaned transactions; that ends with the runtime's scheduler. */
+    NodeTransactions(
+            BrokerRuntime runtime,
+            NodeState state,
+            Router router,
+            ShardedGroupService shards,
+            PeerClients clients,
+            ProducerIds producerIds) {
+        peers = new TransactionRouter(
+                runtime.node(),
+                state.images(),
+                state.leaders(),
+                new LocalTransactionPeer(router, shards),
+                clients,
+                producerIds::take,
+                state.clock(),
+                new Deadline(runtime.scheduler(), runtime.config().cluster().requestTimeout()));
+        new OrphanedTransactions(state.hosted(), peers).start(runtime.scheduler());
+    }
+
+    TransactionCluster cluster() {
+        return peers;
+    }
+
+    TransactionPeerEndpoint endpoint() {
+        return new TransactionPeerEndpoint(peers.images(), peers.local());
+    }
+}

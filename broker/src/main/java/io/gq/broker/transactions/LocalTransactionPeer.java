@@ -1,0 +1,58 @@
+package io.gq.broker.transactions;
+
+import io.gq.broker.groups.ShardedGroupService;
+import io.gq.broker.service.Router;
+import io.gq.coordinator.Ids;
+import io.gq.core.service.TopicSpec;
+import io.gq.core.service.TransactionService.Producer;
+import io.gq.proto.v1.EnlistRequest;
+import io.gq.proto.v1.EnlistResponse;
+import io.gq.proto.v1.ResolveRequest;
+import io.gq.proto.v1.ResolveResponse;
+import io.gq.proto.v1.TransactionMarker;
+import io.gq.proto.v1.WriteMarkerRequest;
+import io.gq.proto.v1.WriteMarkerResponse;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Serves the calls of {@code transaction_peer.proto} from this broker's replicas. A method throws if another broker is responsible. */
+public record LocalTransactionPeer(Router router, ShardedGroupService shards) {
+
+    CompletableFuture<EnlistResponse> enlist(EnlistRequest request) {
+        Producer producer = new Producer(
+                request.getTransactionalId(),
+                request.getProducer().getProducerId(),
+                request.getProducer().getEpoch());
+        return shards.coordinator(producer.transactionalId())
+                .transactions()
+                .enlist(producer, request.getParticipants(), request.getAdd())
+                .thenApply(
+                        number -> EnlistResponse.newBuilder().setNumber(number).build());
+    }
+
+    CompletableFuture<WriteMarkerResponse> writeMarker(WriteMarkerRequest request) {
+        TransactionMarker marker = request.getMarker();
+        CompletableFuture<?> written = request.hasPartition()
+                ? router.leader(
+                                new TopicSpec(
+                                        Optional.of(
+                                                Ids.topic(request.getPartition().getTopicId())),
+                                        ""),
+                                request.getPartition().getPartition())
+                        .appender()
+                        .appendMarker(marker.getProducerId(), marker.getNumber(), marker.getCommit())
+                : shards.coordinator(request.getGroup()).transactionalOffsets().mark(request.getGroup(), marker);
+        return written.thenApply(done -> WriteMarkerResponse.getDefaultInstance());
+    }
+
+    CompletableFuture<ResolveResponse> resolve(ResolveRequest request) {
+        return shards.coordinator(request.getTransactionalId())
+                .transactions()
+                .resolve(request.getTransactionalId(), request.getProducerId(), request.getNumber(), request.getAbort())
+                .thenApply(marker -> {
+                    ResolveResponse.Builder response = ResolveResponse.newBuilder();
+                    marker.ifPresent(response::setMarker);
+                    return response.build();
+                });
+    }
+}

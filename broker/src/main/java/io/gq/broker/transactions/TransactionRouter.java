@@ -1,0 +1,164 @@
+package io.gq.broker.transactions;
+
+import io.gq.broker.metadata.ImageHolder;
+import io.gq.broker.metadata.LeaderTable;
+import io.gq.broker.peer.PeerClients;
+import io.gq.broker.service.Router;
+import io.gq.broker.wire.ErrorMapping;
+import io.gq.controller.image.ClusterImage;
+import io.gq.controller.image.PartitionImage;
+import io.gq.controller.image.TopicImage;
+import io.gq.coordinator.Ids;
+import io.gq.coordinator.TransactionCluster;
+import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
+import io.gq.core.NodeId;
+import io.gq.core.TopicId;
+import io.gq.core.service.TopicSpec;
+import io.gq.core.service.TransactionService.Producer;
+import io.gq.proto.v1.EnlistRequest;
+import io.gq.proto.v1.EnlistResponse;
+import io.gq.proto.v1.MarkedPartition;
+import io.gq.proto.v1.ProducerEpoch;
+import io.gq.proto.v1.ResolveRequest;
+import io.gq.proto.v1.ResolveResponse;
+import io.gq.proto.v1.TransactionMarker;
+import io.gq.proto.v1.TransactionParticipants;
+import io.gq.proto.v1.TransactionPeerGrpc;
+import io.gq.proto.v1.TransactionPeerGrpc.TransactionPeerStub;
+import io.gq.proto.v1.WriteMarkerRequest;
+import io.gq.proto.v1.WriteMarkerResponse;
+import io.grpc.stub.StreamObserver;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+
+/** Sends each call about a transaction to the broker that is responsible, which may be this one. Thread-safe. */
+public record TransactionRouter(
+        NodeId self,
+        ImageHolder images,
+        LeaderTable leaders,
+        LocalTransactionPeer local,
+        PeerClients clients,
+        Supplier<CompletableFuture<Long>> producerIds,
+        InstantSource clock,
+        Deadline deadline)
+        implements TransactionCluster {
+
+    @Override
+    public long wallTimeMs() {
+        return clock.millis();
+    }
+
+    @Override
+    public CompletableFuture<Long> allocateProducerId() {
+        return deadline.run(producerIds);
+    }
+
+    @Override
+    public CompletableFuture<Void> mark(TransactionMarker marker, TopicId topic, int partition, long imageVersion) {
+        return deadline.run(() -> {
+            ClusterImage image = images.ready();
+            if (image.version() >= imageVersion && image.topic(topic).isEmpty()) {
+                return CompletableFuture.completedFuture(null);
+            }
+            TopicImage found = local.router().topic(new TopicSpec(Optional.of(topic), ""));
+            PartitionImage target = Router.partition(found, partition);
+            NodeId leader = leaders.leaderOf(target.group())
+                    .orElseThrow(() -> local.router().elsewhere(found, target))
+                    .node();
+            return writeMarker(
+                    leader,
+                    WriteMarkerRequest.newBuilder()
+                            .setMarker(marker)
+                            .setPartition(MarkedPartition.newBuilder()
+                                    .setTopicId(Ids.of(topic))
+                                    .setPartition(partition)));
+        });
+    }
+
+    @Override
+    public CompletableFuture<Void> mark(TransactionMarker marker, String group) {
+        return deadline.run(() -> writeMarker(
+                local.shards().leaderOf(group),
+                WriteMarkerRequest.newBuilder().setMarker(marker).setGroup(group)));
+    }
+
+    private CompletableFuture<Void> writeMarker(NodeId node, WriteMarkerRequest.Builder builder) {
+        WriteMarkerRequest request =
+                builder.setClusterId(images.ready().clusterId()).build();
+        return this.<WriteMarkerResponse>call(
+                        node, () -> local.writeMarker(request), (stub, out) -> stub.writeMarker(request, out))
+                .thenApply(response -> null);
+    }
+
+    /** See {@link io.gq.coordinator.TransactionCoordinator#enlist}. */
+    CompletableFuture<Long> enlist(Producer producer, TransactionParticipants participants, boolean add) {
+        EnlistRequest request = EnlistRequest.newBuilder()
+                .setClusterId(images.image().clusterId())
+                .setTransactionalId(producer.transactionalId())
+                .setProducer(ProducerEpoch.newBuilder()
+                        .setProducerId(producer.producerId())
+                        .setEpoch(producer.epoch()))
+                .setParticipants(participants)
+                .setAdd(add)
+                .build();
+        return this.<EnlistResponse>askCoordinator(
+                        producer.transactionalId(),
+                        () -> local.enlist(request),
+                        (stub, out) -> stub.enlist(request, out))
+                .thenApply(EnlistResponse::getNumber);
+    }
+
+    /** See {@link io.gq.coordinator.TransactionCoordinator#resolve}. */
+    CompletableFuture<Optional<TransactionMarker>> resolve(String id, long producerId, long number, boolean abort) {
+        ResolveRequest request = ResolveRequest.newBuilder()
+                .setClusterId(images.image().clusterId())
+                .setTransactionalId(id)
+                .setProducerId(producerId)
+                .setNumber(number)
+                .setAbort(abort)
+                .build();
+        return this.<ResolveResponse>askCoordinator(
+                        id, () -> local.resolve(request), (stub, out) -> stub.resolve(request, out))
+                .thenApply(response -> response.hasMarker() ? Optional.of(response.getMarker()) : Optional.empty());
+    }
+
+    private <T> CompletableFuture<T> askCoordinator(
+            String id, Supplier<CompletableFuture<T>> here, BiConsumer<TransactionPeerStub, StreamObserver<T>> there) {
+        return deadline.run(() -> call(local.shards().leaderOf(id), here, there))
+                .exceptionally(failure -> {
+                    throw forParticipant(id, ErrorMapping.toBrokerException(failure));
+                });
+    }
+
+    /** The client must not take the coordinator's trouble for the participant's: it has the right leader, and nothing was written. */
+    private static BrokerException forParticipant(String id, BrokerException failure) {
+        ErrorCode code = failure.code();
+        boolean unavailable =
+                code.retriable() || code.kind() == ErrorCode.Kind.UNKNOWN_OUTCOME || code == ErrorCode.UNKNOWN_BROKER;
+        return unavailable && code != ErrorCode.TRANSACTION_COMPLETING
+                ? new BrokerException(
+                        ErrorCode.NOT_READY,
+                        "The coordinator of transactional id '" + id + "' is unavailable: " + failure.getMessage(),
+                        failure)
+                : failure;
+    }
+
+    private <T> CompletableFuture<T> call(
+            NodeId node,
+            Supplier<CompletableFuture<T>> here,
+            BiConsumer<TransactionPeerStub, StreamObserver<T>> there) {
+        return node.equals(self)
+                ? here.get()
+                : clients.call(
+                        node,
+                        deadline.timeout().toMillis(),
+                        (stub, out) -> there.accept(
+                                TransactionPeerGrpc.newStub(stub.getChannel())
+                                        .withDeadline(stub.getCallOptions().getDeadline()),
+                                out));
+    }
+}

@@ -1,0 +1,135 @@
+package io.gq.coordinator;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
+import io.gq.core.Feature;
+import io.gq.core.service.ClassicGroupService.Membership;
+import io.gq.core.service.GroupService;
+import io.gq.core.service.TransactionService.GroupOffsets;
+import io.gq.core.service.TransactionService.Producer;
+import io.gq.core.time.Scheduler;
+import io.gq.proto.v1.CommitOffsets;
+import io.gq.proto.v1.CoordinatorCommand;
+import io.gq.proto.v1.MarkOffsets;
+import io.gq.proto.v1.PartitionOffset;
+import io.gq.proto.v1.StageOffsets;
+import io.gq.proto.v1.StagedOffsets;
+import io.gq.proto.v1.TransactionMarker;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Lets the groups of a shard that this replica leads take part in transactions. Thread-safe. */
+public final class TransactionalOffsets {
+
+    private static final int ATTEMPTS_MAX = 3;
+
+    private final GroupMachine machine;
+    private final ShardWriter writer;
+    private final ShardLog log;
+    private final Consumer<Membership> checkMember;
+    private final Waiters waiters;
+
+    /** @param checkMember throws unless the caller may commit offsets */
+    TransactionalOffsets(
+            GroupMachine machine,
+            ShardWriter writer,
+            ShardLog log,
+            Consumer<Membership> checkMember,
+            Scheduler scheduler) {
+        this.machine = machine;
+        this.writer = writer;
+        this.log = log;
+        this.checkMember = checkMember;
+        this.waiters = new Waiters(scheduler);
+    }
+
+    /**
+     * See {@link io.gq.core.service.TransactionService#commitOffsets}.
+     *
+     * @param confirm asks the transaction's coordinator for its number; see {@link TransactionCoordinator#enlist}
+     */
+    public CompletableFuture<List<@Nullable BrokerException>> stage(
+            Producer producer,
+            Membership member,
+            List<GroupService.Offset> offsets,
+            Supplier<CompletableFuture<Long>> confirm) {
+        Checks.commitSize(offsets);
+        checkMember.accept(member);
+        CommitOffsets commit = OffsetCommit.of(member.group(), member.member(), member.generation(), offsets);
+        return stage(producer, commit, confirm, 1)
+                .thenApply(applied -> OffsetCommit.results(offsets, applied.orThrow()));
+    }
+
+    private CompletableFuture<Applied> stage(
+            Producer producer, CommitOffsets commit, Supplier<CompletableFuture<Long>> confirm, int attempt) {
+        long confirmedAfter = machine.lastOffset();
+        return confirm.get()
+                .thenCompose(number -> write(CoordinatorCommand.newBuilder()
+                        .setStageOffsets(StageOffsets.newBuilder()
+                                .setConfirmedAfterOffset(confirmedAfter)
+                                .setStaged(StagedOffsets.newBuilder()
+                                        .setTransactionalId(producer.transactionalId())
+                                        .setProducerId(producer.producerId())
+                                        .setNumber(number)
+                                        .setOffsets(commit)))))
+                .thenCompose(applied -> applied.error() == ErrorCode.TRANSACTION_COMPLETING && attempt < ATTEMPTS_MAX
+                        ? stage(producer, commit, confirm, attempt + 1)
+                        : completedFuture(applied));
+    }
+
+    /** Commits or discards the offsets that the transaction has staged. Safe to repeat. */
+    public CompletableFuture<Void> mark(String group, TransactionMarker marker) {
+        return write(CoordinatorCommand.newBuilder()
+                        .setMarkOffsets(MarkOffsets.newBuilder().setGroup(group).setMarker(marker)))
+                .thenAccept(Applied::orThrow);
+    }
+
+    private CompletableFuture<Applied> write(CoordinatorCommand.Builder command) {
+        return writer.write(command.setNeedsFeatureLevel(Feature.TRANSACTIONS.level()));
+    }
+
+    /** Returns the committed offsets, and the partitions for which they may be about to change. */
+    public CompletableFuture<GroupOffsets> offsets(String group) {
+        return log.barrier().thenApply(done -> {
+            // Read first, because a marker commits offsets before it removes them from here.
+            List<GroupService.Partitions> unstable = machine.staged().of(group).stream()
+                    .flatMap(staged -> staged.getOffsets().getTopicsList().stream())
+                    .map(topic -> new GroupService.Partitions(
+                            Ids.topic(topic.getTopicId()),
+                            topic.getPartitionsList().stream()
+                                    .map(PartitionOffset::getPartition)
+                                    .toList()))
+                    .toList();
+            return new GroupOffsets(
+                    machine.group(group).map(Descriptions::offsets).orElse(List.of()), unstable);
+        });
+    }
+
+    /** Waits for the transactions that have staged offsets now. Waiting for later ones too could starve the reader of a busy group. */
+    CompletableFuture<Void> awaitStable(String group) {
+        List<StagedOffsets> pending = machine.staged().of(group);
+        return waiters.await(
+                group,
+                () -> machine.staged().of(group).stream()
+                        .noneMatch(staged -> pending.stream()
+                                .anyMatch(one -> one.getProducerId() == staged.getProducerId()
+                                        && one.getNumber() == staged.getNumber())),
+                () -> new BrokerException(
+                        ErrorCode.UNSTABLE_OFFSETS,
+                        "The offsets of group '" + group
+                                + "' depend on an incomplete transaction; see gq-admin list-transactions."));
+    }
+
+    void changed(String group) {
+        waiters.check(group);
+    }
+
+    void follow(BrokerException cause) {
+        waiters.failAll(cause);
+    }
+}

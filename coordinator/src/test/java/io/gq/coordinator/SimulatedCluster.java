@@ -1,0 +1,54 @@
+package io.gq.coordinator;
+
+import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
+import io.gq.core.TopicId;
+import io.gq.proto.v1.TransactionMarker;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** The rest of the cluster for a {@link SimulatedShard}, which also coordinates the groups. Partitions only record their markers. */
+final class SimulatedCluster implements TransactionCluster {
+
+    record Marked(int partition, TransactionMarker marker) {}
+
+    final List<Marked> marked = new ArrayList<>();
+    boolean reachable = true;
+
+    private final SimulatedShard shard;
+    private long nextProducerId = 100;
+
+    SimulatedCluster(SimulatedShard shard) {
+        this.shard = shard;
+    }
+
+    @Override
+    public long wallTimeMs() {
+        return shard.scheduler.clock().millis();
+    }
+
+    @Override
+    public CompletableFuture<Long> allocateProducerId() {
+        return CompletableFuture.completedFuture(nextProducerId++);
+    }
+
+    @Override
+    public CompletableFuture<Void> mark(TransactionMarker marker, TopicId topic, int partition, long imageVersion) {
+        checkReachable();
+        marked.add(new Marked(partition, marker));
+        return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public CompletableFuture<Void> mark(TransactionMarker marker, String group) {
+        checkReachable();
+        return shard.leader().transactionalOffsets().mark(group, marker);
+    }
+
+    private void checkReachable() {
+        if (!reachable) {
+            throw new BrokerException(ErrorCode.BROKER_UNAVAILABLE, "unreachable");
+        }
+    }
+}
