@@ -14,6 +14,8 @@ import io.gq.cli.group.DeleteGroupCommand;
 import io.gq.cli.group.DescribeGroupCommand;
 import io.gq.cli.group.ListGroupsCommand;
 import io.gq.cli.group.ResetOffsetsCommand;
+import io.gq.cli.half.ListHalfMessagesCommand;
+import io.gq.cli.half.ResolveHalfMessagesCommand;
 import io.gq.cli.move.CancelMovesCommand;
 import io.gq.cli.move.ListMovesCommand;
 import io.gq.cli.move.MoveReplicaCommand;
@@ -78,6 +80,8 @@ public final class GqAdmin {
                 .addSubcommand(new AlterTopicCommand(terminal))
                 .addSubcommand(new DeleteTopicCommand(terminal))
                 .addSubcommand(new AddPartitionsCommand(terminal))
+                .addSubcommand(new ListHalfMessagesCommand(terminal))
+                .addSubcommand(new ResolveHalfMessagesCommand(terminal))
                 .addSubcommand(new DescribeClusterCommand(terminal))
                 .addSubcommand(new ListBrokersCommand(terminal))
                 .addSubcommand(new DrainCommand(terminal))

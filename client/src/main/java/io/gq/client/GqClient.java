@@ -4,6 +4,7 @@ import io.gq.client.admin.Admin;
 import io.gq.client.admin.Scaling;
 import io.gq.client.consumer.Consumer;
 import io.gq.client.group.Groups;
+import io.gq.client.half.HalfMessages;
 import io.gq.client.internal.ClientRuntime;
 import io.gq.client.jobs.JobQueue;
 import io.gq.client.producer.Producer;
@@ -90,6 +91,11 @@ public final class GqClient implements AutoCloseable {
     /** Returns the API for enqueuing, inspecting and running the jobs of the named queue. */
     public JobQueue jobs(String queue) {
         return new JobQueue(runtime, queue);
+    }
+
+    /** Returns the API for half messages, which are published only if a local transaction commits. */
+    public HalfMessages halfMessages() {
+        return new HalfMessages(runtime);
     }
 
     /** Returns the API for managing delayed records and schedules. */

@@ -6,6 +6,7 @@ import io.gq.broker.metrics.BrokerMetrics.Labelled;
 import io.gq.core.ErrorCode;
 import io.gq.partition.PartitionMetrics;
 import io.gq.partition.PartitionStateMachine;
+import io.gq.partition.half.HalfEvent;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
@@ -27,6 +28,7 @@ public final class PartitionMeters implements PartitionMetrics {
     private final LongConsumer checkpointWaits;
     private final LongConsumer deliveries;
     private final LongConsumer lateness;
+    private final Map<HalfEvent, LongConsumer> halfEvents = new EnumMap<>(HalfEvent.class);
     private final Map<ErrorCode, LongConsumer> refusals = new EnumMap<>(ErrorCode.class);
 
     public PartitionMeters(BrokerMetrics metrics) {
@@ -57,6 +59,14 @@ public final class PartitionMeters implements PartitionMetrics {
                 metrics.counter("gq_delayed_delivered", "Delayed records that became visible to consumers", Map.of());
         lateness = metrics.timer(
                 "gq_delayed_late", "Time between the due time of delayed records and their delivery", Map.of());
+        for (HalfEvent event : HalfEvent.values()) {
+            halfEvents.put(
+                    event,
+                    metrics.counter(
+                            "gq_half_message_events",
+                            "Half messages that were prepared, committed, rolled back, checked or dead-lettered",
+                            Map.of("event", event.name().toLowerCase(Locale.ROOT))));
+        }
         for (ErrorCode code : ErrorCode.values()) {
             refusals.put(
                     code,
@@ -108,6 +118,11 @@ public final class PartitionMeters implements PartitionMetrics {
     public void delivered(int recordCount, long lateMs) {
         deliveries.accept(recordCount);
         lateness.accept(TimeUnit.MILLISECONDS.toNanos(Math.max(0, lateMs)));
+    }
+
+    @Override
+    public void halfMessages(HalfEvent event, int count) {
+        halfEvents.get(event).accept(count);
     }
 
     @Override
