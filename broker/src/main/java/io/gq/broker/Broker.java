@@ -115,7 +115,12 @@ public final class Broker implements AutoCloseable {
         NodeServices services = new NodeServices(
                 runtime, state, disk, load, cluster.clients(), cluster.roster(), proposals, security, stopping::get);
 
-        NodeKafka.frontDoor(runtime, state.member(), services.security(), services.services())
+        NodeKafka.frontDoor(
+                        runtime,
+                        state.member(),
+                        services.security(),
+                        services.services(),
+                        services.quotas().rates())
                 .ifPresent(doors::open);
 
         NodeApi api = new NodeApi(runtime, state, disk.guard(), services, services.security());

@@ -9,6 +9,7 @@ import io.gq.broker.grpc.GrpcFrontDoor;
 import io.gq.broker.grpc.LoginEndpoint;
 import io.gq.broker.grpc.MovesEndpoint;
 import io.gq.broker.grpc.QueuesEndpoint;
+import io.gq.broker.grpc.QuotaInterceptor;
 import io.gq.broker.grpc.ScalingEndpoint;
 import io.gq.broker.grpc.SchedulesEndpoint;
 import io.gq.broker.grpc.SecurityEndpoint;
@@ -91,12 +92,17 @@ final class FrontDoors {
                 threads.serving(),
                 logins,
                 authorizer,
+                new QuotaInterceptor(
+                        node.quotas().rates(),
+                        runtime.scheduler(),
+                        runtime.metrics().frontDoor()),
                 runtime.metrics().frontDoor(),
                 clients,
                 List.of(
                         new AdminEndpoint(node.services(), node.operators(), authorizer, threads.calls()),
                         new LoginEndpoint(logins, runtime.scheduler()),
-                        new SecurityEndpoint(node.security().admin()),
+                        new SecurityEndpoint(
+                                node.security().admin(), node.quotas().tenants()::usage),
                         new MovesEndpoint(
                                 node.services().moves(),
                                 runtime.config().cluster().requestTimeout()),

@@ -7,13 +7,11 @@ import io.gq.broker.config.ServerConfig;
 import io.gq.broker.host.ClusterMember;
 import io.gq.broker.host.LocalMember;
 import io.gq.broker.metrics.KafkaMeters;
-import io.gq.broker.security.Authenticator;
-import io.gq.core.security.Authorizer;
+import io.gq.core.quota.Quotas;
 import io.gq.core.security.SecurityServices;
 import io.gq.core.service.Address;
 import io.gq.core.service.FetchService;
 import io.gq.core.service.FrontDoor;
-import io.gq.core.service.Principal;
 import io.gq.core.service.Services;
 import io.gq.core.tls.TlsFiles;
 import io.gq.kafka.KafkaFrontDoor;
@@ -23,7 +21,6 @@ import io.gq.kafka.net.ConnectionLimits;
 import io.gq.kafka.net.KafkaListener;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /** Builds the Kafka front door from a broker's settings. */
@@ -34,20 +31,23 @@ final class NodeKafka {
 
     /** Returns empty if no listener serves Kafka clients. */
     static Optional<FrontDoor> frontDoor(
-            BrokerRuntime runtime, LocalMember member, SecurityServices security, Services services) {
+            BrokerRuntime runtime, LocalMember member, SecurityServices security, Services services, Quotas quotas) {
         List<KafkaListener> listeners = runtime.config().listeners().stream()
                 .filter(Listener::kafka)
-                .map(listener -> listener(runtime, security.authorizer(), listener))
+                .map(listener -> listener(runtime, listener))
                 .toList();
         if (listeners.isEmpty()) {
             return Optional.empty();
         }
         KafkaEnvironment env = new KafkaEnvironment(
                 runtime.nanoClock(),
+                runtime.clock(),
                 runtime.random(),
                 runtime.scheduler(),
                 runtime.threads().serving(),
                 services,
+                security,
+                quotas,
                 () -> handlerConfig(runtime.live().current()),
                 new KafkaMeters(runtime.metrics()));
         int threads = Math.max(1, Math.min(IO_THREADS_MAX, Runtime.getRuntime().availableProcessors() / 2));
@@ -69,9 +69,8 @@ final class NodeKafka {
                 config.topics().retention());
     }
 
-    private static KafkaListener listener(BrokerRuntime runtime, Authorizer authorizer, Listener listener) {
+    private static KafkaListener listener(BrokerRuntime runtime, Listener listener) {
         BrokerConfig config = runtime.config();
-        Authenticator authenticator = new Authenticator(Set.copyOf(config.peerIdentities()));
         ServerConfig server = config.server();
         return new KafkaListener(
                 listener.name(),
@@ -84,12 +83,7 @@ final class NodeKafka {
                         server.connectionsMax(),
                         config.kafka().requestBytesMax().toIntExact(),
                         server.connectionIdleTimeout(),
-                        server.handshakeTimeout()),
-                certificate -> {
-                    Principal principal = authenticator.principal(certificate);
-                    authorizer.admit(principal);
-                    return principal;
-                });
+                        server.handshakeTimeout()));
     }
 
     private static KafkaListener.Tls tls(TlsFiles files, ListenerTls tls) {

@@ -81,6 +81,7 @@ final class NodeServices {
     private final ControllerClient controller;
     private final ReplicaClient replicas;
     private final MetadataChanges changes;
+    private final NodeQuotas quotas;
     private final Services services;
     private final SecurityServices security;
     private final QueuePeer queuePeer;
@@ -126,6 +127,7 @@ final class NodeServices {
                 runtime.scheduler(),
                 config.cluster().requestTimeout());
         security = nodeSecurity.start(proposals, changes);
+        quotas = new NodeQuotas(runtime, state.images(), brokerReports());
         TopicService topics = topics();
         ShardedGroupService groups = groups();
         ProducerIds producerIds = producerIds();
@@ -171,6 +173,10 @@ final class NodeServices {
     /** Each call passes the authorizer. */
     ConfigService configService() {
         return maintenance.configService();
+    }
+
+    NodeQuotas quotas() {
+        return quotas;
     }
 
     NodeMaintenance maintenance() {
@@ -219,6 +225,7 @@ final class NodeServices {
     private PartitionProduceService produce() {
         return new PartitionProduceService(
                 router,
+                quotas.tenants(),
                 new DiskRoom(runtime.node(), storage.guard()::refusal, state.peers()),
                 stopping,
                 new PartitionProduceService.Delaying(
@@ -266,9 +273,12 @@ final class NodeServices {
                         .orElse(List.of()));
     }
 
+    private BrokerReports brokerReports() {
+        return new BrokerReports(replicas, state::heardLately, load::diskFull);
+    }
+
     private ScalingService scaling() {
-        BrokerReports reports = new BrokerReports(replicas, state::heardLately, load::diskFull);
-        return new NodeScaling(runtime, state, roster, reports)
+        return new NodeScaling(runtime, state, roster, brokerReports())
                 .start(proposals, controller, replicas, changes, stopping);
     }
 

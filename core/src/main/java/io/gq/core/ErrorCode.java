@@ -71,6 +71,7 @@ public enum ErrorCode {
     UNKNOWN_TOKEN(1505, Kind.NOT_FOUND, "see gq-admin list-tokens"),
     UNKNOWN_TENANT(1506, Kind.NOT_FOUND, "see gq-admin list-tenants"),
     SECURITY_CHANGE_REJECTED(1507, Kind.FATAL, "see docs/security.md"),
+    TENANT_LIMIT_EXCEEDED(1508, Kind.FATAL, "delete topics or lower their retention, or see gq-admin set-tenant"),
 
     // 1600: consumer groups.
     UNKNOWN_GROUP(1600, Kind.NOT_FOUND, "see gq-admin list-groups"),

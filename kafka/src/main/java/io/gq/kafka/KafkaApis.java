@@ -12,6 +12,10 @@ import io.gq.kafka.group.GroupApis;
 import io.gq.kafka.metadata.ClusterApis;
 import io.gq.kafka.metadata.MetadataApis;
 import io.gq.kafka.produce.ProduceApis;
+import io.gq.kafka.security.AclApis;
+import io.gq.kafka.security.Login;
+import io.gq.kafka.security.QuotaApis;
+import io.gq.kafka.security.ScramApis;
 import io.gq.kafka.share.ShareApis;
 
 /** Lists every API that the listener serves. */
@@ -20,6 +24,10 @@ final class KafkaApis {
 
     static ApiRegistry create(KafkaEnvironment env) {
         ApiRegistry apis = new ApiRegistry();
+        Login.register(apis);
+        AclApis.register(apis, env.security().admin());
+        ScramApis.register(apis, env.security().admin(), env.workers());
+        QuotaApis.register(apis, env.security().admin(), env.workers());
         ClusterApis.register(apis, env);
         MetadataApis.register(apis, env);
         ProduceApis.register(apis, env);

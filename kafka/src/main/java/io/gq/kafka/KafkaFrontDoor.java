@@ -2,15 +2,19 @@ package io.gq.kafka;
 
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.quota.RateLimiter;
+import io.gq.core.quota.ThrottledException;
 import io.gq.core.service.Address;
 import io.gq.core.service.ByteBudget;
 import io.gq.core.service.FrontDoor;
+import io.gq.core.service.Origin;
 import io.gq.kafka.api.ApiRegistry;
 import io.gq.kafka.api.KafkaEnvironment;
 import io.gq.kafka.net.ConnectionEnvironment;
 import io.gq.kafka.net.ConnectionLimits;
 import io.gq.kafka.net.KafkaConnection;
 import io.gq.kafka.net.KafkaListener;
+import io.gq.kafka.security.PendingLogins;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
@@ -76,10 +80,14 @@ public final class KafkaFrontDoor implements FrontDoor {
         this.metadataCurrent = metadataCurrent;
         shared = new ConnectionEnvironment(
                 env.nanoTime(),
+                env.clock(),
                 env.workers(),
                 env.services().budgets(),
                 new ByteBudget(LARGE_FRAME_BYTES_MAX),
                 () -> env.config().produceConnectionBytesMax(),
+                env.security().authentication(),
+                new PendingLogins(),
+                env.quotas(),
                 env.metrics());
         loops = new MultiThreadIoEventLoopGroup(
                 threadCount, threads, Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
@@ -167,6 +175,17 @@ public final class KafkaFrontDoor implements FrontDoor {
             this.tls = listener.tls().map(KafkaListener.Tls::contexts);
         }
 
+        private boolean withinAddressQuota(Channel channel) {
+            RateLimiter limiter = env.quotas().connections(Origin.of(listener.name(), channel.remoteAddress(), false));
+            try {
+                limiter.check(Duration.ZERO);
+            } catch (ThrottledException e) {
+                return false;
+            }
+            limiter.charge(1);
+            return true;
+        }
+
         @Override
         protected void initChannel(Channel channel) {
             if (!metadataCurrent.getAsBoolean()) {
@@ -175,7 +194,7 @@ public final class KafkaFrontDoor implements FrontDoor {
                 return;
             }
             ConnectionLimits limits = listener.limits();
-            if (open.incrementAndGet() > limits.connectionsMax()) {
+            if (open.incrementAndGet() > limits.connectionsMax() || !withinAddressQuota(channel)) {
                 open.decrementAndGet();
                 env.metrics().connectionRefused();
                 channel.close();

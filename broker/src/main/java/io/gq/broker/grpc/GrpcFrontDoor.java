@@ -73,6 +73,7 @@ public final class GrpcFrontDoor implements FrontDoor {
     private final Map<String, Server> servers = new LinkedHashMap<>();
     private final Logins logins;
     private final CallGate gate;
+    private final QuotaInterceptor quotas;
 
     /**
      * @param nanoTime monotonic, nanoseconds
@@ -88,6 +89,7 @@ public final class GrpcFrontDoor implements FrontDoor {
             Executor executor,
             Logins logins,
             Authorizer authorizer,
+            QuotaInterceptor quotas,
             FrontDoorMetrics metrics,
             BrokerEndpoint clients,
             List<BindableService> others,
@@ -98,6 +100,7 @@ public final class GrpcFrontDoor implements FrontDoor {
         this.certificates = certificates;
         this.executor = executor;
         this.logins = logins;
+        this.quotas = quotas;
         this.gate = new CallGate(authorizer, metrics);
         this.metrics = metrics;
         this.clients = clients;
@@ -192,7 +195,9 @@ public final class GrpcFrontDoor implements FrontDoor {
         }
         NettyServerBuilder builder = NettyServerBuilder.forAddress(address)
                 .executor(executor)
-                .intercept(gate)
+                .intercept(quotas)
+                .intercept(gate) // runs first
+                .addTransportFilter(quotas)
                 .addTransportFilter(new ConnectionTracker(
                         listener.name(),
                         limits.connectionsMax(),

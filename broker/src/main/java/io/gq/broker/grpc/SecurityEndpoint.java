@@ -3,8 +3,10 @@ package io.gq.broker.grpc;
 import io.gq.controller.image.SecurityWire;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.quota.TenantUsage;
 import io.gq.core.security.SecurityAdminService;
 import io.gq.core.security.SecurityMode;
+import io.gq.core.security.Tenant;
 import io.gq.core.security.UserDescription;
 import io.gq.core.service.Principal;
 import io.gq.proto.v1.AclList;
@@ -44,8 +46,10 @@ import java.util.function.Function;
 public final class SecurityEndpoint extends SecurityGrpc.SecurityImplBase {
 
     private final SecurityAdminService admin;
+    private final Function<Tenant, TenantUsage> usage;
 
-    public SecurityEndpoint(SecurityAdminService admin) {
+    public SecurityEndpoint(SecurityAdminService admin, Function<Tenant, TenantUsage> usage) {
+        this.usage = usage;
         this.admin = admin;
     }
 
@@ -196,13 +200,21 @@ public final class SecurityEndpoint extends SecurityGrpc.SecurityImplBase {
 
     @Override
     public void listTenants(ListTenantsRequest request, StreamObserver<ListTenantsResponse> out) {
-        read(
-                out,
-                caller -> ListTenantsResponse.newBuilder()
-                        .addAllTenants(admin.tenants(caller).stream()
-                                .map(SecurityWire::tenant)
-                                .toList())
-                        .build());
+        read(out, caller -> {
+            ListTenantsResponse.Builder response = ListTenantsResponse.newBuilder();
+            for (Tenant tenant : admin.tenants(caller)) {
+                TenantUsage used = usage.apply(tenant);
+                response.addTenants(SecurityWire.tenant(tenant))
+                        .putUsage(
+                                tenant.name(),
+                                ListTenantsResponse.Usage.newBuilder()
+                                        .setTopics(used.topics())
+                                        .setPartitions(used.partitions())
+                                        .setBytes(used.bytes())
+                                        .build());
+            }
+            return response.build();
+        });
     }
 
     private static Principal confidential(Principal caller) {

@@ -34,7 +34,7 @@ public final class BrokerReports {
     }
 
     /** The size of each partition's largest replica among the brokers that respond. */
-    CompletableFuture<Map<GroupId, Long>> sizes(ClusterImage image) {
+    public CompletableFuture<Map<GroupId, Long>> sizes(ClusterImage image) {
         Map<GroupId, Long> sizes = new ConcurrentHashMap<>();
         return CompletableFuture.allOf(reachable(image).stream()
                         .map(node -> of(node).exceptionally(failure -> BrokerReport.getDefaultInstance())

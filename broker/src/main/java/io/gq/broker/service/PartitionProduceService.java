@@ -30,6 +30,7 @@ import java.util.function.Supplier;
 public final class PartitionProduceService implements ProduceService {
 
     private final Router router;
+    private final TenantStorage tenants;
     private final DiskRoom room;
     private final BooleanSupplier stopping;
     private final Delaying delaying;
@@ -58,8 +59,14 @@ public final class PartitionProduceService implements ProduceService {
     }
 
     public PartitionProduceService(
-            Router router, DiskRoom room, BooleanSupplier stopping, Delaying delaying, Scheduler scheduler) {
+            Router router,
+            TenantStorage tenants,
+            DiskRoom room,
+            BooleanSupplier stopping,
+            Delaying delaying,
+            Scheduler scheduler) {
         this.router = router;
+        this.tenants = tenants;
         this.room = room;
         this.stopping = stopping;
         this.delaying = delaying;
@@ -78,6 +85,7 @@ public final class PartitionProduceService implements ProduceService {
                         ErrorCode.INVALID_TOPIC,
                         "topic " + replica.name().topic() + " is internal; clients cannot produce to it");
             }
+            tenants.checkRoom(replica.name().topic());
             Optional<String> noRoom = room.refusal(
                     replica.name(),
                     () -> Router.partition(router.topic(topic), partition).replicas());

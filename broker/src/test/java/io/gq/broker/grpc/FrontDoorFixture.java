@@ -12,6 +12,7 @@ import io.gq.broker.security.PasswordHasher;
 import io.gq.broker.security.SecurityState;
 import io.gq.broker.tls.Certificates;
 import io.gq.controller.image.ClusterImage;
+import io.gq.core.quota.Quotas;
 import io.gq.core.security.AuditSink;
 import io.gq.core.security.Authorizer;
 import io.gq.core.security.SecurityMode;
@@ -42,6 +43,7 @@ final class FrontDoorFixture implements AutoCloseable {
     final FakeQueues queues = new FakeQueues();
     final TestScheduler scheduler = new TestScheduler();
     final AtomicLong nanos = new AtomicLong();
+    final Quotas quotas = Quotas.unmetered(nanos::get);
     final BrokerConfig config;
     final LiveConfig live;
     final BrokerEndpoint endpoint;
@@ -101,6 +103,7 @@ final class FrontDoorFixture implements AutoCloseable {
                         new SecurityState(() -> ClusterImage.EMPTY, () -> true, SecurityMode.OPEN, false),
                         new CertificateNames(Set.copyOf(config.peerIdentities()), Set.of("grpc"), Set.of("grpc"))),
                 authorizer,
+                new QuotaInterceptor(quotas, scheduler, FrontDoorMetrics.NONE),
                 FrontDoorMetrics.NONE,
                 endpoint,
                 List.of(new GroupsEndpoint(groups), new QueuesEndpoint(queues)),

@@ -74,6 +74,9 @@ public final class TopicControl {
         if (refusal == null) {
             refusal = checkPartitions(image, topic.partitions());
         }
+        if (refusal == null) {
+            refusal = checkTenant(image, topic.name(), 1, topic.partitions().size());
+        }
         return refusal != null
                 ? refusal.decision(image)
                 : Decision.accepted(image.change(timestampMs).topic(topic).build());
@@ -140,6 +143,9 @@ public final class TopicControl {
             return Decision.refused(image, ErrorCode.INVALID_PARTITIONS, "add partitions: " + e.getMessage());
         }
         Refusal refusal = checkPartitions(image, added);
+        if (refusal == null) {
+            refusal = checkTenant(image, topic.name(), 0, added.size());
+        }
         return refusal != null
                 ? refusal.decision(image)
                 : Decision.accepted(image.change(timestampMs).topic(next).build());
@@ -197,6 +203,12 @@ public final class TopicControl {
             }
         }
         return null;
+    }
+
+    private static @Nullable Refusal checkTenant(ClusterImage image, String topic, int topics, int partitions) {
+        return TenantLimits.violation(image, topic, topics, partitions)
+                .map(message -> new Refusal(ErrorCode.TENANT_LIMIT_EXCEEDED, message))
+                .orElse(null);
     }
 
     /** Groups must be new, and every replica must be a registered broker on the storage it has now. */

@@ -11,10 +11,20 @@ import org.jspecify.annotations.Nullable;
 public final class ConnectionState {
     private final Map<Class<?>, Object> attachments = new ConcurrentHashMap<>();
     private volatile @Nullable ByteBudget congested;
+    private volatile int fetchBytesMax = Integer.MAX_VALUE;
 
     /** Returns the connection's instance of a type, creating it on first use. */
     public <T> T attachment(Class<T> type, Supplier<T> create) {
         return type.cast(attachments.computeIfAbsent(type, unused -> create.get()));
+    }
+
+    /** Returns how many bytes the client's quota allows the current fetch. If it is 0, the response must have no records. */
+    public int fetchBytesMax() {
+        return fetchBytesMax;
+    }
+
+    public void limitFetch(int bytes) {
+        fetchBytesMax = bytes;
     }
 
     /** Notes the budget of a partition that the connection has written to. */

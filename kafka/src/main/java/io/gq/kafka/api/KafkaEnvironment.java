@@ -1,7 +1,10 @@
 package io.gq.kafka.api;
 
+import io.gq.core.quota.Quotas;
+import io.gq.core.security.SecurityServices;
 import io.gq.core.service.Services;
 import io.gq.core.time.Scheduler;
+import java.time.InstantSource;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -16,16 +19,23 @@ import java.util.random.RandomGenerator;
  */
 public record KafkaEnvironment(
         LongSupplier nanoTime,
+        InstantSource clock,
         RandomGenerator random,
         Scheduler scheduler,
         Executor workers,
         Services services,
+        SecurityServices security,
+        Quotas quotas,
         Supplier<KafkaConfig> settings,
         KafkaMetrics metrics) {
 
     /** Returns the settings in force, which may change while the broker runs. */
     public KafkaConfig config() {
         return settings.get();
+    }
+
+    public AuthorizedOperations authorizedOperations() {
+        return new AuthorizedOperations(security.authorizer());
     }
 
     public TopicLookup topics() {

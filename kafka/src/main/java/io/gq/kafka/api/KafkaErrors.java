@@ -2,6 +2,7 @@ package io.gq.kafka.api;
 
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.security.AccessDeniedException;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -26,6 +27,14 @@ public final class KafkaErrors {
     /** For a request that any broker serves, such as CreateTopics. */
     public static Errors of(Throwable failure) {
         Throwable cause = cause(failure);
+        if (cause instanceof AccessDeniedException denied) {
+            return switch (denied.resourceType()) {
+                case TOPIC -> Errors.TOPIC_AUTHORIZATION_FAILED;
+                case GROUP -> Errors.GROUP_AUTHORIZATION_FAILED;
+                case TRANSACTIONAL_ID -> Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
+                case CLUSTER, USER, DELEGATION_TOKEN -> Errors.CLUSTER_AUTHORIZATION_FAILED;
+            };
+        }
         if (cause instanceof BrokerException e) {
             return general(e.code());
         }
@@ -70,7 +79,7 @@ public final class KafkaErrors {
             if (e.code().kind() == ErrorCode.Kind.UNKNOWN_OUTCOME) {
                 return Errors.COORDINATOR_NOT_AVAILABLE;
             }
-            if (e.code() == ErrorCode.UNAUTHORIZED) {
+            if (e.code() == ErrorCode.UNAUTHORIZED && !(e instanceof AccessDeniedException)) {
                 return Errors.GROUP_AUTHORIZATION_FAILED;
             }
         }
@@ -127,7 +136,7 @@ public final class KafkaErrors {
             case PROTOCOL_MISMATCH -> Errors.INCONSISTENT_GROUP_PROTOCOL;
             case REBALANCE_IN_PROGRESS -> Errors.REBALANCE_IN_PROGRESS;
             case STALE_GENERATION -> Errors.ILLEGAL_GENERATION;
-            case RECORDS_IN_USE -> Errors.POLICY_VIOLATION;
+            case RECORDS_IN_USE, TENANT_LIMIT_EXCEEDED -> Errors.POLICY_VIOLATION;
             case LEASE_LOST -> Errors.INVALID_RECORD_STATE;
             default ->
                 switch (code.kind()) {

@@ -82,11 +82,17 @@ public final class FetchApi {
                 ? 0
                 : clamp(request.maxWaitMs(), (int) config.fetchWaitMax().toMillis());
         // Without budget, the read only has to find the partitions' offsets and errors.
-        int bytesMax = hasBudget() ? clamp(request.maxBytes(), config.fetchBytesMax()) : 1;
+        int bytesMax = hasBudget()
+                ? clamp(
+                        request.maxBytes(),
+                        Math.min(config.fetchBytesMax(), context.connection().fetchBytesMax()))
+                : 1;
         FetchQuery query = new FetchQuery(
                 reads.stream().map(Read::query).toList(),
                 Duration.ofMillis(waitMs),
-                Math.min(request.minBytes(), config.fetchBytesMax()),
+                Math.min(
+                        request.minBytes(),
+                        Math.min(config.fetchBytesMax(), context.connection().fetchBytesMax())),
                 bytesMax,
                 ReadLevel.LEADER);
         return env.services()
@@ -105,6 +111,9 @@ public final class FetchApi {
                     .setRecords(MemoryRecords.EMPTY);
             results.partitions().add(result);
             try {
+                if (request.replicaId() >= 0 || request.replicaState().replicaId() >= 0) {
+                    throw Errors.TOPIC_AUTHORIZATION_FAILED.exception("A Kafka client cannot fetch as a replica.");
+                }
                 TopicSpec spec = context.version() >= TOPIC_ID_VERSION_MIN
                         ? env.topics().spec(context.principal(), topic.topicId())
                         : env.topics().spec(topic.topic());
@@ -157,7 +166,8 @@ public final class FetchApi {
     }
 
     private boolean hasBudget() {
-        return env.services().budgets().fetch().hasRoom();
+        return env.services().budgets().fetch().hasRoom()
+                && context.connection().fetchBytesMax() > 0;
     }
 
     private void reject(FetchTopic topic, PartitionData result, RuntimeException failure) {

@@ -7,6 +7,7 @@ import io.gq.core.service.GroupService;
 import io.gq.core.service.GroupView;
 import io.gq.core.service.KafkaGroupService;
 import io.gq.kafka.api.ApiHandler;
+import io.gq.kafka.api.AuthorizedOperations;
 import io.gq.kafka.api.Futures;
 import io.gq.kafka.api.KafkaErrors;
 import io.gq.kafka.api.RequestContext;
@@ -22,7 +23,8 @@ import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.Member;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.TopicPartitions;
 
 /** ConsumerGroupDescribe, which also shows the groups of gq's own consumers. */
-record ConsumerDescribeHandler(KafkaGroupService groups) implements ApiHandler<ConsumerGroupDescribeRequestData> {
+record ConsumerDescribeHandler(KafkaGroupService groups, AuthorizedOperations operations)
+        implements ApiHandler<ConsumerGroupDescribeRequestData> {
 
     private static final byte CONSUMER_MEMBER = 1;
 
@@ -32,7 +34,10 @@ record ConsumerDescribeHandler(KafkaGroupService groups) implements ApiHandler<C
         return Futures.each(
                         new LinkedHashSet<>(request.groupIds()),
                         id -> groups.describe(context.principal(), groupId(id))
-                                .thenApply(ConsumerDescribeHandler::group),
+                                .thenApply(ConsumerDescribeHandler::group)
+                                .thenApply(group -> request.includeAuthorizedOperations()
+                                        ? group.setAuthorizedOperations(operations.group(context, id))
+                                        : group),
                         (id, failure) -> new DescribedGroup()
                                 .setGroupId(id)
                                 .setErrorCode(KafkaErrors.ofCoordinator(failure).code())

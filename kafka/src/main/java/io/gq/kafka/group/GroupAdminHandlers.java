@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.gq.core.service.GroupView;
 import io.gq.core.service.KafkaGroupService;
+import io.gq.kafka.api.AuthorizedOperations;
 import io.gq.kafka.api.Futures;
 import io.gq.kafka.api.KafkaErrors;
 import io.gq.kafka.api.RequestContext;
@@ -28,7 +29,7 @@ import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
 import org.apache.kafka.common.protocol.Errors;
 
 /** ListGroups, DescribeGroups and DeleteGroups. */
-record GroupAdminHandlers(KafkaGroupService groups) {
+record GroupAdminHandlers(KafkaGroupService groups, AuthorizedOperations operations) {
 
     /** Earlier versions of DescribeGroups report a missing group as dead, without an error. */
     private static final int NOT_FOUND_VERSION = 6;
@@ -57,7 +58,11 @@ record GroupAdminHandlers(KafkaGroupService groups) {
             RequestContext context, DescribeGroupsRequestData request) {
         return Futures.each(
                         new LinkedHashSet<>(request.groups()),
-                        id -> groups.describe(context.principal(), id).thenApply(GroupAdminHandlers::described),
+                        id -> groups.describe(context.principal(), id)
+                                .thenApply(GroupAdminHandlers::described)
+                                .thenApply(group -> request.includeAuthorizedOperations()
+                                        ? group.setAuthorizedOperations(operations.group(context, id))
+                                        : group),
                         (id, failure) -> notDescribed(context, id, failure))
                 .thenApply(described -> new DescribeGroupsResponseData().setGroups(described));
     }

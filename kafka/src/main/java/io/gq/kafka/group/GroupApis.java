@@ -29,7 +29,7 @@ public final class GroupApis {
         ClassicGroupHandlers classic =
                 new ClassicGroupHandlers(env.services().groupProtocols().classic());
         OffsetCommitHandlers offsets = new OffsetCommitHandlers(groups, env.topics());
-        GroupAdminHandlers admin = new GroupAdminHandlers(groups);
+        GroupAdminHandlers admin = new GroupAdminHandlers(groups, env.authorizedOperations());
         apis.add(
                 FindCoordinatorRequestData.class,
                 0,
@@ -60,7 +60,7 @@ public final class GroupApis {
                 0,
                 1,
                 KafkaErrors::ofCoordinator,
-                new ConsumerDescribeHandler(groups));
+                new ConsumerDescribeHandler(groups, env.authorizedOperations()));
         apis.add(DeleteGroupsRequestData.class, 0, 3, KafkaErrors::ofCoordinator, admin::delete);
 
         apis.add(ListGroupsRequestData.class, 0, 5, GroupErrors::ofList, admin::list);

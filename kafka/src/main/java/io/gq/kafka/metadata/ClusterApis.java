@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.gq.core.service.ClusterService;
 import io.gq.kafka.api.ApiRegistry;
+import io.gq.kafka.api.AuthorizedOperations;
 import io.gq.kafka.api.KafkaEnvironment;
 import io.gq.kafka.api.RequestContext;
 import java.util.List;
@@ -24,14 +25,16 @@ public final class ClusterApis {
 
     private final ApiRegistry apis;
     private final ClusterService cluster;
+    private final AuthorizedOperations operations;
 
-    private ClusterApis(ApiRegistry apis, ClusterService cluster) {
+    private ClusterApis(ApiRegistry apis, KafkaEnvironment env) {
         this.apis = apis;
-        this.cluster = cluster;
+        this.cluster = env.services().cluster();
+        this.operations = env.authorizedOperations();
     }
 
     public static void register(ApiRegistry apis, KafkaEnvironment env) {
-        ClusterApis handlers = new ClusterApis(apis, env.services().cluster());
+        ClusterApis handlers = new ClusterApis(apis, env);
         apis.add(ApiVersionsRequestData.class, 0, 5, handlers::apiVersions);
         apis.add(DescribeClusterRequestData.class, 0, 2, handlers::describeCluster);
     }
@@ -81,7 +84,7 @@ public final class ClusterApis {
                                 .setRack(broker.rack())
                                 .setIsFenced(!broker.alive())));
         if (request.includeClusterAuthorizedOperations()) {
-            response.setClusterAuthorizedOperations(AuthorizedOperations.CLUSTER);
+            response.setClusterAuthorizedOperations(operations.cluster(context));
         }
         return completedFuture(response);
     }

@@ -62,10 +62,14 @@ public final class MetadataApis {
     private CompletableFuture<MetadataResponseData> metadata(RequestContext context, MetadataRequestData request) {
         return lookUp(context, request).thenApply(response -> {
             if (request.includeTopicAuthorizedOperations()) {
-                response.topics().forEach(topic -> topic.setTopicAuthorizedOperations(AuthorizedOperations.TOPIC));
+                response.topics().stream()
+                        .filter(topic -> topic.name() != null)
+                        .forEach(topic -> topic.setTopicAuthorizedOperations(
+                                env.authorizedOperations().topic(context, topic.name())));
             }
             return request.includeClusterAuthorizedOperations()
-                    ? response.setClusterAuthorizedOperations(AuthorizedOperations.CLUSTER)
+                    ? response.setClusterAuthorizedOperations(
+                            env.authorizedOperations().cluster(context))
                     : response;
         });
     }
@@ -225,7 +229,7 @@ public final class MetadataApis {
             }
             DescribeTopicPartitionsResponseTopic result = new DescribeTopicPartitionsResponseTopic()
                     .setName(name)
-                    .setTopicAuthorizedOperations(AuthorizedOperations.TOPIC);
+                    .setTopicAuthorizedOperations(env.authorizedOperations().topic(context, name));
             response.topics().add(result);
             try {
                 TopicDescription topic = require(topics, name);

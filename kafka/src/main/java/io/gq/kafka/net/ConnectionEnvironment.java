@@ -1,8 +1,12 @@
 package io.gq.kafka.net;
 
+import io.gq.core.quota.Quotas;
+import io.gq.core.security.AuthenticationService;
 import io.gq.core.service.ByteBudget;
 import io.gq.core.service.ProcessBudgets;
 import io.gq.kafka.api.KafkaMetrics;
+import io.gq.kafka.security.PendingLogins;
+import java.time.InstantSource;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
@@ -14,8 +18,12 @@ import java.util.function.LongSupplier;
  */
 public record ConnectionEnvironment(
         LongSupplier nanoTime,
+        InstantSource clock,
         Executor workers,
         ProcessBudgets budgets,
         ByteBudget largeFrames,
         LongSupplier produceBytesMax,
+        AuthenticationService authentication,
+        PendingLogins pendingLogins,
+        Quotas quotas,
         KafkaMetrics metrics) {}

@@ -8,7 +8,7 @@ import java.time.Duration;
  * @param connectionsMax further connections are closed immediately
  * @param requestBytesMax a larger request closes its connection
  * @param idleTimeout a connection without traffic or a request in progress is closed after this
- * @param handshakeTimeout for TLS
+ * @param handshakeTimeout for TLS and the login
  */
 public record ConnectionLimits(
         int connectionsMax, int requestBytesMax, Duration idleTimeout, Duration handshakeTimeout) {}

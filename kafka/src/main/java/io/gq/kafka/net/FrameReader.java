@@ -121,7 +121,8 @@ final class FrameReader {
         return size > READ_AHEAD_BYTES;
     }
 
-    private int nextSize() {
+    /** Returns the size of the frame that {@link #nextApiKey} has announced. */
+    int nextSize() {
         int size = buffered.getInt(buffered.readerIndex());
         if (size >= FRAME_BYTES_MIN && size <= frameBytesMax) {
             return size;

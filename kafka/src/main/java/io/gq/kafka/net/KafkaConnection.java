@@ -3,30 +3,28 @@ package io.gq.kafka.net;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.gq.core.BrokerException;
+import io.gq.core.quota.Delay;
 import io.gq.core.service.ByteBudget;
-import io.gq.core.service.Principal;
+import io.gq.core.service.Origin;
 import io.gq.core.service.ProcessBudgets;
 import io.gq.kafka.api.ApiRegistry;
 import io.gq.kafka.api.CloseConnectionException;
 import io.gq.kafka.api.ConnectionState;
 import io.gq.kafka.api.KafkaErrors;
 import io.gq.kafka.api.RequestContext;
+import io.gq.kafka.security.Login;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.DecoderException;
-import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.IdleStateEvent;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CancellationException;
@@ -35,7 +33,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.SSLPeerUnverifiedException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
@@ -77,15 +74,16 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter {
     private final String clientHost;
     private final ProcessBudgets budgets;
     private final FrameReader frames;
+    private final LoginGate gate;
+    private final ConnectionQuota quota;
     private final ConnectionState handlerState = new ConnectionState();
     private final Deque<Exchange> inFlight = new ArrayDeque<>();
 
     private State state = State.OPEN;
-    private @Nullable Principal principal;
     private @Nullable Future<?> receiveTimeout;
     private long produceBytes;
 
-    /** Set while a budget has no room, or a worker has yet to append the previous Produce request. */
+    /** Set while a budget has no room, a quota delays the next request, or a worker has yet to append the previous Produce request. */
     private boolean suspended;
 
     /** A request in flight. */
@@ -101,19 +99,25 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter {
         this.apis = apis;
         this.listener = listener;
         this.channel = channel;
-        this.clientHost = channel.remoteAddress() instanceof InetSocketAddress remote
-                ? remote.getAddress().getHostAddress()
-                : "";
+        Origin origin = Origin.of(
+                listener.name(), channel.remoteAddress(), listener.tls().isPresent());
+        this.clientHost = origin.address();
+        this.gate = new LoginGate(
+                env, channel, origin, listener.limits().handshakeTimeout(), reason -> onEventLoop(() -> abort(reason)));
+        this.quota = new ConnectionQuota(env.quotas(), env.nanoTime(), gate.login(), handlerState);
+        handlerState.attachment(Login.class, gate::login);
         this.budgets = env.budgets();
         this.frames = new FrameReader(listener.limits().requestBytesMax(), env.largeFrames());
     }
 
     @Override
+    public void handlerAdded(ChannelHandlerContext ctx) {
+        gate.update();
+    }
+
+    @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         frames.add(ctx.alloc(), (ByteBuf) message);
-        if (principal == null) {
-            principal = listener.authenticator().apply(clientCertificate());
-        }
         advance();
     }
 
@@ -129,6 +133,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter {
         if (state == State.OPEN) {
             state = State.DISCONNECTED;
         }
+        gate.close();
         inFlight.forEach(exchange -> exchange.abandoned().complete(null));
         onEventLoop(this::advance);
     }
@@ -149,7 +154,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter {
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         if (cause instanceof IOException) {
             channel.close();
-        } else if (cause instanceof DecoderException || cause instanceof BrokerException) {
+        } else if (cause instanceof DecoderException) {
             abort(String.valueOf(cause.getMessage()));
         } else {
             log.error("Kafka connection failed client={}", clientHost, cause);
@@ -157,26 +162,20 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private Optional<X509Certificate> clientCertificate() {
-        SslHandler tls = channel.pipeline().get(SslHandler.class);
-        try {
-            return tls == null
-                    ? Optional.empty()
-                    : Optional.of((X509Certificate) tls.engine().getSession().getPeerCertificates()[0]);
-        } catch (SSLPeerUnverifiedException e) {
-            return Optional.empty();
-        }
-    }
-
     /** Sends the responses that are due, and starts the requests that may run. */
     private void advance() {
         sendResponses();
+        gate.login().rejection().ifPresent(this::stopReading);
         try {
             startRequests();
         } catch (MalformedRequestException e) {
             env.metrics().invalidRequest();
             stopReading(String.valueOf(e.getMessage()));
+        } catch (BrokerException e) {
+            env.metrics().refused(e.code());
+            stopReading(String.valueOf(e.getMessage()));
         }
+        gate.update();
         if (state == State.CLOSING) {
             frames.clear();
             cancelReceiveTimeout();
@@ -198,7 +197,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter {
                     return;
                 }
                 cancelReceiveTimeout();
-                if (!admit(key.getAsInt() == ApiKeys.PRODUCE.id)) {
+                if (!admit(key.getAsInt())) {
                     return;
                 }
             }
@@ -213,10 +212,15 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter {
     }
 
     /** Returns whether the next request may start. If not, {@link #advance} runs again when that may have changed. */
-    private boolean admit(boolean produce) {
+    private boolean admit(int apiKey) {
+        boolean produce = apiKey == ApiKeys.PRODUCE.id;
         boolean itsTurn =
                 inFlight.isEmpty() || (produce && inFlight.element().request().isProduce());
         if (!itsTurn || (state == State.OPEN && !channel.isWritable())) {
+            return false;
+        }
+        gate.check(apiKey, frames.nextSize());
+        if (isThrottled(apiKey)) {
             return false;
         }
         Optional<ByteBudget> exhausted = frames.exhaustedBudget();
@@ -236,6 +240,22 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter {
             budget.whenRoom(this::resume);
         });
         return exhausted.isEmpty();
+    }
+
+    private boolean isThrottled(int apiKey) {
+        long nanos = quota.delayNanos(apiKey, frames.nextSize());
+        if (nanos == 0) {
+            return false;
+        }
+        if (state == State.DISCONNECTED && quota.isUncharged()) {
+            // Closed connections do not count towards the limit, so they must not pile up behind a quota.
+            stopReading("the client disconnected while it was far over its quota");
+        } else {
+            suspended = true;
+            channel.eventLoop()
+                    .schedule(this::resume, Math.min(nanos, Delay.RECHECK_INTERVAL.toNanos()), TimeUnit.NANOSECONDS);
+        }
+        return true;
     }
 
     private void resume() {
@@ -268,6 +288,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter {
             frames.release(frame);
             throw e;
         }
+        quota.started(request);
         Exchange exchange = new Exchange(
                 request, frame, env.nanoTime().getAsLong(), new CompletableFuture<>(), new CompletableFuture<>());
         if (state == State.DISCONNECTED) {
@@ -281,7 +302,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter {
         inFlight.add(exchange);
         exchange.response().whenComplete((response, failure) -> onEventLoop(this::advance));
         RequestContext context = new RequestContext(
-                Objects.requireNonNull(principal),
+                gate.login().principal(),
                 listener.name(),
                 request.version(),
                 request.clientId(),
@@ -332,6 +353,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter {
             try {
                 ApiMessage response = responseOf(exchange);
                 if (request.expectsResponse() && channel.isActive()) {
+                    quota.responding(request, response);
                     lastWrite = write(ResponseFrame.encode(request, response));
                 }
             } catch (CloseConnectionException e) {

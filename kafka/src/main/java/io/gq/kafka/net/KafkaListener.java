@@ -1,31 +1,19 @@
 package io.gq.kafka.net;
 
-import io.gq.core.BrokerException;
 import io.gq.core.service.Address;
-import io.gq.core.service.Principal;
 import io.gq.core.tls.TlsFiles;
 import io.gq.core.tls.TlsMaterial;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
-import java.security.cert.X509Certificate;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
  * A port that speaks Kafka's protocol.
  *
  * @param advertised port 0 stands for the port that was bound
- * @param authenticator returns the principal of a client with that verified certificate, or throws a {@link BrokerException} if it may
- *     not connect
  */
-public record KafkaListener(
-        String name,
-        Address bind,
-        Address advertised,
-        Optional<Tls> tls,
-        ConnectionLimits limits,
-        Function<Optional<X509Certificate>, Principal> authenticator) {
+public record KafkaListener(String name, Address bind, Address advertised, Optional<Tls> tls, ConnectionLimits limits) {
 
     /** Whether clients present a certificate. */
     public enum ClientAuth {

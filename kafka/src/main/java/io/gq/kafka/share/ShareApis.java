@@ -25,7 +25,11 @@ public final class ShareApis {
         ShareSessions sessions = new ShareSessions(env.nanoTime());
         ShareOffsetsHandlers offsets = new ShareOffsetsHandlers(shares, env.topics());
         apis.add(ShareGroupHeartbeatRequestData.class, 1, 1, new ShareHeartbeatHandler(shares));
-        apis.add(ShareGroupDescribeRequestData.class, 1, 1, new ShareDescribeHandler(protocols.groups()));
+        apis.add(
+                ShareGroupDescribeRequestData.class,
+                1,
+                1,
+                new ShareDescribeHandler(protocols.groups(), env.authorizedOperations()));
         apis.add(
                 ShareFetchRequestData.class,
                 1,

@@ -7,6 +7,7 @@ import io.gq.core.service.GroupService;
 import io.gq.core.service.GroupView;
 import io.gq.core.service.KafkaGroupService;
 import io.gq.kafka.api.ApiHandler;
+import io.gq.kafka.api.AuthorizedOperations;
 import io.gq.kafka.api.Futures;
 import io.gq.kafka.api.KafkaErrors;
 import io.gq.kafka.api.RequestContext;
@@ -23,14 +24,19 @@ import org.apache.kafka.common.message.ShareGroupDescribeResponseData.Member;
 import org.apache.kafka.common.message.ShareGroupDescribeResponseData.TopicPartitions;
 
 /** ShareGroupDescribe. */
-record ShareDescribeHandler(KafkaGroupService groups) implements ApiHandler<ShareGroupDescribeRequestData> {
+record ShareDescribeHandler(KafkaGroupService groups, AuthorizedOperations operations)
+        implements ApiHandler<ShareGroupDescribeRequestData> {
 
     @Override
     public CompletableFuture<ShareGroupDescribeResponseData> handle(
             RequestContext context, ShareGroupDescribeRequestData request) {
         return Futures.each(
                         new LinkedHashSet<>(request.groupIds()),
-                        id -> groups.describe(context.principal(), groupId(id)).thenApply(ShareDescribeHandler::group),
+                        id -> groups.describe(context.principal(), groupId(id))
+                                .thenApply(ShareDescribeHandler::group)
+                                .thenApply(group -> request.includeAuthorizedOperations()
+                                        ? group.setAuthorizedOperations(operations.group(context, id))
+                                        : group),
                         (id, failure) -> new DescribedGroup()
                                 .setGroupId(id)
                                 .setErrorCode(KafkaErrors.ofCoordinator(failure).code())

@@ -63,11 +63,12 @@ record ShareFetchHandler(KafkaEnvironment env, ShareGroupService shares, ShareSe
 
     private CompletableFuture<Acquired> acquire(
             RequestContext context, ShareFetchRequestData request, Member member, Set<Partition> partitions) {
-        if (partitions.isEmpty() || request.isRenewAck() || request.maxRecords() <= 0 || request.maxBytes() <= 0) {
+        int allowed = Math.min(request.maxBytes(), context.connection().fetchBytesMax());
+        if (partitions.isEmpty() || request.isRenewAck() || request.maxRecords() <= 0 || allowed <= 0) {
             return completedFuture(NOTHING);
         }
         KafkaConfig config = env.config();
-        int bytesMax = Math.min(request.maxBytes(), Math.min(config.fetchBytesMax(), config.fetchPartitionBytesMax()));
+        int bytesMax = Math.min(allowed, Math.min(config.fetchBytesMax(), config.fetchPartitionBytesMax()));
         Duration wait = Duration.ofMillis(
                 Math.max(0, Math.min(request.maxWaitMs(), config.fetchWaitMax().toMillis())));
         CompletableFuture<Acquired> call = shares.acquire(

@@ -2,23 +2,23 @@ package io.gq.kafka.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gq.core.BrokerException;
-import io.gq.core.ErrorCode;
+import io.gq.core.quota.Quotas;
 import io.gq.core.record.Compression;
 import io.gq.core.record.RecordBatchBuilder;
 import io.gq.core.service.Address;
 import io.gq.core.service.ByteBudget;
-import io.gq.core.service.Principal;
 import io.gq.core.service.ProcessBudgets;
 import io.gq.kafka.api.ApiRegistry;
 import io.gq.kafka.api.KafkaMetrics;
 import io.gq.kafka.api.RequestContext;
+import io.gq.kafka.security.PendingLogins;
+import io.gq.testing.FakeLogins;
+import io.gq.testing.ManualClock;
 import io.gq.testing.Seeds;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.nio.ByteBuffer;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -30,7 +30,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.MetadataRequestData;
@@ -56,7 +55,7 @@ class KafkaConnectionTest {
     private final Deque<Runnable> workerTasks = new ArrayDeque<>();
     private final List<Call> calls = new ArrayList<>();
     private final List<EmbeddedChannel> channels = new ArrayList<>();
-    private final EmbeddedChannel channel = connect(certificate -> Principal.ANONYMOUS);
+    private final EmbeddedChannel channel = connect();
     private int correlationId;
 
     private record Call(RequestContext context, ApiMessage request, CompletableFuture<ApiMessage> response) {}
@@ -125,7 +124,7 @@ class KafkaConnectionTest {
         budgets.produce().charge(1 << 20);
         send(channel, frame(request(Compression.NONE, 10).setAcks((short) 0)));
         channel.close().syncUninterruptibly();
-        send(connect(certificate -> Principal.ANONYMOUS), frame(new MetadataRequestData()));
+        send(connect(), frame(new MetadataRequestData()));
         assertThat(calls).extracting(Call::request).containsExactly(new MetadataRequestData());
         budgets.produce().release(1 << 20);
         run();
@@ -138,7 +137,7 @@ class KafkaConnectionTest {
         send(channel, stalled.readBytes(100));
         assertThat(largeFrames.used()).as("charged for a mere announcement").isZero();
         send(channel, stalled.readBytes(LARGE / 2));
-        send(connect(certificate -> Principal.ANONYMOUS), produce(10), produce(LARGE));
+        send(connect(), produce(10), produce(LARGE));
         assertThat(calls).hasSize(1);
 
         channel.advanceTimeBy(KafkaConnection.TRANSFER_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
@@ -187,19 +186,9 @@ class KafkaConnectionTest {
     }
 
     @Test
-    void shouldServeNothingToAClientThatMayNotConnect() {
-        EmbeddedChannel denied = connect(certificate -> {
-            throw new BrokerException(ErrorCode.UNAUTHORIZED, "denied");
-        });
-        send(denied, produce(10));
-        assertThat(calls).isEmpty();
-        assertThat(denied.isOpen()).isFalse();
-    }
-
-    @Test
     void shouldFinishWritesButAbandonOtherRequestsWhenDraining() {
         send(channel, produce(10));
-        send(connect(certificate -> Principal.ANONYMOUS), frame(new MetadataRequestData()));
+        send(connect(), frame(new MetadataRequestData()));
         channels.forEach(open -> open.pipeline().fireUserEventTriggered(KafkaConnection.DRAIN));
         run();
         assertThat(calls.get(1).context().abandoned()).isDone();
@@ -230,20 +219,29 @@ class KafkaConnectionTest {
         });
     }
 
-    private EmbeddedChannel connect(Function<Optional<X509Certificate>, Principal> authenticator) {
+    private EmbeddedChannel connect() {
         ApiRegistry apis = new ApiRegistry();
         apis.add(ProduceRequestData.class, 3, 12, this::handle);
         apis.add(MetadataRequestData.class, 0, 12, this::handle);
         Address address = new Address("localhost", 0);
         ConnectionLimits limits = new ConnectionLimits(10, 1 << 20, Duration.ofMinutes(1), Duration.ofMinutes(1));
-        KafkaListener listener = new KafkaListener("kafka", address, address, Optional.empty(), limits, authenticator);
+        KafkaListener listener = new KafkaListener("kafka", address, address, Optional.empty(), limits);
         EmbeddedChannel connected = new EmbeddedChannel();
         connected.freezeTime();
         connected
                 .pipeline()
                 .addLast(new KafkaConnection(
                         new ConnectionEnvironment(
-                                () -> 0, workerTasks::add, budgets, largeFrames, () -> 2L * LARGE, KafkaMetrics.NONE),
+                                () -> 0,
+                                new ManualClock(),
+                                workerTasks::add,
+                                budgets,
+                                largeFrames,
+                                () -> 2L * LARGE,
+                                new FakeLogins(),
+                                new PendingLogins(),
+                                Quotas.unmetered(() -> 0),
+                                KafkaMetrics.NONE),
                         apis,
                         listener,
                         connected));

@@ -22,6 +22,7 @@ class ApiVersionsRoundTripTest {
         AdminSamples.addTo(samples);
         GroupSamples.addTo(samples);
         ShareSamples.addTo(samples);
+        SecuritySamples.addTo(samples);
 
         try (RawKafkaClient client = new RawKafkaClient(KafkaTestBroker.address())) {
             var advertised = client.call(new ApiVersionsRequestData(), 0, ApiVersionsResponseData.class)

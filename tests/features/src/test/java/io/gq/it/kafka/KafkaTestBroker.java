@@ -2,6 +2,9 @@ package io.gq.it.kafka;
 
 import io.gq.broker.EmbeddedBroker;
 import io.gq.it.cluster.DataFiles;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +17,8 @@ import org.apache.kafka.common.Uuid;
 
 /** The embedded broker that the Kafka tests share. It starts on first use and runs until the JVM exits. */
 final class KafkaTestBroker {
+    static final String ADMIN_PASSWORD = "the password of admin";
+
     private static final AtomicInteger NAMES = new AtomicInteger();
     private static final EmbeddedBroker BROKER = start();
     private static final Admin ADMIN = Admin.create(Map.of("bootstrap.servers", address()));
@@ -24,9 +29,16 @@ final class KafkaTestBroker {
         Path home = Path.of("target", "clusters", "kafka-embedded").toAbsolutePath();
         DataFiles.deleteTree(home);
         try {
+            Path password = Files.writeString(Files.createDirectories(home).resolve("password"), ADMIN_PASSWORD);
             return EmbeddedBroker.start(
                     home,
-                    List.of("storage.preallocate_bytes=256KB", "storage.disk_reserve_bytes=16MB", "groups.shards=2"));
+                    List.of(
+                            "storage.preallocate_bytes=256KB",
+                            "storage.disk_reserve_bytes=16MB",
+                            "groups.shards=2",
+                            "security.admin_password_file=" + password));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException(e);

@@ -5,17 +5,20 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
+import io.gq.core.quota.Quotas;
 import io.gq.core.record.Compression;
 import io.gq.core.record.RecordBatchBuilder;
 import io.gq.core.service.Address;
 import io.gq.core.service.ByteBudget;
 import io.gq.core.service.PartitionBudgets;
-import io.gq.core.service.Principal;
 import io.gq.core.service.ProcessBudgets;
 import io.gq.fuzz.Bounded;
 import io.gq.fuzz.Input;
 import io.gq.kafka.api.ApiRegistry;
 import io.gq.kafka.api.KafkaMetrics;
+import io.gq.kafka.security.PendingLogins;
+import io.gq.testing.FakeLogins;
+import io.gq.testing.ManualClock;
 import io.gq.testing.Seeds;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -106,15 +109,18 @@ public final class KafkaFrameFuzzTest {
         channel.pipeline()
                 .addLast(new KafkaConnection(
                         new ConnectionEnvironment(
-                                () -> 0, Runnable::run, budgets, budget, () -> 1 << 20, KafkaMetrics.NONE),
+                                () -> 0,
+                                new ManualClock(),
+                                Runnable::run,
+                                budgets,
+                                budget,
+                                () -> 1 << 20,
+                                new FakeLogins(),
+                                new PendingLogins(),
+                                Quotas.unmetered(() -> 0),
+                                KafkaMetrics.NONE),
                         APIS,
-                        new KafkaListener(
-                                "kafka",
-                                address,
-                                address,
-                                Optional.empty(),
-                                limits,
-                                certificate -> Principal.ANONYMOUS),
+                        new KafkaListener("kafka", address, address, Optional.empty(), limits),
                         channel));
         for (int at = 1; at < data.length && channel.isOpen(); at += pieceBytes) {
             channel.writeInbound(Unpooled.copiedBuffer(data, at, Math.min(pieceBytes, data.length - at)));
