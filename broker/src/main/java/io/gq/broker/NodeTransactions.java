@@ -2,14 +2,18 @@ package io.gq.broker;
 
 import io.gq.broker.groups.ShardedGroupService;
 import io.gq.broker.peer.PeerClients;
+import io.gq.broker.service.PartitionProduceService;
 import io.gq.broker.service.ProducerIds;
 import io.gq.broker.service.Router;
 import io.gq.broker.transactions.Deadline;
 import io.gq.broker.transactions.LocalTransactionPeer;
 import io.gq.broker.transactions.OrphanedTransactions;
+import io.gq.broker.transactions.ShardedTransactions;
 import io.gq.broker.transactions.TransactionPeerEndpoint;
 import io.gq.broker.transactions.TransactionRouter;
+import io.gq.controller.ControllerProposals;
 import io.gq.coordinator.TransactionCluster;
+import io.gq.core.service.TransactionService;
 
 /** Assembles a node's transaction services. */
 final class NodeTransactions {
@@ -38,6 +42,11 @@ final class NodeTransactions {
 
     TransactionCluster cluster() {
         return peers;
+    }
+
+    /** The service does not authorize. */
+    TransactionService service(PartitionProduceService produce, ControllerProposals proposals) {
+        return new ShardedTransactions(peers, produce, proposals::configInForce);
     }
 
     TransactionPeerEndpoint endpoint() {

@@ -25,6 +25,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Appends to the partitions led here. */
 public final class PartitionProduceService implements ProduceService {
@@ -58,6 +59,9 @@ public final class PartitionProduceService implements ProduceService {
         }
     }
 
+    /** See {@link PartitionAppender#appendInTransaction}. */
+    public record Transaction(String id, Supplier<CompletableFuture<Long>> confirm) {}
+
     public PartitionProduceService(
             Router router,
             TenantStorage tenants,
@@ -76,6 +80,12 @@ public final class PartitionProduceService implements ProduceService {
     @Override
     public CompletableFuture<Produced> produce(
             Principal principal, TopicSpec topic, int partition, ByteBuffer batch, Duration timeout) {
+        return produce(topic, partition, batch, timeout, null);
+    }
+
+    /** @param transaction null for a batch outside a transaction */
+    public CompletableFuture<Produced> produce(
+            TopicSpec topic, int partition, ByteBuffer batch, Duration timeout, @Nullable Transaction transaction) {
         HostedPartition replica;
         Optional<TimedBatch> timed;
         try {
@@ -92,12 +102,20 @@ public final class PartitionProduceService implements ProduceService {
             if (noRoom.isPresent()) {
                 throw new BrokerException(ErrorCode.DISK_FULL, noRoom.get());
             }
-            RecordBatches.checkProduced(batch, Integer.MAX_VALUE); // the appender knows what the topic takes
+            // The appender checks the size.
+            if (transaction == null) {
+                RecordBatches.checkProduced(batch, Integer.MAX_VALUE);
+            } else {
+                RecordBatches.checkTransactional(batch, Integer.MAX_VALUE);
+            }
             if (replica.view().config().compaction() != null) {
                 RecordKeys.require(
                         RecordBatch.at(batch, batch.position()), replica.name().topic());
             }
             timed = delaying.look(batch);
+            if (transaction != null) {
+                checkSupportedInTransaction(replica, timed.isPresent());
+            }
         } catch (BrokerException e) {
             return CompletableFuture.failedFuture(stopping.getAsBoolean() ? stoppingInstead(e) : e);
         }
@@ -107,8 +125,9 @@ public final class PartitionProduceService implements ProduceService {
         int bytes = batch.remaining();
         PartitionAppender appender = replica.appender();
 
-        CompletableFuture<Appended> appending =
-                timed.map(t -> appender.append(t, batch)).orElseGet(() -> appender.append(batch));
+        CompletableFuture<Appended> appending = transaction != null
+                ? appender.appendInTransaction(batch, transaction.id(), transaction.confirm())
+                : timed.map(t -> appender.append(t, batch)).orElseGet(() -> appender.append(batch));
         CompletableFuture<?> unused = appending.whenComplete((appended, failure) -> {
             timer.cancel();
             if (failure != null) {
@@ -125,6 +144,21 @@ public final class PartitionProduceService implements ProduceService {
             }
         });
         return produced;
+    }
+
+    private static void checkSupportedInTransaction(HostedPartition replica, boolean delayed) {
+        if (delayed) {
+            throw new BrokerException(
+                    ErrorCode.UNSUPPORTED_IN_TRANSACTION,
+                    "A transaction cannot include delayed or recurring records. Send them outside the transaction.");
+        }
+        if (replica.view().config().deduplicationMs() > 0) {
+            throw new BrokerException(
+                    ErrorCode.UNSUPPORTED_IN_TRANSACTION,
+                    "Topic '" + replica.name().topic()
+                            + "' deduplicates records, so an aborted record would suppress its retry."
+                            + " Use a topic that has neither deduplication nor a job queue.");
+        }
     }
 
     private BrokerException late(HostedPartition replica, TopicSpec topic, int partition, Duration timeout) {
