@@ -228,6 +228,8 @@ public final class Cluster {
     }
 
     public QueueService.Queue queue(Principal principal, String name) {
+        // The list would merely omit it, which is neither audited nor helpful to the caller.
+        backend.security().authorizer().check(principal, Operation.DESCRIBE, Resource.group(name));
         return local().queues().list(principal).stream()
                 .filter(queue -> queue.name().equals(name))
                 .findFirst()
