@@ -1,5 +1,7 @@
 package io.gq.console.api;
 
+import io.gq.core.security.Operation;
+import io.gq.core.security.Resource;
 import static java.util.Objects.requireNonNullElse;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
@@ -187,6 +189,7 @@ record PartitionsResource(Cluster cluster, Operations operations) {
 
     private CompletableFuture<?> balance(Request request) {
         Principal principal = request.principal();
+        cluster.backend().security().authorizer().check(principal, Operation.ALTER, Resource.CLUSTER);
         Balance body = request.body(Balance.class);
         Inputs.dryRunOrApproved(body.dryRun(), body.approved());
         List<Move> needed = rows(cluster, principal, List.of())
