@@ -35,7 +35,7 @@ spec:
               value: "1@gq-1.gq.$(NAMESPACE).svc.cluster.local:9092,2@gq-2.gq.$(NAMESPACE).svc.cluster.local:9092,3@gq-3.gq.$(NAMESPACE).svc.cluster.local:9092"
             - {name: GQ_SCALING_REBALANCE_ON_JOIN, value: "true"}
             - {name: GQ_SCALING_REREPLICATE_AFTER, value: 30m}
-            # Anyone on the cluster network can read and write. See docs/tls.md to enable TLS.
+            # Anyone on the cluster network can read and write. deploy/kubernetes-secure adds TLS and logins.
             - {name: GQ_INSECURE, value: "true"}
             - {name: GQ_LISTENERS_KAFKA_API, value: kafka}
             - {name: GQ_LISTENERS_KAFKA_BIND, value: "0.0.0.0:19092"}

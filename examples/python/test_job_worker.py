@@ -28,6 +28,12 @@ class WorkerTest(unittest.TestCase):
             worker.run_once()
         return job
 
+    def test_sends_its_token_but_never_in_the_clear(self) -> None:
+        with self.assertRaisesRegex(ApiError, "UNAUTHENTICATED"):
+            Queue([self.url], self.name, token=f"{uuid.uuid4()}\r\n").exists()
+        with self.assertRaisesRegex(ValueError, "https"):
+            Queue(["http://broker.invalid:8081"], self.name, token=uuid.uuid4().hex)
+
     def test_delivers_bytes_unchanged_and_retries_a_failure(self) -> None:
         def handler(job: Job) -> str:
             if job.attempt == 1:

@@ -69,8 +69,8 @@ scenario('an enforced cluster asks for a login, shows a user only its own topics
 
   await admin('create-topic acme.orders');
   await admin('create-user alice');
-  await admin('grant --user alice --operation read --topic acme. --prefixed');
-  const { token } = JSON.parse(await admin('create-token alice -o json'));
+  await admin('grant alice --operation read --topic acme. --prefix');
+  const token = await admin('create-token alice');
   await click('Use a token');
   await logIn({ Token: token });
   await see('Logged in as alice');

@@ -12,6 +12,8 @@ import io.gq.console.http.Problem;
 import io.gq.console.http.Request;
 import io.gq.console.http.Response;
 import io.gq.console.http.Routes;
+import io.gq.core.security.Operation;
+import io.gq.core.security.Resource;
 import io.gq.core.service.Principal;
 import io.gq.core.service.QueueService;
 import io.gq.core.service.QueueService.Queue;
@@ -72,6 +74,13 @@ record BulkResource(Cluster cluster, Logs logs, QueueChanges changes, Operations
         }
         int rate = (int) Inputs.range("rate", requireNonNullElse(change.rate(), RATE_MAX), 1, RATE_MAX);
         Queue queue = cluster.queue(request.principal(), request.path("queue"));
+        if (action == Action.PURGE) {
+            // Counting needs less, so the purge would otherwise be accepted and then fail in the background.
+            cluster.backend()
+                    .security()
+                    .authorizer()
+                    .check(request.principal(), Operation.DELETE, Resource.group(queue.name()));
+        }
         return approved == null ? plan(request, queue, action, filter) : apply(request, queue, action, approved, rate);
     }
 

@@ -1,7 +1,5 @@
 package io.gq.console.api;
 
-import io.gq.core.security.Operation;
-import io.gq.core.security.Resource;
 import static java.util.Objects.requireNonNullElse;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
@@ -15,6 +13,8 @@ import io.gq.console.http.Routes;
 import io.gq.core.ErrorCode;
 import io.gq.core.NodeId;
 import io.gq.core.TopicPartition;
+import io.gq.core.security.Operation;
+import io.gq.core.security.Resource;
 import io.gq.core.service.BrokerDescription;
 import io.gq.core.service.ClusterService;
 import io.gq.core.service.LeaderDiagnosis;
