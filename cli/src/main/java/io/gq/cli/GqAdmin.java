@@ -33,6 +33,21 @@ import io.gq.cli.scaling.ListBrokersCommand;
 import io.gq.cli.scaling.RebalanceCommand;
 import io.gq.cli.scaling.RemoveBrokerCommand;
 import io.gq.cli.scaling.UndrainCommand;
+import io.gq.cli.security.AlterUserCommand;
+import io.gq.cli.security.CreateTokenCommand;
+import io.gq.cli.security.CreateUserCommand;
+import io.gq.cli.security.DeleteUserCommand;
+import io.gq.cli.security.DescribeSecurityCommand;
+import io.gq.cli.security.DisableUserCommand;
+import io.gq.cli.security.EnableUserCommand;
+import io.gq.cli.security.GrantCommand;
+import io.gq.cli.security.ListAclsCommand;
+import io.gq.cli.security.ListTokensCommand;
+import io.gq.cli.security.ListUsersCommand;
+import io.gq.cli.security.RevokeCommand;
+import io.gq.cli.security.RevokeTokenCommand;
+import io.gq.cli.security.SetPasswordCommand;
+import io.gq.cli.security.SetSecurityModeCommand;
 import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.Commands;
 import io.gq.cli.support.Terminal;
@@ -52,7 +67,7 @@ import picocli.CommandLine.Command;
         name = "gq-admin",
         mixinStandardHelpOptions = true,
         version = "gq-admin " + Version.NUMBER,
-        description = "Manage topics, queues, consumer groups and the cluster.")
+        description = "Manage topics, queues, consumer groups, users and the cluster.")
 @CommandHelp(
         examples = {"gq-admin create-topic logs --partitions 3", "gq-admin describe-cluster --bootstrap broker1:9092"})
 public final class GqAdmin {
@@ -112,6 +127,21 @@ public final class GqAdmin {
                 .addSubcommand(new ResumeQueueCommand(terminal))
                 .addSubcommand(new PurgeQueueCommand(terminal))
                 .addSubcommand(new DeleteQueueCommand(terminal))
+                .addSubcommand(new CreateUserCommand(terminal))
+                .addSubcommand(new ListUsersCommand(terminal))
+                .addSubcommand(new AlterUserCommand(terminal))
+                .addSubcommand(new SetPasswordCommand(terminal))
+                .addSubcommand(new DisableUserCommand(terminal))
+                .addSubcommand(new EnableUserCommand(terminal))
+                .addSubcommand(new DeleteUserCommand(terminal))
+                .addSubcommand(new CreateTokenCommand(terminal))
+                .addSubcommand(new ListTokensCommand(terminal))
+                .addSubcommand(new RevokeTokenCommand(terminal))
+                .addSubcommand(new GrantCommand(terminal))
+                .addSubcommand(new RevokeCommand(terminal))
+                .addSubcommand(new ListAclsCommand(terminal))
+                .addSubcommand(new DescribeSecurityCommand(terminal))
+                .addSubcommand(new SetSecurityModeCommand(terminal))
                 .addSubcommand(new FinalizeUpgradeCommand(terminal))
                 .addSubcommand(new GenerateCompletion());
         return new Commands(root, terminal);

@@ -2,9 +2,11 @@ package io.gq.client;
 
 import io.gq.client.admin.Admin;
 import io.gq.client.admin.Scaling;
+import io.gq.client.admin.Security;
 import io.gq.client.consumer.Consumer;
 import io.gq.client.group.Groups;
 import io.gq.client.half.HalfMessages;
+import io.gq.client.internal.ClientLogin;
 import io.gq.client.internal.ClientRuntime;
 import io.gq.client.jobs.JobQueue;
 import io.gq.client.producer.Producer;
@@ -12,6 +14,7 @@ import io.gq.client.queue.QueueConsumer;
 import io.gq.client.queue.Queues;
 import io.gq.client.schedule.Schedules;
 import io.gq.client.transaction.Transactions;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -71,6 +74,11 @@ public final class GqClient implements AutoCloseable {
     /** Returns the API for draining, removing and rebalancing brokers. */
     public Scaling scaling() {
         return new Scaling(runtime);
+    }
+
+    /** Returns the API for managing users, tokens, ACLs, quotas and tenants. */
+    public Security security() {
+        return new Security(runtime);
     }
 
     /** Returns the API for inspecting consumer groups and resetting their offsets. */
@@ -133,6 +141,7 @@ public final class GqClient implements AutoCloseable {
         private Duration connectTimeout = Duration.ofSeconds(2);
         private Duration metadataMaxAge = Duration.ofSeconds(60);
         private Optional<ClientTls> tls = Optional.empty();
+        private @Nullable Credentials credentials;
         private @Nullable RecordInterceptor interceptor;
 
         private Builder() {}
@@ -185,6 +194,12 @@ public final class GqClient implements AutoCloseable {
             return this;
         }
 
+        /** Logs in with a password or token. By default the client is anonymous, or identified by its certificate. */
+        public Builder credentials(Credentials login) {
+            credentials = login;
+            return this;
+        }
+
         /** Sets an observer of sent and processed records, such as tracing. By default there is none. */
         public Builder interceptor(RecordInterceptor observer) {
             interceptor = observer;
@@ -217,7 +232,10 @@ public final class GqClient implements AutoCloseable {
                             new Random(),
                             Builder::daemons,
                             TimeUnit.NANOSECONDS::sleep),
-                    interceptor));
+                    interceptor,
+                    credentials == null
+                            ? null
+                            : new ClientLogin(credentials, new SecureRandom(), daemons("gq-client-login"))));
         }
 
         private static ThreadFactory daemons(String name) {

@@ -33,6 +33,9 @@ public final class ConfigLoader {
             "GQ_HEAP",
             "GQ_JAVA_OPTS",
             "GQ_BOOTSTRAP",
+            "GQ_USER",
+            "GQ_PASSWORD_FILE",
+            "GQ_TOKEN",
             "GQ_TLS_CA",
             "GQ_TLS_CERT",
             "GQ_TLS_KEY");

@@ -1,10 +1,11 @@
 package io.gq.cli.doctor;
 
-import io.gq.cli.support.AdminCommand;
+import io.gq.cli.support.ClientCommand;
 import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.Subject;
 import io.gq.cli.support.Terminal;
-import io.gq.client.admin.Admin;
+import io.gq.client.GqClient;
+import java.time.Duration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -15,13 +16,13 @@ import picocli.CommandLine.Option;
         sortOptions = false,
         description = {
             "Check the cluster and explain how to fix each problem.",
-            "Checks addresses, quorum, replicas, disks, clocks, file limits, versions and settings. It changes"
+            "Checks addresses, quorum, replicas, disks, clocks, file limits, versions, settings and security. It changes"
                     + " nothing, and also works without a quorum. Exits with 10 if it finds an error."
         })
 @CommandHelp(
         subject = Subject.RECOVERY,
         examples = {"gq-admin doctor", "gq-admin doctor --strict -o json"})
-public final class DoctorCommand extends AdminCommand {
+public final class DoctorCommand extends ClientCommand {
 
     @Option(names = "--strict", description = "Also exit with 10 for warnings and skipped checks.")
     boolean strict;
@@ -31,8 +32,14 @@ public final class DoctorCommand extends AdminCommand {
     }
 
     @Override
-    protected int run(Admin admin) {
-        DoctorReport report = DoctorReport.of(Survey.collect(admin, common.bootstrapAddresses()));
+    protected int run(GqClient client, Duration limit) {
+        Survey survey = Survey.collect(client.admin().within(limit), common.bootstrapAddresses());
+        DoctorReport report = DoctorReport.of(survey)
+                .with(
+                        "security",
+                        survey.cluster().isEmpty()
+                                ? Survey.missingMetadata()
+                                : SecurityCheck.check(client.security().within(limit)));
         reply(report.json(), report.text());
         return report.exitCode(strict);
     }

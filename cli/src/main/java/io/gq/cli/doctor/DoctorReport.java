@@ -26,6 +26,12 @@ record DoctorReport(Map<String, List<Finding>> checks) {
         return new DoctorReport(checks);
     }
 
+    DoctorReport with(String check, List<Finding> findings) {
+        Map<String, List<Finding>> more = new LinkedHashMap<>(checks);
+        more.put(check, findings);
+        return new DoctorReport(more);
+    }
+
     int exitCode(boolean strict) {
         boolean failed = strict ? status() != Finding.Severity.OK : status() == Finding.Severity.ERROR;
         return failed ? ExitCodes.UNHEALTHY : ExitCodes.OK;

@@ -100,7 +100,7 @@ record Survey(
         try {
             return Optional.of(call.get());
         } catch (GqException e) {
-            if (e.code() == ErrorCode.UNAUTHORIZED) {
+            if (e.code() == ErrorCode.UNAUTHORIZED || e.code() == ErrorCode.UNAUTHENTICATED) {
                 throw e;
             }
             return Optional.empty();

@@ -2,6 +2,7 @@ package io.gq.cli.drill;
 
 import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.HelpLayout;
+import io.gq.cli.support.LoginOptions;
 import io.gq.cli.support.TlsOptions;
 import io.gq.client.GqClient;
 import io.gq.client.GqException;
@@ -105,6 +106,9 @@ public final class FailoverDrill implements Callable<Integer> {
     @Mixin
     TlsOptions tls = new TlsOptions();
 
+    @Mixin
+    LoginOptions login = new LoginOptions();
+
     @Option(
             names = {"-o", "--output"},
             paramLabel = "table|json",
@@ -134,7 +138,7 @@ public final class FailoverDrill implements Callable<Integer> {
     }
 
     private GqClient connect() {
-        return tls.apply(GqClient.builder()).bootstrap(bootstrap).build();
+        return login.apply(tls.apply(GqClient.builder())).bootstrap(bootstrap).build();
     }
 
     @Override

@@ -36,6 +36,9 @@ public final class CommonOptions {
     @Mixin
     TlsOptions tls = new TlsOptions();
 
+    @Mixin
+    LoginOptions login = new LoginOptions();
+
     @Option(
             names = {"-o", "--output"},
             scope = ScopeType.INHERIT,
@@ -65,7 +68,7 @@ public final class CommonOptions {
     }
 
     public GqClient connect() {
-        return tls.apply(GqClient.builder())
+        return login.apply(tls.apply(GqClient.builder()))
                 .bootstrap(bootstrapAddresses())
                 .clientName("gq-cli")
                 .build();

@@ -8,6 +8,7 @@ public enum Subject {
     QUEUES("Queues"),
     JOBS("Jobs and schedules"),
     CLUSTER("Cluster"),
+    SECURITY("Security"),
     RECOVERY("Diagnosis and recovery"),
     DEVELOPMENT("Development"),
     OTHER("Other");

@@ -3,6 +3,7 @@ package io.gq.client.internal;
 import io.gq.client.BrokerAddress;
 import io.gq.client.GqException;
 import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import java.util.concurrent.CompletableFuture;
@@ -25,12 +26,14 @@ public final class BrokerConnection {
     private final ManagedChannel channel;
     private final CompletableFuture<BrokerConnection> greeted = new CompletableFuture<>();
     private final AtomicBoolean gone = new AtomicBoolean();
+    private volatile Channel calls;
     private volatile int nodeId;
     private volatile int messageBytesMax;
 
     BrokerConnection(BrokerAddress address, ManagedChannel channel) {
         this.address = address;
         this.channel = channel;
+        this.calls = channel;
     }
 
     public BrokerAddress address() {
@@ -48,7 +51,11 @@ public final class BrokerConnection {
     }
 
     public Channel channel() {
-        return channel;
+        return calls;
+    }
+
+    void authenticate(BearerInterceptor bearer) {
+        calls = ClientInterceptors.intercept(channel, bearer);
     }
 
     /** True until the connection broke. */

@@ -60,6 +60,14 @@ public final class ClientRuntime implements AutoCloseable {
     }
 
     public ClientRuntime(ClientConfig config, Outside outside, @Nullable RecordInterceptor interceptor) {
+        this(config, outside, interceptor, null);
+    }
+
+    public ClientRuntime(
+            ClientConfig config,
+            Outside outside,
+            @Nullable RecordInterceptor interceptor,
+            @Nullable ClientLogin login) {
         this.interception = interceptor == null ? null : new Interception(interceptor);
         this.config = config;
         this.outside = outside;
@@ -68,7 +76,8 @@ public final class ClientRuntime implements AutoCloseable {
                 config,
                 outside.nanoTime(),
                 outside.random(),
-                HostNames.ofSystem(outside.threads().named("gq-client-names"), loop, config.connectTimeout()));
+                HostNames.ofSystem(outside.threads().named("gq-client-names"), loop, config.connectTimeout()),
+                login);
         this.metadata = new MetadataCache(config, connections, loop, outside.nanoTime(), outside.random());
         metadata.start();
     }

@@ -45,6 +45,7 @@ public final class Connections implements AutoCloseable {
     private final LongSupplier nanoTime;
     private final RandomGenerator random;
     private final HostNames names;
+    private final @Nullable ClientLogin login;
     private final Optional<SslContext> tls;
     private final Map<BrokerAddress, Slot> slots = new HashMap<>();
     private Optional<String> clusterId;
@@ -52,9 +53,21 @@ public final class Connections implements AutoCloseable {
     private boolean reached;
 
     private boolean closed;
+    private volatile boolean confidential = true;
 
     /** @throws GqException INVALID_CONFIG where the certificates are of no use */
     Connections(ClientConfig config, LongSupplier nanoTime, RandomGenerator random, HostNames names) {
+        this(config, nanoTime, random, names, null);
+    }
+
+    /** @param login null if the client has no password or token */
+    Connections(
+            ClientConfig config,
+            LongSupplier nanoTime,
+            RandomGenerator random,
+            HostNames names,
+            @Nullable ClientLogin login) {
+        this.login = login;
         this.names = names;
         this.config = config;
         this.nanoTime = nanoTime;
@@ -97,7 +110,7 @@ public final class Connections implements AutoCloseable {
         Futures.whenDone(addresses, (found, failure) -> {
             if (failure == null) {
                 connection.watch(() -> lost(connection));
-                greet(connection);
+                logIn(connection, tls.isPresent() || found.stream().allMatch(InetAddress::isLoopbackAddress));
             } else {
                 failed(connection, Unreachable.reason(address, tls.isPresent(), failure), true);
             }
@@ -150,6 +163,29 @@ public final class Connections implements AutoCloseable {
                 .flowControlWindow(1 << 20);
         tls.ifPresentOrElse(builder::sslContext, builder::usePlaintext);
         return builder.build();
+    }
+
+    /** Whether every connection so far has used TLS or loopback. */
+    public boolean confidential() {
+        return confidential;
+    }
+
+    private void logIn(BrokerConnection connection, boolean secret) {
+        if (!secret) {
+            confidential = false;
+        }
+        if (login == null) {
+            greet(connection);
+            return;
+        }
+        Futures.whenDone(login.bearer(connection.channel(), secret, config.connectTimeout()), (bearer, failure) -> {
+            if (failure == null) {
+                connection.authenticate(new BearerInterceptor(bearer, expired -> failed(connection, expired, false)));
+                greet(connection);
+            } else {
+                failed(connection, Unreachable.reason(connection.address(), tls.isPresent(), failure), true);
+            }
+        });
     }
 
     private void greet(BrokerConnection connection) {

@@ -1,0 +1,45 @@
+package io.gq.cli.doctor;
+
+import io.gq.client.GqException;
+import io.gq.client.admin.Security;
+import io.gq.client.admin.SecurityStatus;
+import io.gq.core.ErrorCode;
+import io.gq.core.security.SecurityMode;
+import java.util.List;
+
+/** Checks that a cluster which other machines can reach enforces permissions. */
+final class SecurityCheck {
+
+    private SecurityCheck() {}
+
+    static List<Finding> check(Security security) {
+        try {
+            return findings(security.status());
+        } catch (GqException e) {
+            return List.of(Finding.skipped(
+                    "Not checked: the security mode.",
+                    e.code() == ErrorCode.UNSUPPORTED_VERSION
+                            ? "Upgrade brokers older than 0.3.0, or check them by hand."
+                            : Survey.RUN_AGAIN));
+        }
+    }
+
+    static List<Finding> findings(SecurityStatus status) {
+        if (status.mode() == SecurityMode.ENFORCED) {
+            return List.of();
+        }
+        String mode = "The security mode is " + status.mode().label();
+        if (status.configuredMode() == SecurityMode.ENFORCED) {
+            return List.of(Finding.warning(
+                    mode + ", although a broker's security.mode is enforced.",
+                    "Run gq-admin set-security-mode enforced."));
+        }
+        return status.exposedListeners().isEmpty()
+                ? List.of()
+                : List.of(
+                        Finding.warning(
+                                mode + ", and other machines can reach these listeners: "
+                                        + Finding.list(status.exposedListeners()) + ".",
+                                "Any client that connects may read and delete all data. Enforce permissions; see docs/security.md."));
+    }
+}

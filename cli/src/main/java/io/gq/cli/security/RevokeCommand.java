@@ -1,0 +1,115 @@
+package io.gq.cli.security;
+
+import io.gq.cli.support.CommandHelp;
+import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.Subject;
+import io.gq.cli.support.Terminal;
+import io.gq.cli.support.UsageException;
+import io.gq.client.GqException;
+import io.gq.client.admin.Security;
+import io.gq.core.ErrorCode;
+import io.gq.core.security.Acl;
+import io.gq.core.security.AclFilter;
+import io.gq.core.security.Operation;
+import io.gq.core.security.Permission;
+import io.gq.core.security.Resource;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code gq-admin revoke}. */
+@Command(
+        name = "revoke",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = {
+            "Remove ACLs.",
+            "It takes the arguments that added the ACLs, prints the removed ones, and exits with 3 if none matched. Other ACLs may still allow the operation; see list-acls."
+        })
+@CommandHelp(
+        subject = Subject.SECURITY,
+        examples = {"gq-admin revoke alice --operation write --topic orders", "gq-admin revoke alice --all"})
+public final class RevokeCommand extends SecurityCommand {
+
+    @Parameters(
+            paramLabel = "PRINCIPAL",
+            description = "A user's name, Role:NAME, or * for every user who has logged in.")
+    String principal = "";
+
+    @Option(
+            names = "--operation",
+            split = ",",
+            paramLabel = "OP",
+            description = "Remove only the ACLs for these operations. Default: any.")
+    List<String> operations = new ArrayList<>();
+
+    @Mixin
+    AclOptions selection = new AclOptions();
+
+    @Option(names = "--prefix", description = "Treat the names as prefixes.")
+    boolean prefix;
+
+    @Option(names = "--all", description = "Remove the principal's ACLs on every resource.")
+    boolean all;
+
+    @Option(names = "--deny", description = "Remove denials instead of grants.")
+    boolean deny;
+
+    @Option(
+            names = "--host",
+            paramLabel = "IP",
+            description = "Remove only the ACLs for this IP address. Default: any.")
+    @Nullable
+    String host;
+
+    public RevokeCommand(Terminal terminal) {
+        super(terminal);
+    }
+
+    @Override
+    int run(Security security) {
+        List<Resource> resources = selection.resources();
+        if (all == !resources.isEmpty() || (all && prefix)) {
+            throw new UsageException(
+                    "Give either --all, or at least one of --topic, --group, --queue, --transactional-id and --cluster.");
+        }
+        String who = AclOptions.principal(principal);
+        Permission permission = deny ? Permission.DENY : Permission.ALLOW;
+        List<@Nullable Operation> selected = operations.isEmpty()
+                ? Collections.singletonList(null)
+                : operations.stream().map(AclOptions::operation).toList();
+        List<AclFilter> filters = new ArrayList<>();
+        for (Operation operation : selected) {
+            if (all) {
+                filters.add(new AclFilter(null, null, null, who, host, operation, permission));
+            }
+            resources.forEach(resource -> filters.add(new AclFilter(
+                    resource.type(),
+                    resource.name(),
+                    AclOptions.pattern(resource, prefix),
+                    who,
+                    host,
+                    operation,
+                    permission)));
+        }
+        List<Acl> removed = security.deleteAcls(filters);
+        if (removed.isEmpty()) {
+            throw new GqException(
+                    ErrorCode.UNKNOWN_RESOURCE,
+                    "No ACL matches, so nothing was removed.",
+                    false,
+                    false,
+                    "see gq-admin list-acls",
+                    Duration.ZERO,
+                    null);
+        }
+        reply(AclOptions.json(removed), AclOptions.text(removed));
+        return ExitCodes.OK;
+    }
+}

@@ -1,0 +1,41 @@
+package io.gq.cli.security;
+
+import io.gq.cli.support.CommandHelp;
+import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.Subject;
+import io.gq.cli.support.Terminal;
+import io.gq.cli.support.UsageException;
+import io.gq.client.admin.Security;
+import io.gq.core.security.Token;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code gq-admin revoke-token}. */
+@Command(
+        name = "revoke-token",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = {"Delete an API token and end its sessions."})
+@CommandHelp(
+        subject = Subject.SECURITY,
+        examples = {"gq-admin revoke-token 5f1c9a7e03b2d648"})
+public final class RevokeTokenCommand extends SecurityCommand {
+
+    @Parameters(paramLabel = "ID", description = "ID of the token, as shown by list-tokens.")
+    String id = "";
+
+    public RevokeTokenCommand(Terminal terminal) {
+        super(terminal);
+    }
+
+    @Override
+    int run(Security security) {
+        if (id.startsWith(Token.PREFIX)) {
+            throw new UsageException("Give only the token's ID, which is the part between its two underscores.");
+        }
+        security.revokeToken(id);
+        done(Map.of("id", id), "Revoked token " + id + ".");
+        return ExitCodes.OK;
+    }
+}

@@ -1,0 +1,49 @@
+package io.gq.cli.security;
+
+import io.gq.cli.support.CommandHelp;
+import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.Subject;
+import io.gq.cli.support.Terminal;
+import io.gq.client.admin.Security;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code gq-admin set-password}. */
+@Command(
+        name = "set-password",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = {
+            "Replace a user's password.",
+            "Sessions that used the old password end. Tokens stay valid. Users may change their own password."
+        })
+@CommandHelp(
+        subject = Subject.SECURITY,
+        examples = {"gq-admin set-password alice --password-file new.password"})
+public final class SetPasswordCommand extends SecurityCommand {
+
+    @Parameters(paramLabel = "USER", description = "Name of the user.")
+    String name = "";
+
+    @Mixin
+    NewPassword password = new NewPassword();
+
+    public SetPasswordCommand(Terminal terminal) {
+        super(terminal);
+    }
+
+    @Override
+    int run(Security security) {
+        String secret = password.obtain(terminal);
+        security.setPassword(name, secret);
+        String changed = "Changed the password of " + name + ".";
+        if (password.generated()) {
+            reveal(Map.of("user", name, "password", secret), secret, changed + " It cannot be shown again.");
+        } else {
+            done(Map.of("user", name), changed);
+        }
+        return ExitCodes.OK;
+    }
+}

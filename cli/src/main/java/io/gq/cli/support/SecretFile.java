@@ -1,0 +1,29 @@
+package io.gq.cli.support;
+
+import io.gq.core.security.Passwords;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+
+/** Reads a password or token from a file. */
+public final class SecretFile {
+
+    private SecretFile() {}
+
+    /** An error does not repeat the file's name, which may be the secret itself, given by mistake. */
+    public static String read(String what, String file) {
+        try (InputStream in = Files.newInputStream(Path.of(file))) {
+            return Passwords.read(in);
+        } catch (NoSuchFileException e) {
+            throw new UsageException(
+                    "The " + what + " file does not exist. Give the name of a file that contains the " + what + ".");
+        } catch (AccessDeniedException e) {
+            throw new UsageException("The " + what + " file is not readable.");
+        } catch (IOException e) {
+            throw new UsageException("Cannot use the " + what + " file: " + e.getMessage() + ".");
+        }
+    }
+}

@@ -1,0 +1,126 @@
+package io.gq.client.internal;
+
+import io.gq.client.Credentials;
+import io.gq.client.GqException;
+import io.gq.core.ErrorCode;
+import io.gq.core.security.ScramMechanism;
+import io.gq.proto.v1.LoginGrpc;
+import io.gq.proto.v1.ScramRequest;
+import io.gq.proto.v1.ScramResponse;
+import io.grpc.Channel;
+import io.grpc.stub.StreamObserver;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+
+/** Obtains the bearer value for each new connection of a client. Thread-safe. */
+public final class ClientLogin {
+
+    private static final int NONCE_BYTES = 18;
+    private static final int HASHES_MAX = 8;
+
+    private final Credentials credentials;
+    private final RandomGenerator random;
+    private final ThreadFactory threads;
+    /** Every broker sends the same salt, so the password is hashed once. */
+    private final Map<ScramClient.Hashing, CompletableFuture<byte[]>> hashes = new ConcurrentHashMap<>();
+
+    /**
+     * @param random a secure generator
+     * @param threads hash the password, which would stall a transport thread
+     */
+    public ClientLogin(Credentials credentials, RandomGenerator random, ThreadFactory threads) {
+        this.credentials = credentials;
+        this.random = random;
+        this.threads = threads;
+    }
+
+    /** @param confidential whether the channel uses TLS or loopback */
+    CompletableFuture<String> bearer(Channel channel, boolean confidential, Duration timeout) {
+        if (credentials instanceof Credentials.Password password) {
+            // Kafka's tools can create a user who has only one of the mechanisms.
+            return scram(channel, password, ScramMechanism.SCRAM_SHA_256, timeout)
+                    .exceptionallyCompose(
+                            failure -> switch (Errors.fromCall("login", failure).code()) {
+                                case UNAUTHENTICATED -> scram(channel, password, ScramMechanism.SCRAM_SHA_512, timeout);
+                                case UNSUPPORTED_VERSION ->
+                                    CompletableFuture.failedFuture(new GqException(
+                                            ErrorCode.UNSUPPORTED_VERSION,
+                                            "The broker is older than 0.3.0 and has no logins."));
+                                default -> CompletableFuture.failedFuture(failure);
+                            });
+        }
+        return confidential
+                ? CompletableFuture.completedFuture(((Credentials.Bearer) credentials).token())
+                : CompletableFuture.failedFuture(new GqException(
+                        ErrorCode.UNAUTHENTICATED,
+                        "A token is sent only over TLS or loopback. Use TLS, or log in with a password."));
+    }
+
+    private CompletableFuture<String> scram(
+            Channel channel, Credentials.Password password, ScramMechanism mechanism, Duration timeout) {
+        byte[] nonce = new byte[NONCE_BYTES];
+        random.nextBytes(nonce);
+        ScramClient client =
+                new ScramClient(mechanism, password.user(), HexFormat.of().formatHex(nonce));
+        Responses responses = new Responses();
+        StreamObserver<ScramRequest> requests = LoginGrpc.newStub(channel)
+                .withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS)
+                .scram(responses);
+        requests.onNext(ScramRequest.newBuilder()
+                .setMechanism(mechanism.saslName())
+                .setMessage(client.first())
+                .build());
+        return responses
+                .first
+                .thenCompose(challenge -> hash(client.challenged(challenge.getMessage()), password.password()))
+                .thenCompose(salted -> {
+                    requests.onNext(ScramRequest.newBuilder()
+                            .setMessage(client.last(salted))
+                            .build());
+                    requests.onCompleted();
+                    return responses.second;
+                })
+                .thenApply(result -> {
+                    client.verify(result.getMessage());
+                    return result.getTicket();
+                });
+    }
+
+    private CompletableFuture<byte[]> hash(ScramClient.Hashing hashing, String password) {
+        if (hashes.size() >= HASHES_MAX) {
+            hashes.clear();
+        }
+        return hashes.computeIfAbsent(
+                hashing,
+                key -> CompletableFuture.supplyAsync(
+                        () -> key.apply(password),
+                        task -> threads.newThread(task).start()));
+    }
+
+    private static final class Responses implements StreamObserver<ScramResponse> {
+        private final CompletableFuture<ScramResponse> first = new CompletableFuture<>();
+        private final CompletableFuture<ScramResponse> second = new CompletableFuture<>();
+
+        @Override
+        public void onNext(ScramResponse response) {
+            (first.isDone() ? second : first).complete(response);
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            first.completeExceptionally(failure);
+            second.completeExceptionally(failure);
+        }
+
+        @Override
+        public void onCompleted() {
+            onError(new GqException(ErrorCode.BROKER_UNAVAILABLE, "The broker ended the login early."));
+        }
+    }
+}

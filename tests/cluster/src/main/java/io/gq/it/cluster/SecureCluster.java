@@ -1,0 +1,185 @@
+package io.gq.it.cluster;
+
+import static org.awaitility.Awaitility.await;
+
+import io.gq.cli.Tool;
+import io.gq.client.ClientTls;
+import io.gq.client.Credentials;
+import io.gq.client.GqClient;
+import io.gq.client.GqException;
+import io.gq.core.security.Acl;
+import io.gq.core.security.AclFilter;
+import io.gq.core.security.Operation;
+import io.gq.core.security.Resource;
+import io.gq.core.security.User;
+import io.gq.testing.TestCertificates;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * A cluster in enforced mode, with the superuser {@code admin}. Its gRPC and Raft listeners use TLS, and client certificates are optional. The
+ * HTTP and Kafka listeners are plaintext on loopback unless the test changes them.
+ */
+public final class SecureCluster implements AutoCloseable {
+
+    public static final String ADMIN = "admin";
+    /** The common name of the certificate that all brokers share. */
+    public static final String BROKER = "broker";
+    /** The common name of a client certificate. */
+    public static final String CLIENT = "carol";
+
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    private final ClusterFixture cluster;
+    private final TestCertificates certificates;
+    private final Path keys;
+    private final GqClient admin;
+
+    private SecureCluster(ClusterFixture.Builder builder) throws Exception {
+        cluster = builder.build();
+        keys = Files.createDirectory(cluster.dir().resolve("keys"));
+        certificates = TestCertificates.make(keys, BROKER, CLIENT);
+        cluster.brokers().forEach(this::secure);
+        admin = connect(ADMIN);
+    }
+
+    /** Configures the brokers without starting them. */
+    public static SecureCluster build(ClusterFixture.Builder builder) throws Exception {
+        return new SecureCluster(builder);
+    }
+
+    public static SecureCluster start(ClusterFixture.Builder builder) throws Exception {
+        SecureCluster secure = build(builder);
+        try {
+            secure.startAll();
+            return secure;
+        } catch (RuntimeException | Error e) {
+            e.addSuppressed(new AssertionError(secure.cluster.outputs(60)));
+            secure.close();
+            throw e;
+        }
+    }
+
+    /** Starts the brokers that are not running, and waits until each accepts the admin's login. */
+    public void startAll() {
+        cluster.startAll();
+        awaitPropagation();
+    }
+
+    /** Gives a broker the cluster's security settings, such as one from {@link ClusterFixture#add}. */
+    public void secure(BrokerProcess broker) {
+        broker.set("peer_identities", BROKER);
+        broker.set("security.mode", "enforced");
+        broker.set("security.admin_password_file", passwordFile(ADMIN).toString());
+        for (String listener : List.of("grpc", "raft", "raft_replicated", "controller")) {
+            useTls(broker, listener);
+        }
+        broker.set("listeners.grpc.tls.client_auth", "optional");
+    }
+
+    public void useTls(BrokerProcess broker, String listener) {
+        String prefix = "listeners." + listener + ".";
+        broker.set(prefix + "protocol", "tls");
+        broker.set(prefix + "tls.cert_file", certificates.certFile(BROKER).toString());
+        broker.set(prefix + "tls.key_file", certificates.keyFile(BROKER).toString());
+        broker.set(prefix + "tls.ca_file", certificates.caFile().toString());
+    }
+
+    public ClusterFixture cluster() {
+        return cluster;
+    }
+
+    public TestCertificates certificates() {
+        return certificates;
+    }
+
+    /** The superuser's client, which this fixture closes. */
+    public GqClient admin() {
+        return admin;
+    }
+
+    public static String password(String user) {
+        return "secret-of-" + user;
+    }
+
+    public Path passwordFile(String user) {
+        try {
+            Path file = keys.resolve(user + ".password");
+            return Files.exists(file) ? file : Files.writeString(file, password(user) + "\n");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Creates a user with {@link #password} and the ACLs, and waits until every running broker has them. */
+    public void createUser(String name, Acl... acls) {
+        admin.security().createUser(User.named(name), password(name));
+        admin.security().createAcls(List.of(acls));
+        awaitPropagation();
+    }
+
+    /** Waits until every running broker has applied the changes made so far. */
+    public void awaitPropagation() {
+        List<GqClient> clients = cluster.brokers().stream()
+                .filter(BrokerProcess::alive)
+                .map(broker -> anonymous()
+                        .bootstrap(broker.address())
+                        .credentials(Credentials.password(ADMIN, password(ADMIN)))
+                        .build())
+                .toList();
+        try {
+            // A broker responds to a deletion only once it has the controller's latest image.
+            AclFilter nothing = AclFilter.of(Acl.allow("nobody", Operation.READ, Resource.topic("nothing")));
+            clients.forEach(client -> await().atMost(PATIENCE)
+                    .pollDelay(Duration.ZERO)
+                    .ignoreException(GqException.class)
+                    .until(() -> client.security().deleteAcls(List.of(nothing)).isEmpty()));
+        } finally {
+            clients.forEach(GqClient::close);
+        }
+    }
+
+    /** A builder that trusts the brokers and has no credentials. */
+    public GqClient.Builder anonymous() {
+        return GqClient.builder().bootstrap(cluster.bootstrap()).tls(ClientTls.trusting(certificates.caFile()));
+    }
+
+    public GqClient connect(String user) {
+        return anonymous()
+                .credentials(Credentials.password(user, password(user)))
+                .build();
+    }
+
+    /** Connects with the certificate of {@link #BROKER} or {@link #CLIENT}. */
+    public GqClient connectWithCertificate(String name) {
+        return anonymous()
+                .tls(ClientTls.trusting(certificates.caFile())
+                        .showing(certificates.certFile(name), certificates.keyFile(name)))
+                .build();
+    }
+
+    /** Runs {@code gq} or {@code gq-admin} as a user. */
+    public Tool.Run run(Tool tool, String user, String... arguments) {
+        Stream<String> login = Stream.of(
+                "--bootstrap",
+                cluster.bootstrap(),
+                "--tls-ca",
+                certificates.caFile().toString(),
+                "--login-user",
+                user,
+                "--login-password-file",
+                passwordFile(user).toString());
+        return tool.run(Stream.concat(Stream.of(arguments), login).toArray(String[]::new));
+    }
+
+    @Override
+    public void close() {
+        admin.close();
+        cluster.close();
+    }
+}
