@@ -6,6 +6,7 @@ import io.gq.broker.grpc.AdminEndpoint;
 import io.gq.broker.grpc.BrokerEndpoint;
 import io.gq.broker.grpc.GroupsEndpoint;
 import io.gq.broker.grpc.GrpcFrontDoor;
+import io.gq.broker.grpc.HalfMessagesEndpoint;
 import io.gq.broker.grpc.LoginEndpoint;
 import io.gq.broker.grpc.MovesEndpoint;
 import io.gq.broker.grpc.QueuesEndpoint;
@@ -111,6 +112,7 @@ final class FrontDoors {
                         node.maintenance().diagnosticsEndpoint(),
                         new QueuesEndpoint(node.services().queues()),
                         new ScalingEndpoint(node.services().scaling()),
+                        new HalfMessagesEndpoint(node.services().halfMessages()),
                         new SchedulesEndpoint(node.services().schedules()),
                         node.transactions().endpoint(),
                         forwarding,

@@ -14,6 +14,7 @@ import io.gq.broker.letters.ClusterLetterTopic;
 import io.gq.broker.metadata.BrokerVersions;
 import io.gq.broker.metadata.LeaderTable;
 import io.gq.broker.metrics.GroupMeters;
+import io.gq.broker.metrics.HalfMessageMeters;
 import io.gq.broker.metrics.MoveMeters;
 import io.gq.broker.metrics.PartitionMeters;
 import io.gq.broker.peer.ControllerClient;
@@ -35,6 +36,7 @@ import io.gq.broker.service.DiskRoom;
 import io.gq.broker.service.ImageClusterService;
 import io.gq.broker.service.MetadataChanges;
 import io.gq.broker.service.PartitionFetchService;
+import io.gq.broker.service.PartitionHalfMessageService;
 import io.gq.broker.service.PartitionProduceService;
 import io.gq.broker.service.PartitionScheduleService;
 import io.gq.broker.service.PartitionStorageService;
@@ -49,6 +51,7 @@ import io.gq.core.service.ByteBudget;
 import io.gq.core.service.ClusterService;
 import io.gq.core.service.ConfigService;
 import io.gq.core.service.FetchService;
+import io.gq.core.service.HalfMessageService;
 import io.gq.core.service.MoveService;
 import io.gq.core.service.PartitionBudgets;
 import io.gq.core.service.ProcessBudgets;
@@ -137,6 +140,7 @@ final class NodeServices {
         queuePeer = queues.peer(groups);
         ResourceNames names = new ImageNames(state.images()::image);
         LeaderQueueService queueService = queues.service(AuthorizingServices.topics(authorizer, names, topics));
+        ProcessBudgets budgets = budgets();
         services = AuthorizingServices.of(
                 authorizer,
                 names,
@@ -152,8 +156,9 @@ final class NodeServices {
                         queues.groupProtocols(groups, queueService),
                         queueService,
                         schedules(),
+                        halfMessages(budgets),
                         moves(),
-                        budgets()));
+                        budgets));
     }
 
     /** What front doors are given: each call asks the authorizer. */
@@ -336,6 +341,20 @@ final class NodeServices {
                 state.hosted(),
                 new DiskRoom(runtime.node(), storage.guard()::refusal, state.peers()),
                 runtime.threads().reads());
+    }
+
+    private HalfMessageService halfMessages(ProcessBudgets budgets) {
+        HalfMessageMeters.register(runtime.metrics(), state.hosted(), state.clock());
+        return new PartitionHalfMessageService(new PartitionHalfMessageService.Environment(
+                router,
+                state.hosted(),
+                state.images(),
+                proposals::configInForce,
+                new DiskRoom(runtime.node(), storage.guard()::refusal, state.peers()),
+                budgets.produce(),
+                stopping,
+                runtime.scheduler(),
+                runtime.threads().reads()));
     }
 
     private MoveService moves() {

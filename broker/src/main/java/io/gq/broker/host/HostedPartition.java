@@ -20,6 +20,7 @@ import io.gq.partition.append.IdMaintenance;
 import io.gq.partition.append.PartitionAppender;
 import io.gq.partition.append.RetentionProposer;
 import io.gq.partition.delay.leader.DelayedDispatcher;
+import io.gq.partition.half.leader.HalfMessageLeader;
 import io.gq.partition.log.LogCleaner;
 import io.gq.partition.log.LogScrub;
 import io.gq.partition.producer.ProducerState;
@@ -46,6 +47,7 @@ public final class HostedPartition implements ScrubTarget, CompactionDuty.Target
     private final RetentionProposer retention;
     private final CompactionProposer compaction;
     private final DelayedDispatcher deliveries;
+    private final HalfMessageLeader halfMessages;
     private final IdMaintenance ids;
     private final CommitWaiters waiters;
     private final ReplicaTraffic traffic = new ReplicaTraffic();
@@ -61,6 +63,7 @@ public final class HostedPartition implements ScrubTarget, CompactionDuty.Target
             RetentionProposer retention,
             CompactionProposer compaction,
             DelayedDispatcher deliveries,
+            HalfMessageLeader halfMessages,
             CommitWaiters waiters) {
         this.id = id;
         this.name = name;
@@ -70,6 +73,7 @@ public final class HostedPartition implements ScrubTarget, CompactionDuty.Target
         this.retention = retention;
         this.compaction = compaction;
         this.deliveries = deliveries;
+        this.halfMessages = halfMessages;
         this.ids = new IdMaintenance(machine, group);
         this.waiters = waiters;
     }
@@ -139,6 +143,7 @@ public final class HostedPartition implements ScrubTarget, CompactionDuty.Target
 
     /** Proposes what retention and compaction ask for, and lets go of files that nothing needs any more. Any replica; may touch the disk. */
     void keepTidy(ClockAgreement agreed, Duration timeout) {
+        agreed.nowMs().ifPresent(halfMessages::forgetDecisions);
         retention.run(agreed, deliveries::relocateBelow);
         compaction.run(agreed.nowMs(), deliveries::relocateBelow);
         long logStart = machine.logStartOffset();
@@ -173,6 +178,10 @@ public final class HostedPartition implements ScrubTarget, CompactionDuty.Target
     /** Gives delayed records to readers when they are due. */
     public DelayedDispatcher deliveries() {
         return deliveries;
+    }
+
+    public HalfMessageLeader halfMessages() {
+        return halfMessages;
     }
 
     /** Records that wait for their time. */

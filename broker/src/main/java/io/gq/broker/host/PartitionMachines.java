@@ -28,6 +28,7 @@ import io.gq.partition.append.CompactionProposer;
 import io.gq.partition.append.PartitionAppender;
 import io.gq.partition.append.RetentionProposer;
 import io.gq.partition.delay.leader.DelayedDispatcher;
+import io.gq.partition.half.leader.HalfMessageLeader;
 import io.gq.partition.log.LogConfig;
 import io.gq.partition.log.RetentionPolicy;
 import io.gq.raft.PayloadExamination;
@@ -159,6 +160,7 @@ public final class PartitionMachines implements StateMachineFactory, PayloadExam
                 new RetentionProposer(machine, group, clock, settings.trimBytes()),
                 new CompactionProposer(machine, group, clock, settings.trimBytes()),
                 new DelayedDispatcher(machine, group, appender, deliveries, factory.metrics()),
+                new HalfMessageLeader(machine, group, appender, clock, factory.metrics()),
                 waiters);
     }
 

@@ -44,6 +44,7 @@ public final class AuthorizingServices {
                                 permissions, services.groupProtocols().shares())),
                 new AuthorizedQueues(permissions, services.queues()),
                 new AuthorizedSchedules(permissions, services.schedules()),
+                new AuthorizedHalfMessages(permissions, services.halfMessages()),
                 new AuthorizedMoves(authorizer, services.moves()),
                 services.budgets());
     }

@@ -82,6 +82,7 @@ final class FrontDoorFixture implements AutoCloseable {
                                 new GroupProtocols(null, null, null),
                                 queues,
                                 new FakeSchedules(),
+                                null, // this fixture has no endpoint for half messages
                                 new FakeMoves(),
                                 ProcessBudgets.limited(
                                         config.produce().processBytesMax().bytes(),

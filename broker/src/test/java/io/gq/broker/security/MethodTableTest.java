@@ -8,6 +8,7 @@ import io.gq.proto.v1.ConfigGrpc;
 import io.gq.proto.v1.DiagnosticsGrpc;
 import io.gq.proto.v1.ForwardingGrpc;
 import io.gq.proto.v1.GroupsGrpc;
+import io.gq.proto.v1.HalfMessagesGrpc;
 import io.gq.proto.v1.LoginGrpc;
 import io.gq.proto.v1.MovesGrpc;
 import io.gq.proto.v1.PeerGrpc;
@@ -39,6 +40,7 @@ class MethodTableTest {
                         MovesGrpc.getServiceDescriptor(),
                         QueuesGrpc.getServiceDescriptor(),
                         ScalingGrpc.getServiceDescriptor(),
+                        HalfMessagesGrpc.getServiceDescriptor(),
                         SchedulesGrpc.getServiceDescriptor(),
                         LoginGrpc.getServiceDescriptor(),
                         SecurityGrpc.getServiceDescriptor(),

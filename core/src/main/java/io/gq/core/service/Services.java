@@ -13,5 +13,6 @@ public record Services(
         GroupProtocols groupProtocols,
         QueueService queues,
         ScheduleService schedules,
+        HalfMessageService halfMessages,
         MoveService moves,
         ProcessBudgets budgets) {}
