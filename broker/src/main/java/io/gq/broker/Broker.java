@@ -56,6 +56,7 @@ public final class Broker implements AutoCloseable {
 
     private volatile @Nullable NodeStorage storage;
     private volatile @Nullable Joining joining;
+    private volatile @Nullable NodeServices nodeServices;
 
     public Broker(BrokerConfig config) {
         this(config, UnaryOperator.identity(), BrokerRuntime.create(config));
@@ -115,6 +116,7 @@ public final class Broker implements AutoCloseable {
         NodeServices services = new NodeServices(
                 runtime, state, disk, load, cluster.clients(), cluster.roster(), proposals, security, stopping::get);
 
+        nodeServices = services;
         NodeKafka.frontDoor(
                         runtime,
                         state.member(),
@@ -141,6 +143,15 @@ public final class Broker implements AutoCloseable {
             }
             throw e;
         }
+    }
+
+    NodeState state() {
+        return state;
+    }
+
+    /** Valid once the node has started. */
+    NodeServices services() {
+        return Objects.requireNonNull(nodeServices);
     }
 
     private NodeEvents events() {

@@ -19,6 +19,7 @@ import io.gq.core.service.TransactionService;
 final class NodeTransactions {
 
     private final TransactionRouter peers;
+    private final OrphanedTransactions orphans;
 
     /** Starts to check for orphaned transactions; that ends with the runtime's scheduler. */
     NodeTransactions(
@@ -37,7 +38,12 @@ final class NodeTransactions {
                 producerIds::take,
                 state.clock(),
                 new Deadline(runtime.scheduler(), runtime.config().cluster().requestTimeout()));
-        new OrphanedTransactions(state.hosted(), peers).start(runtime.scheduler());
+        orphans = new OrphanedTransactions(state.hosted(), peers);
+        orphans.start(runtime.scheduler());
+    }
+
+    OrphanedTransactions orphans() {
+        return orphans;
     }
 
     TransactionCluster cluster() {

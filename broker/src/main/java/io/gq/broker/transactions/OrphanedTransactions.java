@@ -39,7 +39,7 @@ public final class OrphanedTransactions {
     }
 
     /** Asks only about transactions that were already open at the previous check. A failed request is repeated at the next one. */
-    private synchronized void check() {
+    public synchronized void check() {
         Set<Seen> seen = new HashSet<>();
         for (HostedPartition replica : hosted.all()) {
             for (OpenTransaction open : replica.transactions().open()) {
