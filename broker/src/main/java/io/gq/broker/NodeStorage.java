@@ -23,7 +23,6 @@ import io.gq.core.io.NioStorageFiles;
 import io.gq.core.io.SyncGate;
 import io.gq.partition.delay.leader.DelayedDispatcher;
 import io.gq.partition.table.TableMemory;
-import io.gq.raft.RaftHost;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -112,7 +111,7 @@ final class NodeStorage {
                 runtime.config().storage().syncsMax(),
                 runtime.nanoClock(),
                 runtime.metrics().timer("gq_disk_sync", "Duration of the syncs of segments and Raft logs", Map.of()));
-        RaftHost.gateSyncs(syncs);
+
         StorageConfig storage = runtime.config().storage();
         long heapBytes = storage.tableHeapBytes(Runtime.getRuntime().maxMemory());
         TableMemory tableMemory = new TableMemory(heapBytes, TableMeters.cacheMisses(runtime.metrics()));

@@ -30,6 +30,8 @@ public enum Feature {
     /** Compacted topics: their command, and the progress of the cleaner in checkpoints and snapshots. */
     COMPACTION(3),
 
+    /** The write-ahead log, which after a crash may hold the only copy of a group's latest entries and vote. */
+    WRITE_AHEAD_LOG(3),
     /** Replica moves: their commands in the controller's log, and the assignment that a partition records in its own. */
     REPLICA_MOVES(3),
     /** Joining, draining, removing and rebalancing brokers: the roster in the controller's log. */

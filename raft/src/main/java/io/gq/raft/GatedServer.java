@@ -6,7 +6,6 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
-import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -31,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The Raft server as its transport sees it: the one place through which every request of a peer comes in and every reply goes out (word of a
  * commit, which is no request, goes to {@link FollowerCommits}). Appends
- * pass the group's {@link AppendGate}, votes are synced before they leave, and notices to install a snapshot go through {@link
+ * pass the group's {@link AppendGate}, and notices to install a snapshot go through {@link
  * SnapshotNotice}. Requests of clients and administrators are refused: ours come from inside the process.
  */
 final class GatedServer implements InvocationHandler {
@@ -44,28 +43,21 @@ final class GatedServer implements InvocationHandler {
     private static final Set<String> CLOSED_PREFIXES =
             Set.of("submit", "setConfiguration", "transfer", "snapshot", "leaderElection", "group", "getGroup");
 
-    /** Makes a directory's names durable. */
-    interface DirectorySync {
-        void sync(Path directory) throws IOException;
-    }
-
     private final RaftServer server;
     private final Groups groups;
     private final AppendTimes appendTimes;
-    private final DirectorySync directorySync;
 
-    private GatedServer(RaftServer server, Groups groups, AppendTimes appendTimes, DirectorySync directorySync) {
+    private GatedServer(RaftServer server, Groups groups, AppendTimes appendTimes) {
         this.server = server;
         this.groups = groups;
         this.appendTimes = appendTimes;
-        this.directorySync = directorySync;
     }
 
-    static RaftServer of(RaftServer server, Groups groups, AppendTimes appendTimes, DirectorySync directorySync) {
+    static RaftServer of(RaftServer server, Groups groups, AppendTimes appendTimes) {
         return (RaftServer) Proxy.newProxyInstance(
                 RaftServer.class.getClassLoader(),
                 new Class<?>[] {RaftServer.class},
-                new GatedServer(server, groups, appendTimes, directorySync));
+                new GatedServer(server, groups, appendTimes));
     }
 
     @Override
@@ -132,12 +124,7 @@ final class GatedServer implements InvocationHandler {
         if (group.isPresent() && request.getPreVote()) {
             return Candidacy.timeoutKeptBy(group.get().division(), () -> server.requestVote(request));
         }
-        RequestVoteReplyProto reply = server.requestVote(request);
-        if (group.isPresent()) {
-            // raft-meta was synced and renamed into place; the new name is durable only after this.
-            directorySync.sync(group.get().currentDirectory());
-        }
-        return reply;
+        return server.requestVote(request);
     }
 
     private CompletableFuture<ReadIndexReplyProto> readIndex(ReadIndexRequestProto request) throws IOException {

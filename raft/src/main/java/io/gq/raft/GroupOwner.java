@@ -2,10 +2,12 @@ package io.gq.raft;
 
 import io.gq.core.replication.DamagedReplicaException;
 import io.gq.core.replication.LogPosition;
+import io.gq.raft.wal.GroupLogFiles;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,6 +51,18 @@ final class GroupOwner implements MachineOwner {
     @Override
     public LogPosition dismissal() {
         return groups.dismissal(hosted().id());
+    }
+
+    @Override
+    public GroupLogFiles openLogFiles(RaftStorageMetadata vote) {
+        return new GroupLogFiles(
+                hosted().id(),
+                environment.files(),
+                hosted().currentDirectory(),
+                groups.wal(),
+                vote,
+                cause -> failed(
+                        new GroupFailure(GroupFailure.Kind.STORAGE, "write of the Raft log or the vote", cause)));
     }
 
     @Override

@@ -1,13 +1,18 @@
 package io.gq.raft;
 
 import io.gq.core.replication.LogPosition;
+import io.gq.raft.wal.GroupLogFiles;
 import java.util.function.BooleanSupplier;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
 
 /** To whom {@link RatisStateMachine} tells what happens to its group. All calls return at once. */
 interface MachineOwner {
 
     /** The dismissal after which the replica was opened empty; {@link LogPosition#NONE} if none is recorded. */
     LogPosition dismissal();
+
+    /** Returns the files to which the group writes its log and votes. The caller closes them. */
+    GroupLogFiles openLogFiles(RaftStorageMetadata vote);
 
     void leadershipChanged();
 

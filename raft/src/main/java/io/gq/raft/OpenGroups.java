@@ -10,11 +10,9 @@ import io.gq.core.replication.StateMachine;
 import io.gq.raft.disk.ConfigurationFile;
 import io.gq.raft.disk.DurableLog;
 import io.gq.raft.disk.RaftLogFiles;
-import io.gq.raft.internals.LogCacheEviction;
-import io.gq.raft.internals.LogThread;
-import io.gq.raft.internals.VotePlace;
 import io.gq.raft.transport.PeerTls;
 import io.gq.raft.transport.PeerTransport;
+import io.gq.raft.wal.WriteAheadLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -49,18 +47,26 @@ final class OpenGroups {
     private final RaftConfig config;
     private final RaftEnvironment environment;
     private final GroupFiles files;
+    private final WriteAheadLog wal;
     private final RaftServer server;
     private final Map<GroupId, RatisGroup> groups = new ConcurrentHashMap<>();
     private final ClientId clientId = ClientId.randomId();
     private final AtomicLong callIds = new AtomicLong();
 
     /** Makes a server that is not started yet. */
-    OpenGroups(RaftNode node, RaftConfig config, RaftEnvironment environment, GroupFiles files, AppendTimes appendTimes)
+    OpenGroups(
+            RaftNode node,
+            RaftConfig config,
+            RaftEnvironment environment,
+            GroupFiles files,
+            WriteAheadLog wal,
+            AppendTimes appendTimes)
             throws IOException {
         this.node = node;
         this.config = config;
         this.environment = environment;
         this.files = files;
+        this.wal = wal;
         RaftProperties properties = config.properties();
         properties.set(RaftConfigKeys.Rpc.TYPE_KEY, PeerRpcType.class.getName());
         RaftServerConfigKeys.setStorageDir(
@@ -90,6 +96,10 @@ final class OpenGroups {
     /** Without the gate before it. */
     RaftServer server() {
         return server;
+    }
+
+    WriteAheadLog wal() {
+        return wal;
     }
 
     Optional<RatisGroup> get(GroupId group) {
@@ -135,9 +145,6 @@ final class OpenGroups {
                                     false))
                             .join(),
                     null);
-            LogCacheEviction.install(hosted.division(), environment.io().eviction());
-            VotePlace.install(hosted.division(), e -> hosted.machine().storageFailed("write of term and vote", e));
-            LogThread.watch(hosted.division(), e -> hosted.machine().storageFailed("thread of the Raft log", e));
             hosted.gate().open();
         } catch (CompletionException | BrokerException e) {
             throw new IOException(
@@ -158,6 +165,7 @@ final class OpenGroups {
     void renew(HostedGroup hosted, MachineOwner owner) throws IOException, DamagedReplicaException {
         StateMachine machine = hosted.machine().machine();
         takeOut(hosted);
+        wal.restore(hosted.id());
         Path current = hosted.currentDirectory();
         LogTail tail = DurableLog.read(current, config.storedEntryBytesMax(), config.syncedLog(), environment.files());
         new ConfigurationFile(current).mend(tail, machine.checkpointed());

@@ -1,7 +1,6 @@
 package io.gq.raft;
 
 import io.gq.core.GroupId;
-import io.gq.raft.disk.Directories;
 import io.gq.raft.leader.Admission;
 import io.gq.raft.leader.GroupAppender;
 import io.gq.raft.transport.IoThreads;
@@ -71,9 +70,10 @@ public final class PeerRpcType implements RpcType {
             return new PeerTransport(
                     wiring.setup(),
                     type,
-                    GatedServer.of(server, wiring.groups(), wiring.appendTimes(), Directories::sync),
+                    GatedServer.of(server, wiring.groups(), wiring.appendTimes()),
                     this::mayWait,
-                    new FollowerCommits(wiring.groups())::heard);
+                    new FollowerCommits(wiring.groups())::heard,
+                    new IdleFollowers(wiring.groups()));
         }
 
         /**

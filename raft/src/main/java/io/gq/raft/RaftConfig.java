@@ -32,7 +32,7 @@ import org.apache.ratis.util.TimeDuration;
  * @param commitEntries write the commit index into the log, so that a restarted replica knows it without a leader
  * @param syncedLog entries are acknowledged when they are synced; else when they are written, and the sync follows. Term and vote are
  *     synced in any case
- * @param headerBytesMax the largest command: an entry without the payload that lies beside the log. Each group has a buffer of this size outside the heap
+ * @param headerBytesMax the largest command: an entry without the payload that lies beside the log.
  */
 public record RaftConfig(
         Duration electionTimeoutMin,
@@ -53,6 +53,7 @@ public record RaftConfig(
         int headerBytesMax) {
 
     private static final int ENTRY_MARGIN_BYTES = 64 << 10;
+    private static final int UNUSED_WRITE_BUFFER_BYTES = 64;
     private static final int MESSAGE_BYTES_MAX = 64 << 20;
 
     public RaftConfig {
@@ -299,27 +300,17 @@ public record RaftConfig(
         SizeInBytes appendBytes = SizeInBytes.valueOf(entryBytesMax + ENTRY_MARGIN_BYTES);
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(p, appendBytes);
         RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(p, false);
-        RaftServerConfigKeys.Log.setWriteBufferSize(p, SizeInBytes.valueOf(headerBytesMax + ENTRY_MARGIN_BYTES));
+        RaftServerConfigKeys.Log.setWriteBufferSize(p, SizeInBytes.valueOf(UNUSED_WRITE_BUFFER_BYTES));
         RaftServerConfigKeys.Log.setSegmentSizeMax(p, SizeInBytes.valueOf(segmentBytes));
-        RaftServerConfigKeys.Log.setPreallocatedSize(p, SizeInBytes.valueOf(Math.min(segmentBytes, 64 << 10)));
+
         RaftServerConfigKeys.Log.setSegmentCacheNumMax(p, 2);
         RaftServerConfigKeys.Log.setSegmentCacheSizeMax(p, SizeInBytes.valueOf(4 << 20));
-        // When this queue is full an append waits under the group's lock: it has to hold all that may be pending.
-        RaftServerConfigKeys.Log.setQueueElementLimit(p, 4 * Math.max(1024, pendingEntriesMax));
-        RaftServerConfigKeys.Log.setQueueByteLimit(p, SizeInBytes.valueOf(256 << 20));
-        RaftServerConfigKeys.Log.setForceSyncNum(p, 1024);
-        // Written in order before it counts as flushed, synced by a thread of the group's after it; see
-        // docs/design/durability.md.
-        RaftServerConfigKeys.Log.setUnsafeFlushEnabled(p, !syncedLog);
-        RaftServerConfigKeys.Log.setAsyncFlushEnabled(p, false);
         RaftServerConfigKeys.Log.setLogMetadataEnabled(p, commitEntries);
         RaftServerConfigKeys.Log.setReadLockEnabled(p, false);
         // Safe behind AppendGate only; see docs/design/ratis.md.
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(p, false);
         RaftServerConfigKeys.Log.setCorruptionPolicy(p, RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION);
         RaftServerConfigKeys.Log.StateMachineData.setCachingEnabled(p, true);
-        // The log's thread waits for a payload before it takes its header, and writes it meanwhile; see PayloadData.
-        RaftServerConfigKeys.Log.StateMachineData.setSync(p, true);
         RaftServerConfigKeys.Log.setPurgeGap(p, 1);
         RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(p, false);
         RaftServerConfigKeys.Log.setPurgePreservationLogNum(p, 0);

@@ -1,5 +1,6 @@
 package io.gq.raft;
 
+import io.gq.core.Features;
 import io.gq.core.io.StorageFiles;
 import io.gq.core.time.Scheduler;
 import io.gq.raft.transport.IoThreads;
@@ -13,7 +14,8 @@ import org.slf4j.LoggerFactory;
 /**
  * What a host needs from the process.
  *
- * @param files makes what was read of a log durable; Ratis writes it by itself
+ * @param files holds the logs and votes
+ * @param features of the cluster
  * @param nanoClock monotonic, nanoseconds
  * @param events tells {@link GroupListener} of leaders: short, and not to wait behind what {@code background} runs
  * @param background runs tasks that may block for long (copying snapshots, closing groups), several at a time
@@ -21,6 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 public record RaftEnvironment(
         StorageFiles files,
+        Features features,
         AddressBook addresses,
         SnapshotFetcher snapshots,
         GroupListener listener,

@@ -2,10 +2,10 @@ package io.gq.raft;
 
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.Feature;
 import io.gq.core.GroupId;
 import io.gq.core.NodeId;
 import io.gq.core.PeerId;
-import io.gq.core.io.SyncGate;
 import io.gq.core.replication.DamagedReplicaException;
 import io.gq.core.replication.LogPosition;
 import io.gq.core.replication.LogTail;
@@ -13,8 +13,8 @@ import io.gq.core.replication.StateMachine;
 import io.gq.raft.disk.ConfigurationFile;
 import io.gq.raft.disk.DurableLog;
 import io.gq.raft.disk.RaftLogFiles;
-import io.gq.raft.internals.RatisSyncLimit;
 import io.gq.raft.transport.PeerTransport;
+import io.gq.raft.wal.WriteAheadLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
@@ -39,6 +39,7 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  *   directory/groups/&lt;group&gt;/    what Ratis keeps: term and vote, configuration, log
+ *   directory/wal/               recent entries and votes of all groups, see {@link WriteAheadLog}
  *   directory/registry/&lt;group&gt;   the group was created here, see {@link GroupRegistry}
  *   directory/damaged/&lt;group&gt;-&lt;time&gt;/   damaged, dismissed and set aside, for a person to look at
  * </pre>
@@ -58,12 +59,15 @@ public final class RaftHost implements AutoCloseable {
         Thread.setDefaultUncaughtExceptionHandler(before);
     }
 
+    private static final long WAL_FILE_BYTES = 32 << 20;
+
     private final RaftNode node;
     private final RaftConfig config;
     private final RaftEnvironment environment;
     private final GroupFiles files;
     private final DistrustedGroups distrusted;
     private final AppendTimes appendTimes;
+    private final WriteAheadLog wal;
     private final OpenGroups groups;
     private volatile boolean closing;
 
@@ -74,7 +78,27 @@ public final class RaftHost implements AutoCloseable {
         this.appendTimes = new AppendTimes(environment.nanoClock());
         this.files = new GroupFiles(node.directory(), node.self(), environment.clock());
         this.distrusted = new DistrustedGroups(files.registry(), files::directory, config.storedEntryBytesMax());
-        this.groups = new OpenGroups(node, config, environment, files, appendTimes);
+        this.wal = openWal();
+        this.groups = new OpenGroups(node, config, environment, files, wal, appendTimes);
+    }
+
+    /** The controller has no group to share syncs with, and groups with replicated durability wait for none. */
+    private WriteAheadLog openWal() throws IOException {
+        boolean shared = node.kind() == RaftHostKind.PARTITIONS;
+        WriteAheadLog opened = WriteAheadLog.open(new WriteAheadLog.Setup(
+                environment.files(),
+                node.directory().resolve("wal"),
+                group -> files.directory(group).resolve("current"),
+                () -> shared && environment.features().has(Feature.WRITE_AHEAD_LOG),
+                WAL_FILE_BYTES,
+                environment.nanoClock(),
+                environment.io().groups(),
+                environment.background()));
+        if (opened.isCorrupt()) {
+            distrusted.addAll(new Distrust(false, "the broker's write-ahead log was corrupt after a crash"));
+        }
+        opened.reclaim();
+        return opened;
     }
 
     /**
@@ -104,11 +128,6 @@ public final class RaftHost implements AutoCloseable {
                 host.port(),
                 node.tls().isPresent() ? "TLS" : "PLAINTEXT");
         return host;
-    }
-
-    /** From now on syncs of the logs of all Raft servers in this process pass the gate. */
-    public static void gateSyncs(SyncGate gate) {
-        RatisSyncLimit.gateSyncs(gate);
     }
 
     private static void checkFree(RaftNode node) {
@@ -207,6 +226,11 @@ public final class RaftHost implements AutoCloseable {
                     ErrorCode.INVALID_REQUEST, "founders: " + founders + " (expected: " + node.self() + " among them)");
         }
         try {
+            if (dismissed && presence(group) == Presence.DISTRUSTED) {
+                wal.discard(group);
+            } else {
+                wal.restore(group);
+            }
             List<PeerId> firstVoters = files.prepare(group, founders, factory, dismissed, dismissal);
             HostedGroup hosted = recover(group, factory);
             RatisGroup opened = new RatisGroup(hosted, server(), node.kind(), environment.scheduler());
@@ -296,6 +320,7 @@ public final class RaftHost implements AutoCloseable {
                 throw new BrokerException(ErrorCode.NOT_READY, "group " + group + " is still closing");
             }
             files.delete(group, factory);
+            wal.discard(group);
             LOG.info("group deleted group={}", group);
         } catch (IOException e) {
             throw new BrokerException(ErrorCode.STORAGE_ERROR, "group: " + group + ": " + e.getMessage(), e);
@@ -352,6 +377,7 @@ public final class RaftHost implements AutoCloseable {
     public void close() {
         closing = true;
         groups.close();
+        wal.close();
         LOG.info("raft server closed kind={} peer={}", node.kind().label(), node.self());
     }
 

@@ -10,7 +10,6 @@ import io.gq.core.replication.LogPosition;
 import io.gq.core.replication.Outcome;
 import io.gq.core.replication.PayloadStore;
 import io.gq.core.replication.StateMachine;
-import io.gq.raft.disk.Directories;
 import io.gq.raft.disk.LogPurge;
 import io.gq.raft.disk.MemberConfiguration;
 import java.io.IOException;
@@ -34,6 +33,7 @@ import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.PooledDivision;
+import org.apache.ratis.server.impl.PooledLog;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -60,6 +60,7 @@ final class RatisStateMachine extends BaseStateMachine {
     private final StateMachine machine;
     private final MachineOwner owner;
     private final RaftEnvironment environment;
+    private final boolean syncedLog;
     private final LogPurge purge;
     private final SnapshotCopy copy;
     private final LogData data;
@@ -83,6 +84,7 @@ final class RatisStateMachine extends BaseStateMachine {
         this.machine = machine;
         this.owner = owner;
         this.environment = environment;
+        this.syncedLog = config.syncedLog();
         PayloadStore payloads = machine.payloads();
         this.data = payloads == null
                 ? new LogData(this::beforeTruncate)
@@ -144,6 +146,12 @@ final class RatisStateMachine extends BaseStateMachine {
                 this::adoptCheckpoint,
                 owner.dismissal(),
                 environment.io().groups(),
+                environment.scheduler());
+        PooledLog.install(
+                initialized,
+                owner.openLogFiles(storage.getMetadataFile().getMetadata()),
+                syncedLog,
+                environment.io(),
                 environment.scheduler());
         division = initialized;
         getLifeCycle().transition(LifeCycle.State.STARTING);
@@ -483,9 +491,7 @@ final class RatisStateMachine extends BaseStateMachine {
     @Override
     public void notifyLeaderChanged(RaftGroupMemberId self, RaftPeerId leader) {
         copy.leaderChanged(PeerId.parse(leader.toString()));
-        if (leader.equals(self.getPeerId())) {
-            syncOwnVote();
-        } else {
+        if (!leader.equals(self.getPeerId())) {
             machine.follow();
             LOG.info(
                     "leader changed group={} leader={} term={}",
@@ -496,15 +502,6 @@ final class RatisStateMachine extends BaseStateMachine {
                             .orElse(-1L));
         }
         owner.leadershipChanged();
-    }
-
-    /** raft-meta is renamed into place without a sync of the directory: a leader must not forget that it voted for itself. */
-    private void syncOwnVote() {
-        try {
-            Directories.sync(currentDirectory());
-        } catch (IOException e) {
-            owner.failed(new GroupFailure(GroupFailure.Kind.STORAGE, "sync of this replica's vote", e));
-        }
     }
 
     // Trouble

@@ -15,6 +15,7 @@ final class CuttingProxy implements AutoCloseable {
     private final ServerSocket listener;
     private final int target;
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
+    private volatile boolean dropping;
 
     CuttingProxy(int targetPort) throws IOException {
         target = targetPort;
@@ -32,6 +33,11 @@ final class CuttingProxy implements AutoCloseable {
             close(socket);
             return true;
         });
+    }
+
+    /** Keeps the connections open, but passes nothing on. */
+    void dropEverything() {
+        dropping = true;
     }
 
     private void accept() {
@@ -52,12 +58,12 @@ final class CuttingProxy implements AutoCloseable {
         }
     }
 
-    private static void pump(Socket from, Socket to) {
+    private void pump(Socket from, Socket to) {
         byte[] buffer = new byte[1000];
         try (InputStream in = from.getInputStream();
                 OutputStream out = to.getOutputStream()) {
             for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
-                out.write(buffer, 0, count);
+                out.write(buffer, 0, dropping ? 0 : count);
             }
         } catch (IOException e) {
             close(from);

@@ -6,9 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.gq.core.replication.Leadership;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -152,26 +150,6 @@ final class GateFindingsTest {
     }
 
     @Test
-    void shouldSyncTheVoteWhenItIsGiven() throws Exception {
-        try (LoneReplica replica = new LoneReplica(directory)) {
-            List<Path> synced = new ArrayList<>();
-            var gated = GatedServer.of(replica.raw(), replica::find, new AppendTimes(System::nanoTime), synced::add);
-            TermIndex empty = TermIndex.valueOf(0, 0);
-
-            var preVote =
-                    gated.requestVote(replica.leader(LoneReplica.SECOND, 0).requestVote(empty, true));
-            assertThat(preVote.getServerReply().getSuccess()).isTrue();
-            assertThat(synced).isEmpty();
-
-            var vote = gated.requestVote(replica.leader(LoneReplica.SECOND, 3).requestVote(empty, false));
-            assertThat(vote.getServerReply().getSuccess()).isTrue();
-            Path current = replica.host.groupDirectory(replica.group).resolve("current");
-            assertThat(synced).containsExactly(current);
-            assertThat(Files.readString(current.resolve("raft-meta"))).contains("term=3");
-        }
-    }
-
-    @Test
     void shouldLeaveTheElectionTimeoutAsItWasWhenItGrantsAPreVote() throws Exception {
         try (LoneReplica replica = new LoneReplica(directory)) {
             FakeLeader leader = replica.leader(LoneReplica.SECOND, 1);
@@ -194,18 +172,6 @@ final class GateFindingsTest {
                 .getFollowerInfo()
                 .getLeaderInfo()
                 .getLastRpcElapsedTimeMs();
-    }
-
-    @Test
-    void shouldKeepTheVoteBackWhenItCannotBeSynced() throws Exception {
-        try (LoneReplica replica = new LoneReplica(directory)) {
-            var gated = GatedServer.of(replica.raw(), replica::find, new AppendTimes(System::nanoTime), path -> {
-                throw new IOException("no sync");
-            });
-            var request = replica.leader(LoneReplica.SECOND, 3).requestVote(TermIndex.valueOf(0, 0), false);
-
-            assertThatThrownBy(() -> gated.requestVote(request)).hasMessage("no sync");
-        }
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.gq.core.GroupId;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -81,16 +82,16 @@ final class LeaderLogTest {
     }
 
     @Test
-    void shouldBeFencedWhenTheThreadOfItsLogEnds() throws Exception {
+    void shouldBeFencedWhenWritingItsLogThrowsAnError() throws Exception {
         try (TestCluster cluster = new TestCluster(directory, 1)) {
             GroupId group = cluster.create();
             cluster.write(group, "a");
             TestCluster.Host host = cluster.host(1);
+            host.machine(group)
+                    .writeAnswer
+                    .set(CompletableFuture.failedFuture(new OutOfMemoryError("expected by a test")));
 
-            String name = host.raft.hosted(group).orElseThrow().division().getMemberId() + "-SegmentedRaftLogWorker";
-            Thread.getAllStackTraces().keySet().stream()
-                    .filter(thread -> thread.getName().startsWith(name))
-                    .forEach(Thread::interrupt);
+            var unused = host.group(group).propose(ToyMachine.bytes("+lost"), ByteBuffer.allocate(10));
 
             await().until(() -> host.failures.containsKey(group));
             assertThat(host.failures.get(group).kind()).isEqualTo(GroupFailure.Kind.STORAGE);

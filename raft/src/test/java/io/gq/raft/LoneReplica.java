@@ -3,7 +3,6 @@ package io.gq.raft;
 import io.gq.core.GroupId;
 import io.gq.core.NodeId;
 import io.gq.core.PeerId;
-import io.gq.raft.disk.Directories;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -55,7 +54,7 @@ public final class LoneReplica implements AutoCloseable {
 
     /** The server as its transport sees it. */
     public RaftServer gated() {
-        return GatedServer.of(raw(), this::find, new AppendTimes(System::nanoTime), Directories::sync);
+        return GatedServer.of(raw(), this::find, new AppendTimes(System::nanoTime));
     }
 
     Optional<HostedGroup> find(GroupId wanted) {

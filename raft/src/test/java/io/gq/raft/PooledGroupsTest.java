@@ -19,12 +19,10 @@ import org.junit.jupiter.api.io.TempDir;
 class PooledGroupsTest {
 
     @Test
-    void shouldHaveNoThreadButItsLogs(@TempDir Path directory) throws Exception {
+    void shouldHaveNoThreadOfItsOwn(@TempDir Path directory) throws Exception {
         try (TestCluster cluster = new TestCluster(directory, 1)) {
             GroupId group = cluster.create();
             cluster.write(group, "a");
-            assertThat(threads(group)).singleElement().asString().endsWith("-SegmentedRaftLogWorker");
-            cluster.host(1).raft.close(group);
             await().until(() -> threads(group).isEmpty());
         }
     }

@@ -24,20 +24,12 @@ final class RaftConfigTest {
                 .isEqualTo(2 << 20);
         assertThat(RaftServerConfigKeys.Log.writeBufferSize(p).getSize())
                 .as("outside the heap, for each group")
-                .isEqualTo((256 + 64) << 10);
+                .isEqualTo(64);
         assertThat(RaftServerConfigKeys.Log.Appender.bufferByteLimit(p).getSize())
                 .as("what the writer of a log asks right after its buffer's size")
-                .isEqualTo(((256 + 64) << 10) - 8);
+                .isEqualTo(64 - 8);
         assertThat(RaftServerConfigKeys.Log.Appender.bufferByteLimit(p).getSize())
                 .isEqualTo(2 << 20);
-        assertThat(RaftServerConfigKeys.Log.unsafeFlushEnabled(p)).isFalse();
-        assertThat(RaftServerConfigKeys.Log.asyncFlushEnabled(p)).isFalse();
-        RaftProperties behind = RaftConfig.partitions().withoutSyncedLog().properties();
-        assertThat(RaftServerConfigKeys.Log.unsafeFlushEnabled(behind)).isTrue();
-        assertThat(RaftServerConfigKeys.Log.asyncFlushEnabled(behind)).isFalse();
-        assertThat(RaftServerConfigKeys.Log.StateMachineData.sync(behind))
-                .as("no header before its payload")
-                .isTrue();
         assertThat(RaftServerConfigKeys.Read.leaderLeaseEnabled(p)).isFalse();
         assertThat(RaftServerConfigKeys.Log.Appender.installSnapshotEnabled(p)).isFalse();
         assertThat(RaftServerConfigKeys.Log.logMetadataEnabled(p)).isFalse();

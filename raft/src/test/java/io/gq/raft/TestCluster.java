@@ -3,6 +3,7 @@ package io.gq.raft;
 import static org.awaitility.Awaitility.await;
 
 import io.gq.core.BrokerException;
+import io.gq.core.Feature;
 import io.gq.core.GroupId;
 import io.gq.core.NodeId;
 import io.gq.core.PeerId;
@@ -30,7 +31,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
@@ -192,11 +192,7 @@ public final class TestCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        // Together: each waits for its logs' threads, which look up once a second.
-        CompletableFuture.allOf(hosts.values().stream()
-                        .map(host -> CompletableFuture.runAsync(host::stop, background))
-                        .toArray(CompletableFuture[]::new))
-                .join();
+        hosts.values().forEach(Host::stop);
         io.close();
         background.shutdownNow();
         timer.shutdownNow();
@@ -227,7 +223,8 @@ public final class TestCluster implements AutoCloseable {
         final List<Leadership> leaderships = new CopyOnWriteArrayList<>();
         final List<PeerId> fetches = new CopyOnWriteArrayList<>();
         volatile SnapshotFetcher fetcher = this::fetchFromPeer;
-        volatile StorageFiles files = new NioStorageFiles();
+        public volatile StorageFiles files = new NioStorageFiles();
+        public volatile int featureLevel = Feature.LEVEL_KNOWN;
 
         Host(int id, String incarnation) {
             this.id = id;
@@ -246,6 +243,7 @@ public final class TestCluster implements AutoCloseable {
         RaftEnvironment environment() {
             return new RaftEnvironment(
                     files,
+                    () -> featureLevel,
                     addresses,
                     (group, peer, held) -> fetcher.fetch(group, peer, held),
                     this,

@@ -13,6 +13,7 @@ import io.gq.controller.image.TopicImage;
 import io.gq.controller.topic.TopicConfig;
 import io.gq.controller.topic.TopicConfig.Durability;
 import io.gq.core.ByteSize;
+import io.gq.core.Features;
 import io.gq.core.GroupId;
 import io.gq.core.PeerId;
 import io.gq.core.io.StorageFiles;
@@ -181,9 +182,9 @@ public final class NodeHost implements AutoCloseable {
                     env.certificates(),
                     config.listener(Listener.CONTROLLER),
                     controllerRaft(config.raft()),
-                    raftEnvironment(book, snapshots, controllerEvents, env));
+                    raftEnvironment(images, book, snapshots, controllerEvents, env));
             started.add(controllerRaft);
-            RaftEnvironment partitions = raftEnvironment(book, snapshots, partitionEvents, env);
+            RaftEnvironment partitions = raftEnvironment(images, book, snapshots, partitionEvents, env);
             Map<Durability, RaftHost> partitionRafts = new EnumMap<>(Durability.class);
             for (Durability durability : Durability.values()) {
                 RaftHost raft = partitionRaft(durability, self, dataDir, config, env.certificates(), partitions);
@@ -389,9 +390,14 @@ public final class NodeHost implements AutoCloseable {
     }
 
     private static RaftEnvironment raftEnvironment(
-            AddressBook book, Supplier<PeerSnapshots> snapshots, GroupListener events, Environment env) {
+            Features features,
+            AddressBook book,
+            Supplier<PeerSnapshots> snapshots,
+            GroupListener events,
+            Environment env) {
         return new RaftEnvironment(
                 env.files(),
+                features,
                 book,
                 (group, leader, held) -> snapshots.get().fetch(group, leader, held),
                 events,

@@ -3,6 +3,7 @@ package io.gq.broker.host;
 import static org.awaitility.Awaitility.await;
 
 import io.gq.broker.peer.MemberChanges;
+import io.gq.core.Feature;
 import io.gq.core.GroupId;
 import io.gq.core.NodeId;
 import io.gq.core.PeerId;
@@ -98,6 +99,7 @@ final class RaftTrio implements MemberChanges, AutoCloseable {
                         .withFirstElectionTimeout(Duration.ofMillis(100), Duration.ofMillis(500)),
                 new RaftEnvironment(
                         new NioStorageFiles(),
+                        () -> Feature.LEVEL_KNOWN,
                         addresses,
                         (id, leader, held) -> group(leader.node()).orElseThrow().snapshot(held),
                         listener,

@@ -4,7 +4,6 @@ import io.gq.core.replication.DamagedReplicaException;
 import io.gq.core.replication.Entry;
 import io.gq.core.replication.LogTail;
 import java.io.IOException;
-import java.io.StringReader;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -15,11 +14,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -77,6 +76,30 @@ public final class RaftLogFiles {
         this.entryBytesMax = entryBytesMax;
         this.visitor = visitor;
         this.mode = mode;
+    }
+
+    /** The first bytes of every segment. */
+    public static ByteBuffer magic() {
+        return ByteBuffer.wrap(MAGIC).asReadOnlyBuffer();
+    }
+
+    /** Returns the entries as a segment stores them. */
+    public static ByteBuffer encode(List<LogEntryProto> entries) throws IOException {
+        int size = 0;
+        for (LogEntryProto entry : entries) {
+            size += CodedOutputStream.computeMessageSizeNoTag(entry) + CHECKSUM_BYTES;
+        }
+        ByteBuffer bytes = ByteBuffer.allocate(size);
+        CRC32C crc = new CRC32C();
+        for (LogEntryProto entry : entries) {
+            int start = bytes.position();
+            int length = CodedOutputStream.computeMessageSizeNoTag(entry);
+            CodedOutputStream.newInstance(bytes.array(), start, length).writeMessageNoTag(entry);
+            crc.reset();
+            crc.update(bytes.array(), start, length);
+            bytes.position(start + length).putInt((int) crc.getValue());
+        }
+        return bytes.flip();
     }
 
     /**
@@ -147,22 +170,8 @@ public final class RaftLogFiles {
         if (!Files.exists(file)) {
             throw damaged(file, VoteFile.NAME, "missing", "term and vote");
         }
-        Properties properties = new Properties();
-        try {
-            properties.load(new StringReader(Files.readString(file)));
-            Long.parseLong(properties.getProperty("term", ""));
-        } catch (IllegalArgumentException | java.nio.charset.CharacterCodingException e) {
-            throw damaged(file, VoteFile.NAME, "unreadable", "term and vote");
-        }
-        String votedFor = properties.getProperty("votedFor");
-        if (votedFor == null) {
-            throw damaged(file, "votedFor", "missing", "a peer id or nothing");
-        }
-        if (votedFor.contains("=")) {
-            throw damaged(file, "votedFor", votedFor, "a peer id or nothing");
-        }
-        if (!VoteFile.fitsChecksum(properties)) {
-            throw damaged(file, VoteFile.NAME, "changed", "term and vote that match their checksum");
+        if (VoteFile.decode(ByteBuffer.wrap(Files.readAllBytes(file))).isEmpty()) {
+            throw damaged(file, VoteFile.NAME, "corrupt", "term and vote that match their checksum");
         }
     }
 

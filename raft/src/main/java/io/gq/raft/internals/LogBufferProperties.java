@@ -6,9 +6,9 @@ import org.apache.ratis.util.SizeInBytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Properties under which a group's log may write through a buffer smaller than its largest entry. The buffer lies outside the heap, each
- * group has one, and only headers pass through it; yet Ratis (3.3.0) demands that the largest entry fits with its payload. It asks for the
- * buffer's size and then, in the same thread, for the largest entry's: that one question is answered with what fits the buffer.
+ * Properties under which Ratis accepts a tiny write buffer. It allocates one outside the heap for each group, which gq's log writer does
+ * not use, and demands that the largest entry fits in it. It asks for the buffer's size and then, in the same thread, for the largest
+ * entry's; that one lookup returns a size that fits the buffer.
  */
 public final class LogBufferProperties extends RaftProperties {
 

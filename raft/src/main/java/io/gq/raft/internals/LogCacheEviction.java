@@ -6,7 +6,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BooleanSupplier;
-import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.AwaitToRun;
 import org.slf4j.Logger;
@@ -16,8 +15,6 @@ import org.slf4j.LoggerFactory;
  * Lets a group's log forget entries that were written, as Ratis does, but in a pool of all groups and only where there is something to
  * forget. Ratis' own (3.3.0) has a thread for each group, which waits for the log's lock where nothing wakes it; and who closes the log
  * holds that lock while it waits for the thread to end: a group that was closed in that moment never closed, and was never opened again.
- *
- * <p>It is put in Ratis' place past its visibility; where a later version has no such place, Ratis goes on as it does.
  */
 public final class LogCacheEviction extends AwaitToRun {
 
@@ -50,25 +47,20 @@ public final class LogCacheEviction extends AwaitToRun {
         this.executor = executor;
     }
 
-    /** To be called before the group takes part in anything. */
-    public static void install(RaftServer.Division division, Executor executor) {
-        try {
-            RaftLog log = division.getRaftLog();
-            AwaitToRun before = (AwaitToRun) RatisInternals.value(log, "cacheEviction");
-            Object cache = RatisInternals.value(log, "cache");
-            Method tooLarge = RatisInternals.method(cache, "shouldEvict");
-            Method evict = RatisInternals.method(log, "checkAndEvictCache");
-            LogCacheEviction ours = new LogCacheEviction(
-                    before,
-                    RatisInternals.lock(log).writeLock(),
-                    () -> (Boolean) RatisInternals.call(tooLarge, cache),
-                    () -> RatisInternals.call(evict, log),
-                    executor);
-            RatisInternals.set(log, "cacheEviction", ours);
-            before.close(); // nobody holds the log's lock yet
-        } catch (ReflectiveOperationException | RuntimeException e) {
-            LOG.warn("cannot replace the log cache eviction of Ratis: closing a group may hang", e);
-        }
+    /** Must be called before the log is opened. */
+    public static void install(RaftLog log, Executor executor) throws ReflectiveOperationException {
+        AwaitToRun before = (AwaitToRun) RatisInternals.value(log, "cacheEviction");
+        Object cache = RatisInternals.value(log, "cache");
+        Method tooLarge = RatisInternals.method(cache, "shouldEvict");
+        Method evict = RatisInternals.method(log, "checkAndEvictCache");
+        LogCacheEviction ours = new LogCacheEviction(
+                before,
+                RatisInternals.lock(log).writeLock(),
+                () -> (Boolean) RatisInternals.call(tooLarge, cache),
+                () -> RatisInternals.call(evict, log),
+                executor);
+        RatisInternals.set(log, "cacheEviction", ours);
+        before.close(); // nobody holds the log's lock yet
     }
 
     @Override

@@ -75,6 +75,7 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
     private final AppendWindow window;
     private final EntryReader entries;
     private final SnapshotRequest snapshot;
+    private final IdleFollower idle;
     private final UntoldCommit untold = new UntoldCommit(COMMIT_DELAY_MS);
     private @Nullable PartingSearch search;
     private boolean asked;
@@ -92,6 +93,7 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
         this.rounds = rounds;
         this.admission = admission;
         this.link = transport.link(follower.getId(), division.getMemberId().getGroupId());
+        this.idle = new IdleFollower(this, link);
         this.window = new AppendWindow(link.nanoTime());
         this.snapshot = new SnapshotRequest(
                 this,
@@ -131,6 +133,7 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
     @Override
     public CompletableFuture<LifeCycle.State> stopAsync() {
         turns.stop();
+        idle.stop();
         link.detach(this);
         return CompletableFuture.completedFuture(LifeCycle.State.CLOSED);
     }
@@ -158,7 +161,9 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
 
     @Override
     public void onRoom() {
-        notifyLogAppender();
+        if (!idle.isSuspended()) {
+            notifyLogAppender();
+        }
     }
 
     @Override
@@ -192,6 +197,7 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
 
     /** False where it has to be gone on with in the pool. */
     private boolean turn() throws IOException {
+        idle.wake();
         for (Object event = inbox.poll(); event != null; event = inbox.poll()) {
             if (!turns.isStopped()) {
                 handle(event);
@@ -205,15 +211,29 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
             return false;
         }
         boolean running = isRunning();
+        if (running) {
+            getLeaderState().checkHealth(getFollower());
+        }
         if (running && link.isUp()) {
             sendAll();
-            getLeaderState().checkHealth(getFollower());
-            arm(waitMs());
+            suspendOrArm();
         } else {
             arm(running ? DOWN_CHECK_MS : IDLE_CHECK_MS); // the link tells when it is up
         }
         noteDistance();
         return true;
+    }
+
+    private void suspendOrArm() {
+        boolean busy = search != null || snapshot.isOpen() || hasPendingDataRequests();
+        if (busy || !idle.trySuspend()) {
+            arm(waitMs());
+            return;
+        }
+        timer.cancel();
+        if (turns.isStopped()) {
+            idle.stop(); // the notice of stopAsync may have preceded the suspension
+        }
     }
 
     private long unsent() {
@@ -331,6 +351,7 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
             }
         }
         asked = true;
+        idle.sent(request);
         untold.carried();
         getFollower().updateLastRpcSendTime(heartbeat);
         link.append(request, new PeerLink.Reply() {
@@ -368,6 +389,7 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
         switch (reply.getResult()) {
             case SUCCESS -> {
                 window.accepted();
+                idle.accepted(reply);
                 follower.getErrorState().updateErrorCount(false);
                 getLeaderState().onFollowerCommitIndex(follower, reply.getFollowerCommit());
                 if (follower.updateMatchIndex(reply.getMatchIndex())) {

@@ -40,6 +40,13 @@ final class TurnTimer {
         at(now, ms < RASTER_MS ? at : at + RASTER_NANOS - Math.floorMod(at, RASTER_NANOS));
     }
 
+    void cancel() {
+        if (standing != null) {
+            standing.cancel(false);
+            standing = null;
+        }
+    }
+
     private void at(long now, long at) {
         ScheduledFuture<?> timer = standing;
         if (timer != null

@@ -16,7 +16,8 @@ import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
  *   int32  length of what follows
  *   int8   kind
  *   int64  call, chosen by who asks and repeated in the answer
- *   bytes  a protobuf message of Ratis; of FAILED: why, UTF-8; of COMMITS: {@link CommitNotice}s; of FEATURES: a byte for each
+ *   bytes  a protobuf message of Ratis; of FAILED: why, UTF-8; of COMMITS: {@link CommitNotice}s; of FEATURES: a byte for each;
+ *          of SUSPEND: a {@link Suspension}; of RESUME: a group id; of PING and its answer: nothing
  * </pre>
  *
  * <p>A server says what it takes besides the first five kinds right after its hello, in a frame of FEATURES, which a client that does not know
@@ -30,6 +31,12 @@ final class Frame {
     static final byte INSTALL_SNAPSHOT = 4;
     static final byte READ_INDEX = 5;
     static final byte COMMITS = 6;
+    static final byte SUSPEND = 7;
+
+    /** Sent in both directions. */
+    static final byte RESUME = 8;
+
+    static final byte PING = 9;
     static final byte ANSWER = 64;
     static final byte FAILED = 65;
     static final byte FEATURES = 66;
@@ -38,7 +45,10 @@ final class Frame {
     static final long NO_CALL = -1;
 
     /** A feature: the server takes frames of {@link #COMMITS}. */
-    private static final byte TAKES_COMMITS = 1;
+    static final byte TAKES_COMMITS = 1;
+
+    /** A feature: the server takes frames of {@link #SUSPEND}, {@link #RESUME} and {@link #PING}. */
+    static final byte TAKES_SUSPENSIONS = 2;
 
     static final int HEADER_BYTES = Integer.BYTES + 1 + Long.BYTES;
     static final int BODY_BYTES_MAX = 64 << 20;
@@ -82,12 +92,12 @@ final class Frame {
 
     /** What this server takes. */
     static ByteBuf features(ByteBufAllocator allocator) {
-        return of(allocator, FEATURES, NO_CALL, new byte[] {TAKES_COMMITS});
+        return of(allocator, FEATURES, NO_CALL, new byte[] {TAKES_COMMITS, TAKES_SUSPENSIONS});
     }
 
-    static boolean takesCommits(byte[] features) {
+    static boolean hasFeature(byte[] features, byte wanted) {
         for (byte feature : features) {
-            if (feature == TAKES_COMMITS) {
+            if (feature == wanted) {
                 return true;
             }
         }

@@ -4,9 +4,9 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -24,6 +24,7 @@ public final class IoThreads implements AutoCloseable {
     private static final int NAME_THREADS = 2;
     private static final int CATCH_UP_THREADS = 2;
     private static final int EVICTION_THREADS = 2;
+    private static final int LOG_WRITES_MIN = 16;
     private static final long IDLE_S = 30;
     private static final long CLOSE_WAIT_S = 5;
 
@@ -35,7 +36,8 @@ public final class IoThreads implements AutoCloseable {
     private final ThreadPoolExecutor catchUp;
     private final ThreadPoolExecutor eviction;
     private final ThreadPoolExecutor names;
-    private final ThreadPoolExecutor groups;
+    private final GroupPool groups;
+    private final Executor logWrites;
     private final NameLookup lookup;
 
     /**
@@ -55,13 +57,8 @@ public final class IoThreads implements AutoCloseable {
         this.names = pool(NAME_THREADS, named.apply("gq-raft-names"));
         this.lookup = new NameLookup(names);
         this.catchUp = pool(CATCH_UP_THREADS, named.apply("gq-raft-catch-up"));
-        this.groups = new ThreadPoolExecutor(
-                0,
-                Integer.MAX_VALUE,
-                IDLE_S,
-                TimeUnit.SECONDS,
-                new SynchronousQueue<>(),
-                prompt.apply("gq-raft-groups"));
+        this.groups = new GroupPool(2 * lanes, prompt.apply("gq-raft-groups"));
+        this.logWrites = new LimitedExecutor(groups, Math.max(LOG_WRITES_MIN, 8 * lanes));
         this.eviction = pool(EVICTION_THREADS, named.apply("gq-raft-eviction"));
     }
 
@@ -109,8 +106,13 @@ public final class IoThreads implements AutoCloseable {
     }
 
     /** Runs the steps of all groups; grows with need, for a step may wait. */
-    public ExecutorService groups() {
+    public Executor groups() {
         return groups;
+    }
+
+    /** Runs the writes of Raft logs on the same threads. It is limited, because a slow disk would otherwise take a thread for each group. */
+    public Executor logWrites() {
+        return logWrites;
     }
 
     /** Cuts down caches of logs, each under the lock of its log. */
@@ -123,7 +125,8 @@ public final class IoThreads implements AutoCloseable {
     public void close() {
         loops.shutdownGracefully(0, CLOSE_WAIT_S, TimeUnit.SECONDS)
                 .awaitUninterruptibly(CLOSE_WAIT_S, TimeUnit.SECONDS);
-        List.of(votes, waiting, notices, catchUp, eviction, names, groups).forEach(ThreadPoolExecutor::shutdown);
+        List.of(votes, waiting, notices, catchUp, eviction, names).forEach(ThreadPoolExecutor::shutdown);
+        groups.shutdown();
         lookup.close();
     }
 }

@@ -7,7 +7,9 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -16,15 +18,18 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.com.google.protobuf.Empty;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -48,6 +53,8 @@ final class PeerConnection extends FrameReader {
     private final ByteString self;
     private final Predicate<AppendEntriesRequestProto> mayWait;
     private final CommitNotice.Listener commits;
+    private final Suspension.Followers followers;
+    private final SuspendedGroups suspended;
     private final IoThreads threads;
     private final Channel channel;
     private final Consumer<PeerConnection> onOver;
@@ -70,6 +77,7 @@ final class PeerConnection extends FrameReader {
             RaftServer server,
             Predicate<AppendEntriesRequestProto> mayWait,
             CommitNotice.Listener commits,
+            Suspension.Followers followers,
             IoThreads threads,
             Channel channel,
             Consumer<PeerConnection> onOver) {
@@ -77,6 +85,8 @@ final class PeerConnection extends FrameReader {
         this.self = server.getId().toByteString();
         this.mayWait = mayWait;
         this.commits = commits;
+        this.followers = followers;
+        this.suspended = new SuspendedGroups(channel.eventLoop(), () -> {}, this::notifyResumed);
         this.threads = threads;
         this.channel = channel;
         this.onOver = onOver;
@@ -102,6 +112,12 @@ final class PeerConnection extends FrameReader {
                 if (isForUs(call, request.getServerRequest())) {
                     if (sender == null) {
                         sender = request.getServerRequest().getRequestorId();
+                    }
+                    if (!suspended.isEmpty()) {
+                        suspended.resume(RaftGroupId.valueOf(request.getServerRequest()
+                                        .getRaftGroupId()
+                                        .getId())
+                                .getUuid());
                     }
                     append(new Append(call, request));
                 }
@@ -131,8 +147,29 @@ final class PeerConnection extends FrameReader {
                     CommitNotice.decode(body).forEach(notice -> commits.heard(id, notice));
                 }
             }
-            default -> throw new IOException("frame of kind " + kind + " (expected: 1 to 6)");
+            case Frame.SUSPEND -> suspend(Suspension.decode(body));
+            case Frame.RESUME -> suspended.resumeAndNotify(Suspension.decodeGroup(body));
+            case Frame.PING -> {
+                suspended.alive();
+                finish(call, Empty.getDefaultInstance(), null);
+            }
+            default -> throw new IOException("frame of kind " + kind + " (expected: 1 to 9)");
         }
+    }
+
+    private void suspend(Suspension suspension) {
+        UUID group = suspension.group();
+        suspended.resume(group);
+        Optional.ofNullable(sender)
+                .flatMap(leader -> followers.suspend(
+                        RaftPeerId.valueOf(leader),
+                        suspension,
+                        () -> channel.eventLoop().execute(() -> suspended.resumeAndNotify(group))))
+                .ifPresentOrElse(follower -> suspended.add(suspension, follower), () -> notifyResumed(group));
+    }
+
+    private void notifyResumed(UUID group) {
+        respond(() -> Frame.of(channel.alloc(), Frame.RESUME, Frame.NO_CALL, Suspension.encodeGroup(group)));
     }
 
     /**
@@ -200,6 +237,7 @@ final class PeerConnection extends FrameReader {
     @Override
     public void channelInactive(ChannelHandlerContext context) throws Exception {
         super.channelInactive(context);
+        suspended.resumeAll();
         tellWhenOver();
     }
 
@@ -234,14 +272,17 @@ final class PeerConnection extends FrameReader {
     }
 
     private void finish(long call, @Nullable MessageLite message, @Nullable Throwable failure) {
+        respond(() -> message == null
+                ? Frame.failure(channel.alloc(), call, cause(failure))
+                : Frame.encode(channel.alloc(), Frame.ANSWER, call, message));
+    }
+
+    private void respond(Supplier<ByteBuf> frame) {
         if (!channel.isActive()) {
             return;
         }
         try {
-            answers.add(
-                    message == null
-                            ? Frame.failure(channel.alloc(), call, cause(failure))
-                            : Frame.encode(channel.alloc(), Frame.ANSWER, call, message));
+            answers.add(frame.get());
         } catch (RuntimeException | OutOfMemoryError e) { // who asked must not wait for ever
             LOG.warn("cannot send Raft response remote={}", channel.remoteAddress(), e);
             channel.close();

@@ -23,9 +23,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import org.apache.ratis.thirdparty.com.google.protobuf.Empty;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -102,6 +104,8 @@ public final class PeerLink {
     private final List<CommitNotice> notices = new ArrayList<>();
     private boolean appended;
     private volatile boolean takesCommits;
+    private volatile boolean takesSuspensions;
+    private final SuspendedGroups suspended;
     private final Set<User> users = new LinkedHashSet<>();
     private final AtomicInteger handed = new AtomicInteger();
     private long nextCall;
@@ -127,6 +131,8 @@ public final class PeerLink {
         this.tls = tls;
         this.lookup = lookup;
         this.silenceMaxMs = silenceMax.toMillis();
+        this.suspended = new SuspendedGroups(
+                loop, this::ping, group -> writeNotice(Frame.RESUME, Suspension.encodeGroup(group)));
     }
 
     /** The thread on which answers and events come. */
@@ -191,6 +197,66 @@ public final class PeerLink {
                 flushSoon();
             }
         });
+    }
+
+    public boolean takesSuspensions() {
+        return takesSuspensions;
+    }
+
+    /** Replaces a group's heartbeats with this connection's pings. If that is not possible, the group is resumed immediately. */
+    public void suspend(Suspension suspension, Suspension.End leader) {
+        onLoop(() -> {
+            if (takesSuspensions && appended) {
+                suspended.add(suspension, leader);
+                writeNotice(Frame.SUSPEND, suspension.encode());
+            } else {
+                leader.resume();
+            }
+        });
+    }
+
+    /** Ends a suspension without a notice, because the leader's next append shows it. */
+    public void unsuspend(UUID group, Suspension.End leader) {
+        onLoop(() -> suspended.remove(group, leader));
+    }
+
+    /** Makes the follower start its election timer again, if the group is suspended there. */
+    public void resume(UUID group) {
+        onLoop(() -> {
+            suspended.resume(group);
+            if (takesSuspensions) {
+                writeNotice(Frame.RESUME, Suspension.encodeGroup(group));
+            }
+        });
+    }
+
+    private void ping() {
+        write(Frame.PING, Empty.getDefaultInstance(), new Reply() {
+            @Override
+            public void answered(byte[] body) {
+                suspended.alive();
+            }
+
+            @Override
+            public void failed(IOException cause) {
+                suspended.resumeAll();
+            }
+        });
+    }
+
+    /** Closes the connection if the notice cannot be sent, which resumes every group at both ends. */
+    private void writeNotice(byte kind, byte[] body) {
+        Channel to = channel;
+        if (to == null) {
+            return;
+        }
+        try {
+            to.write(Frame.of(to.alloc(), kind, Frame.NO_CALL, body), to.voidPromise());
+            flushSoon();
+        } catch (RuntimeException | OutOfMemoryError e) {
+            LOG.warn("cannot send a Raft notice link={}", name, e);
+            to.close();
+        }
     }
 
     /** Sends a request, after trying once to connect where that is needed. */
@@ -356,6 +422,8 @@ public final class PeerLink {
     private void lost(IOException cause) {
         channel = null;
         takesCommits = false;
+        takesSuspensions = false;
+        suspended.resumeAll();
         appended = false;
         notices.clear();
         List<Reply> waiting = new ArrayList<>();
@@ -437,10 +505,15 @@ public final class PeerLink {
         }
 
         @Override
-        void onFrame(byte kind, long call, byte[] body) {
+        void onFrame(byte kind, long call, byte[] body) throws IOException {
             lastHeardNanos = nanoTime();
             if (kind == Frame.FEATURES) {
-                takesCommits = Frame.takesCommits(body);
+                takesCommits = Frame.hasFeature(body, Frame.TAKES_COMMITS);
+                takesSuspensions = Frame.hasFeature(body, Frame.TAKES_SUSPENSIONS);
+                return;
+            }
+            if (kind == Frame.RESUME) {
+                suspended.resume(Suspension.decodeGroup(body));
                 return;
             }
             Due answered = due.remove(call);

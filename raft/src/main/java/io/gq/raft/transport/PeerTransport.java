@@ -92,6 +92,7 @@ public final class PeerTransport implements RaftServerRpc, RaftServerAsynchronou
     private final RaftServer server;
     private final Predicate<AppendEntriesRequestProto> mayWait;
     private final CommitNotice.Listener commits;
+    private final Suspension.Followers followers;
     private final Map<Lane, PeerLink> links = new ConcurrentHashMap<>();
     private final Set<PeerConnection> connections = ConcurrentHashMap.newKeySet();
     private final ChannelGroup accepted = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
@@ -108,12 +109,14 @@ public final class PeerTransport implements RaftServerRpc, RaftServerAsynchronou
             RpcType type,
             RaftServer server,
             Predicate<AppendEntriesRequestProto> mayWait,
-            CommitNotice.Listener commits) {
+            CommitNotice.Listener commits,
+            Suspension.Followers followers) {
         this.setup = setup;
         this.type = type;
         this.server = server;
         this.mayWait = mayWait;
         this.commits = commits;
+        this.followers = followers;
     }
 
     private void addressesChanged() {
@@ -140,7 +143,7 @@ public final class PeerTransport implements RaftServerRpc, RaftServerAsynchronou
                         accepted.add(channel);
                         setup.tls().addServer(channel);
                         PeerConnection connection = new PeerConnection(
-                                server, mayWait, commits, setup.threads(), channel, connections::remove);
+                                server, mayWait, commits, followers, setup.threads(), channel, connections::remove);
                         connections.add(connection);
                         channel.pipeline().addLast(connection);
                     }

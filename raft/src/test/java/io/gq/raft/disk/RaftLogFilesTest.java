@@ -386,8 +386,10 @@ final class RaftLogFilesTest {
     @Test
     void shouldNotBelieveATermOrAVoteInWhichABitFlipped() throws Exception {
         Path file = directory.resolve("raft-meta");
-        VoteFile votes = new VoteFile(file, RaftStorageMetadata.valueOf(3, RaftPeerId.valueOf("1-1")), e -> {});
-        votes.persist(RaftStorageMetadata.valueOf(12, RaftPeerId.valueOf("2-0000000000000002")));
+        Files.write(
+                file,
+                VoteFile.encode(RaftStorageMetadata.valueOf(12, RaftPeerId.valueOf("2-0000000000000002")))
+                        .array());
         read();
         long believed = 0;
         for (int bit = 0; bit < 8 * Files.size(file); bit++) {

@@ -30,7 +30,7 @@ final class CommitNoticeTest {
         ByteBuf frame = Frame.of(UnpooledByteBufAllocator.DEFAULT, Frame.COMMITS, Frame.NO_CALL, new byte[] {7});
         assertThat(ByteBufUtil.hexDump(frame)).isEqualTo("0000000a" + "06" + "ffffffffffffffff" + "07");
         ByteBuf features = Frame.features(UnpooledByteBufAllocator.DEFAULT);
-        assertThat(ByteBufUtil.hexDump(features)).isEqualTo("0000000a" + "42" + "ffffffffffffffff" + "01");
+        assertThat(ByteBufUtil.hexDump(features)).isEqualTo("0000000b" + "42" + "ffffffffffffffff" + "0102");
         frame.release();
         features.release();
     }

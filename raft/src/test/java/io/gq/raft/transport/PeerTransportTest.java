@@ -88,7 +88,8 @@ final class PeerTransportTest {
                 new PeerRpcType(),
                 server.asRaftServer(),
                 mayWait,
-                (leader, notice) -> told.add(leader + " to " + id + ": " + notice.index()));
+                (leader, notice) -> told.add(leader + " to " + id + ": " + notice.index()),
+                (leader, suspension, resumed) -> Optional.empty());
         transport.start();
         open.add(transport);
         book.put(

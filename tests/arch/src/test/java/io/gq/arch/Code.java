@@ -22,8 +22,8 @@ final class Code {
     /** The project's root. Modules run their tests in their own folder. */
     static final Path ROOT = Path.of("..", "..").toAbsolutePath().normalize();
 
-    /** The Ratis package in which the module {@code raft} has classes of its own. */
-    static final String RATIS_PACKAGE = "org.apache.ratis.server.impl";
+    /** The Ratis package below which the module {@code raft} has classes of its own. */
+    static final String RATIS_PACKAGE = "org.apache.ratis.server";
 
     /** Every class, in any package, that is compiled from a module's main sources. The module {@code testing} never ships. */
     static final JavaClasses MAIN = new ClassFileImporter().importLocations(moduleLocations());

@@ -12,7 +12,7 @@ class LibraryRulesTest {
 
     @Test
     void shouldKnowRatisOnlyInRaft() {
-        onlyIn("org.apache.ratis..", "io.gq.raft..", Code.RATIS_PACKAGE);
+        onlyIn("org.apache.ratis..", "io.gq.raft..", Code.RATIS_PACKAGE + "..");
     }
 
     @Test

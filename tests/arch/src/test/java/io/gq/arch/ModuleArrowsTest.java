@@ -79,13 +79,13 @@ class ModuleArrowsTest {
 
     private static String[] packagesOf(String module) {
         String own = "io.gq." + module + "..";
-        return module.equals("raft") ? new String[] {own, Code.RATIS_PACKAGE} : new String[] {own};
+        return module.equals("raft") ? new String[] {own, Code.RATIS_PACKAGE + ".."} : new String[] {own};
     }
 
     @Test
     void shouldHaveArrowsForEveryModule() {
         List<String> found = Code.MAIN.stream()
-                .filter(type -> !type.getPackageName().equals(Code.RATIS_PACKAGE))
+                .filter(type -> !type.getPackageName().startsWith(Code.RATIS_PACKAGE))
                 .map(type -> type.getPackageName().split("\\."))
                 .filter(parts -> parts.length > 2)
                 .map(parts -> parts[2])

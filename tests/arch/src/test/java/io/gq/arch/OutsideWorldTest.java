@@ -158,8 +158,8 @@ class OutsideWorldTest {
     @Test
     void shouldCheckOurClassesInTheRatisPackageButNotRatisItself() {
         assertThat(Code.MAIN.that(NOT_A_ROOT).stream().map(JavaClass::getName))
-                .contains(Code.RATIS_PACKAGE + ".PooledLeader")
-                .doesNotContain(Code.RATIS_PACKAGE + ".RaftServerImpl");
+                .contains(Code.RATIS_PACKAGE + ".impl.PooledLeader")
+                .doesNotContain(Code.RATIS_PACKAGE + ".impl.RaftServerImpl");
     }
 
     /** By their sources: not every module's tests are compiled when this one runs. */

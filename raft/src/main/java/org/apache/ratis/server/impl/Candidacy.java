@@ -1,7 +1,10 @@
 package org.apache.ratis.server.impl;
 
+import io.gq.raft.transport.Suspension;
 import java.io.IOException;
+import java.util.Optional;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.Timestamp;
@@ -68,6 +71,19 @@ public final class Candidacy {
             }
             return reply;
         }
+    }
+
+    /** See {@link Suspension.Followers#suspend}. */
+    public static Optional<Suspension.End> suspend(
+            RaftServer.Division division, RaftPeerId leader, long term, Runnable resumed) {
+        RaftServerImpl server = (RaftServerImpl) division;
+        ServerState state = server.getState();
+        // Without the group's monitor, which a vote holds while it syncs. A change of leader or term that comes later
+        // resumes the timer.
+        return server.getRole()
+                .getFollowerState()
+                .flatMap(timer -> ((ElectionTimer) timer)
+                        .suspend(() -> state.getCurrentTerm() == term && leader.equals(state.getLeaderId()), resumed));
     }
 
     private static void heard(RaftServerImpl server, Timestamp time) {

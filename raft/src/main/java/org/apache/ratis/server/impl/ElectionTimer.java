@@ -1,10 +1,13 @@
 package org.apache.ratis.server.impl;
 
 import io.gq.core.time.Scheduler;
+import io.gq.raft.transport.Suspension;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.util.TimeDuration;
@@ -23,7 +26,15 @@ final class ElectionTimer extends FollowerState {
     private final AtomicInteger appends = new AtomicInteger();
     private volatile Timestamp heard = Timestamp.currentTime();
     private volatile boolean running = true;
-    private volatile Scheduler.@Nullable Cancellable next;
+
+    private final Object lock = new Object();
+    private Scheduler.@Nullable Cancellable next;
+
+    /** Identifies the one timeout that counts. */
+    private long generation;
+
+    /** Set while the timer is suspended: notifies the leader's connection. */
+    private volatile @Nullable Runnable resumed;
 
     ElectionTimer(RaftServerImpl server, Object reason, GroupRuntime runtime) {
         super(server, reason);
@@ -35,6 +46,56 @@ final class ElectionTimer extends FollowerState {
     void updateLastRpcTime(UpdateType type) {
         heard = Timestamp.currentTime();
         type.update(appends);
+        if (resumed != null) {
+            endSuspension().run();
+        }
+    }
+
+    /** Stops the timer of an idle group, if the condition holds. */
+    Optional<Suspension.End> suspend(BooleanSupplier follows, Runnable onResumed) {
+        synchronized (lock) {
+            if (!running || resumed != null) {
+                return Optional.empty();
+            }
+            resumed = onResumed; // first, so that an append from another leader either sees it or is seen
+            if (!follows.getAsBoolean()) {
+                resumed = null;
+                return Optional.empty();
+            }
+            disarm();
+        }
+        return Optional.of(new Suspension.End() {
+            @Override
+            public void alive() {
+                heard = Timestamp.currentTime();
+            }
+
+            @Override
+            @SuppressWarnings("ReferenceEquality") // this suspension, not a later one
+            public void resume() {
+                synchronized (lock) {
+                    if (resumed == onResumed) {
+                        Runnable unused = endSuspension();
+                    }
+                }
+            }
+        });
+    }
+
+    /** Returns what notifies the connection. */
+    private Runnable endSuspension() {
+        synchronized (lock) {
+            Runnable notification = resumed;
+            if (notification == null) {
+                return () -> {};
+            }
+            resumed = null;
+            // The silence so far counts, but a process that was paused must have time to read what has arrived.
+            TimeDuration timeout = server.getRandomElectionTimeout();
+            long timeoutMs = timeout.toLong(TimeUnit.MILLISECONDS);
+            arm(timeout, Math.max(timeoutMs / 2, timeoutMs - heard.elapsedTimeMs()));
+            return notification;
+        }
     }
 
     @Override
@@ -66,32 +127,44 @@ final class ElectionTimer extends FollowerState {
     CompletableFuture<Void> stopRunning() {
         running = false;
         disarm();
+        endSuspension().run();
         return CompletableFuture.completedFuture(null);
     }
 
     private void disarm() {
-        Scheduler.Cancellable armed = next;
-        if (armed != null) {
-            armed.cancel();
+        synchronized (lock) {
+            generation++;
+            if (next != null) {
+                next.cancel();
+                next = null;
+            }
         }
     }
 
     private void arm() {
         TimeDuration timeout = server.getRandomElectionTimeout();
-        Timestamp armed = Timestamp.currentTime();
-        next = runtime.scheduler()
-                .after(Duration.ofMillis(timeout.toLong(TimeUnit.MILLISECONDS)), () -> due(timeout, armed));
-        if (!running) {
-            disarm(); // stopped meanwhile
+        arm(timeout, timeout.toLong(TimeUnit.MILLISECONDS));
+    }
+
+    private void arm(TimeDuration timeout, long delayMs) {
+        synchronized (lock) {
+            disarm();
+            if (running && resumed == null) {
+                long armed = generation;
+                Timestamp dueAt = Timestamp.currentTime().addTimeMs(delayMs);
+                next = runtime.scheduler().after(Duration.ofMillis(delayMs), () -> due(armed, timeout, dueAt));
+            }
         }
     }
 
-    private void due(TimeDuration timeout, Timestamp armed) {
-        if (!follows()) {
-            return;
+    private void due(long armed, TimeDuration timeout, Timestamp dueAt) {
+        synchronized (lock) {
+            if (armed != generation || !follows()) {
+                return;
+            }
         }
         // A process that was paused has not listened.
-        boolean late = armed.elapsedTime().subtract(timeout).compareTo(server.getSleepDeviationThreshold()) > 0;
+        boolean late = dueAt.elapsedTime().compareTo(server.getSleepDeviationThreshold()) > 0;
         if (late || !isSilent(timeout)) {
             arm();
         } else {

@@ -1,6 +1,5 @@
 package org.apache.ratis.server.impl;
 
-import io.gq.core.time.Scheduler;
 import io.gq.raft.internals.RatisInternals;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
@@ -8,14 +7,13 @@ import java.lang.invoke.MethodType;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.util.MemoizedSupplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,7 +34,10 @@ final class PooledLeader extends LeaderStateImpl {
     private boolean prepared; // of the turn
     private volatile boolean checkDue;
     private volatile CatchUpRounds rounds = new CatchUpRounds(0);
-    private volatile Scheduler.@Nullable Cancellable checks;
+    private final AtomicBoolean checkScheduled = new AtomicBoolean();
+
+    /** Whether an appender has taken a turn since the last check. Those of an idle group take none. */
+    private volatile boolean active;
 
     PooledLeader(RaftServerImpl server, GroupRuntime runtime) {
         super(server);
@@ -77,19 +78,18 @@ final class PooledLeader extends LeaderStateImpl {
         ((MemoizedSupplier<?>) kept("startupLogEntry")).get(); // appends the term's first entry
         turn.wake();
         getLogAppenders().forEach(LogAppender::start);
-        checks = runtime.scheduler().every(Duration.ofMillis(server.getMaxTimeoutMs()), this::check);
     }
 
+    /** Called in each turn of an appender. Ratis' own method only reports slow followers, which gq does not use. */
     @Override
-    CompletableFuture<Void> stop() {
-        endChecks();
-        return super.stop();
+    public void checkHealth(FollowerInfo follower) {
+        active = true;
+        scheduleCheck();
     }
 
-    private void endChecks() {
-        Scheduler.Cancellable periodic = checks;
-        if (periodic != null) {
-            periodic.cancel();
+    private void scheduleCheck() {
+        if (!checkScheduled.get() && checkScheduled.compareAndSet(false, true)) {
+            runtime.scheduler().after(Duration.ofMillis(server.getMaxTimeoutMs()), this::check);
         }
     }
 
@@ -128,6 +128,7 @@ final class PooledLeader extends LeaderStateImpl {
     PendingRequest startSetConfiguration(SetConfigurationRequest request, List<RaftPeer> voters) {
         rounds = new CatchUpRounds(server.getRaftLog().getLastCommittedIndex());
         getLogAppenders().map(LogAppender::getFollower).forEach(this::endStagingOfLearner);
+        scheduleCheck();
         return super.startSetConfiguration(request, voters);
     }
 
@@ -171,9 +172,16 @@ final class PooledLeader extends LeaderStateImpl {
     }
 
     private void check() {
+        boolean again = active || inStagingState();
+        active = false;
+        checkScheduled.set(false);
         if (!isRunning()) {
-            endChecks(); // it was stopped while it started
-        } else if (inStagingState() || getLogAppenders().anyMatch(this::isSilent)) {
+            return;
+        }
+        if (again) {
+            scheduleCheck();
+        }
+        if (inStagingState() || getLogAppenders().anyMatch(this::isSilent)) {
             checkDue = true;
             turn.wake();
         }

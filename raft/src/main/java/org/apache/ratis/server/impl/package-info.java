@@ -1,5 +1,5 @@
 /**
- * Groups without threads of their own. Ratis (3.3.0) gives each group three beside its log's: one applies entries, one counts commits or waits
+ * Groups without threads of their own. Ratis (3.3.0) gives each group four: one writes its log, one applies entries, one counts commits or waits
  * for the leader to fall silent, one answers appends. A broker with a thousand partitions would have thousands, and an election makes and
  * ends half a dozen. Here their work runs in one pool for all groups.
  *

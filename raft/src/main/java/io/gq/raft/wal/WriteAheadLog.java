@@ -1,0 +1,405 @@
+package io.gq.raft.wal;
+
+import io.gq.core.GroupId;
+import io.gq.core.io.StorageFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes the entries and votes of all groups of a Raft server durable with one write and one sync. The groups keep their own files, which
+ * they sync only occasionally; this log is read only to repeat what those files may have lost.
+ *
+ * <ul>
+ *   <li>A full file is deleted, oldest first, once every group with records in it has synced its own files.
+ *   <li>A group must {@link #release} its records before it changes its files in any way but appending.
+ *   <li>The log is optional. If it is disabled or fails, groups sync their own files, so a failure here fences none of them.
+ * </ul>
+ *
+ * <p>Thread-safe. Lock order: a group's files, then {@code writing}, then {@code queue}. {@code reclaiming} comes before all of them.
+ */
+public final class WriteAheadLog implements AutoCloseable {
+    /**
+     * @param directory holds only this log
+     * @param groupDirectory where a group keeps its log and vote
+     * @param enabled whether older versions, which would ignore this log, can no longer open the data directory
+     * @param fileBytes the size at which a new file is started
+     * @param writer runs the writes and syncs that groups wait for
+     * @param background syncs groups and deletes files
+     */
+    public record Setup(
+            StorageFiles files,
+            Path directory,
+            Function<GroupId, Path> groupDirectory,
+            BooleanSupplier enabled,
+            long fileBytes,
+            LongSupplier nanoClock,
+            Executor writer,
+            Executor background) {}
+
+    /** The files of one group. */
+    interface Member {
+        /** Makes everything that the group has logged durable in its own files. */
+        void sync() throws IOException;
+    }
+
+    private record Pending(WalRecord record, Member member, CompletableFuture<Boolean> logged) {}
+
+    /** @param members the groups that have unreleased records in the file */
+    private record Part(WalFile file, Map<GroupId, Member> members) {}
+
+    private static final Logger LOG = LoggerFactory.getLogger(WriteAheadLog.class);
+    private static final Member SYNCED = () -> {};
+    private static final int BLOCK_BYTES_MAX = 1 << 20;
+
+    /** Bounds the disk space, and the replay after a crash, if groups are slow to sync their files. */
+    private static final int FILES_MAX = 3;
+
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final Setup setup;
+    private final List<Part> parts = new CopyOnWriteArrayList<>();
+
+    /** Groups whose own files may lack logged records, and that no open {@link Member} can repair. */
+    private final Set<GroupId> unrestored = ConcurrentHashMap.newKeySet();
+
+    private final Object reclaiming = new Object();
+    private final AtomicBoolean reclaimScheduled = new AtomicBoolean();
+    private boolean corrupt;
+
+    private final Deque<Pending> queue = new ArrayDeque<>();
+    private boolean writeScheduled; // guarded by queue
+
+    private final Object writing = new Object();
+    private volatile @Nullable Part active;
+    private long lastSequence;
+    private long retryAtNanos;
+    private boolean closed;
+
+    private WriteAheadLog(Setup setup) {
+        this.setup = setup;
+        this.retryAtNanos = setup.nanoClock().getAsLong();
+    }
+
+    /**
+     * Replays what an earlier process left. A group whose files cannot be written is replayed again by {@link #restore}. The caller must
+     * act on {@link #isCorrupt} before it calls {@link #reclaim}, which deletes the evidence.
+     */
+    public static WriteAheadLog open(Setup setup) throws IOException {
+        WriteAheadLog log = new WriteAheadLog(setup);
+        WalReplay replay = new WalReplay(setup.files());
+        for (Path name : setup.files().list(setup.directory())) {
+            WalFile file = WalFile.named(setup.files(), setup.directory(), name).orElse(null);
+            if (file != null) {
+                log.load(file, replay);
+            }
+        }
+        for (GroupId group : replay.groups()) {
+            try {
+                replay.apply(group, setup.groupDirectory().apply(group));
+            } catch (IOException e) {
+                LOG.warn("cannot replay the write-ahead log into a group's files group={}", group, e);
+                log.unrestored.add(group);
+            }
+        }
+        if (!log.parts.isEmpty()) {
+            LOG.info(
+                    "write-ahead log replayed files={} groups={}",
+                    log.parts.size(),
+                    replay.groups().size());
+        }
+        return log;
+    }
+
+    private void load(WalFile file, WalReplay replay) throws IOException {
+        WalFile.Content content = file.read();
+        Part part = new Part(file, new ConcurrentHashMap<>());
+        for (WalRecord record : content.records()) {
+            replay.add(record);
+            part.members().put(record.group(), SYNCED);
+        }
+        if (content.corrupt()) {
+            LOG.error("the write-ahead log is corrupt file={}", file.path());
+            corrupt = true;
+        }
+        parts.add(part);
+        lastSequence = file.sequence();
+    }
+
+    /** Whether synced records were unreadable when the log was opened. Any group may then lack entries or a vote. */
+    public boolean isCorrupt() {
+        return corrupt;
+    }
+
+    boolean isEnabled() {
+        return setup.enabled().getAsBoolean();
+    }
+
+    /** Returns a future that completes with true once the record is durable, or with false if the group has to sync its own files. */
+    CompletableFuture<Boolean> append(WalRecord record, Member member) {
+        Pending pending = new Pending(record, member, new CompletableFuture<>());
+        boolean schedule;
+        synchronized (queue) {
+            queue.add(pending);
+            schedule = !writeScheduled;
+            writeScheduled = true;
+        }
+        if (schedule) {
+            scheduleWrite();
+        }
+        return pending.logged();
+    }
+
+    /** As {@link #append}, but writes on the calling thread. */
+    boolean appendNow(WalRecord record, Member member) {
+        Pending pending = new Pending(record, member, new CompletableFuture<>());
+        synchronized (queue) {
+            queue.add(pending);
+        }
+        while (!pending.logged().isDone()) {
+            writeBlock();
+        }
+        return pending.logged().join();
+    }
+
+    private void scheduleWrite() {
+        try {
+            setup.writer().execute(this::writeQueued);
+        } catch (RejectedExecutionException e) {
+            writeQueued(); // the process is stopping
+        }
+    }
+
+    private void writeQueued() {
+        writeBlock();
+        boolean more;
+        synchronized (queue) {
+            more = !queue.isEmpty();
+            writeScheduled = more;
+        }
+        if (more) {
+            scheduleWrite(); // behind the groups that are waiting to add their entries
+        }
+    }
+
+    private void writeBlock() {
+        synchronized (writing) {
+            List<Pending> block = takeBlock();
+            if (!block.isEmpty()) {
+                boolean logged = write(block);
+                block.forEach(pending -> pending.logged().complete(logged));
+            }
+        }
+    }
+
+    private List<Pending> takeBlock() {
+        List<Pending> block = new ArrayList<>();
+        synchronized (queue) {
+            for (int bytes = 0; bytes < BLOCK_BYTES_MAX && !queue.isEmpty(); ) {
+                Pending next = queue.remove();
+                block.add(next);
+                bytes += next.record().sizeBytes();
+            }
+        }
+        return block;
+    }
+
+    private boolean write(List<Pending> block) {
+        try {
+            Part part = activePart(block);
+            if (part == null) {
+                return false;
+            }
+            List<WalRecord> records = new ArrayList<>(block.size());
+            for (Pending pending : block) {
+                // Before the write, because a write that fails may still reach the disk.
+                part.members().put(pending.record().group(), pending.member());
+                records.add(pending.record());
+            }
+            part.file().append(records);
+            if (part.file().endPosition() >= setup.fileBytes()) {
+                seal();
+            }
+            return true;
+        } catch (IOException | RuntimeException | OutOfMemoryError e) {
+            LOG.warn("cannot write the write-ahead log, groups sync their own files cause={}", e.toString());
+            retryAtNanos = setup.nanoClock().getAsLong() + RETRY_NANOS;
+            seal();
+            return false;
+        }
+    }
+
+    private @Nullable Part activePart(List<Pending> block) throws IOException {
+        if (active != null || closed) {
+            return active;
+        }
+        long now = setup.nanoClock().getAsLong();
+        // A release has no alternative, and may be what allows the old files to be deleted.
+        boolean releases = block.stream().anyMatch(pending -> pending.record().kind() == WalRecord.Kind.RELEASE);
+        if (!releases && now - retryAtNanos < 0) {
+            return null;
+        }
+        if (!releases && parts.size() >= FILES_MAX) {
+            retryAtNanos = now + RETRY_NANOS;
+            reclaimSoon();
+            return null;
+        }
+        setup.files().createDirectories(setup.directory());
+        Part part =
+                new Part(new WalFile(setup.files(), setup.directory(), ++lastSequence, now), new ConcurrentHashMap<>());
+        active = part; // first, or reclaim() would take it for a full file
+        parts.add(part);
+        return part;
+    }
+
+    private void seal() {
+        active = null;
+        reclaimSoon();
+    }
+
+    /**
+     * Ensures that no record of the group is ever replayed. Its own files must be synced, and it must not append meanwhile.
+     *
+     * @throws IOException if that cannot be recorded. It succeeds again once the files with the group's records are deleted
+     */
+    void release(GroupId group) throws IOException {
+        while (isQueued(group)) {
+            writeBlock();
+        }
+        synchronized (writing) { // a block that is being written has registered its groups by now
+            if (parts.stream().noneMatch(part -> part.members().containsKey(group))) {
+                return;
+            }
+        }
+        if (!appendNow(WalRecord.release(group), SYNCED)) {
+            throw new IOException("cannot write to the write-ahead log in " + setup.directory());
+        }
+        parts.forEach(part -> part.members().remove(group));
+    }
+
+    private boolean isQueued(GroupId group) {
+        synchronized (queue) {
+            return queue.stream().anyMatch(pending -> pending.record().group().equals(group));
+        }
+    }
+
+    /** The group has closed without syncing its files, so its records are kept for {@link #restore}. */
+    void abandon(GroupId group) {
+        unrestored.add(group);
+    }
+
+    /** Makes the files of a closed group complete and independent of this log. Must precede opening or rewriting them. */
+    public void restore(GroupId group) throws IOException {
+        if (unrestored.contains(group)) {
+            WalReplay replay = new WalReplay(setup.files());
+            synchronized (reclaiming) {
+                synchronized (writing) {
+                    for (Part part : parts) {
+                        readGroup(part.file(), group, replay);
+                    }
+                }
+            }
+            replay.apply(group, setup.groupDirectory().apply(group));
+        }
+        discard(group);
+    }
+
+    private static void readGroup(WalFile file, GroupId group, WalReplay replay) throws IOException {
+        WalFile.Content content = file.read();
+        if (content.corrupt()) {
+            throw new IOException(file.path() + " is corrupt; restart the broker to rebuild its replicas");
+        }
+        content.records().stream()
+                .filter(record -> record.group().equals(group))
+                .forEach(replay::add);
+    }
+
+    /** Drops the records of a closed group whose files are no longer needed. */
+    public void discard(GroupId group) throws IOException {
+        if (unrestored.remove(group)) {
+            parts.forEach(part -> part.members().replace(group, SYNCED));
+            reclaimSoon();
+        }
+        release(group);
+    }
+
+    private void reclaimSoon() {
+        if (reclaimScheduled.compareAndSet(false, true)) {
+            try {
+                setup.background().execute(() -> {
+                    reclaimScheduled.set(false);
+                    reclaim();
+                });
+            } catch (RejectedExecutionException e) {
+                reclaimScheduled.set(false); // the process is stopping
+            }
+        }
+    }
+
+    /** Deletes the files that are no longer written, up to the first one that a group still depends on. */
+    @SuppressWarnings("ReferenceEquality")
+    public void reclaim() {
+        synchronized (reclaiming) {
+            for (Part part : parts) {
+                if (part == active || !delete(part)) {
+                    return;
+                }
+            }
+        }
+    }
+
+    private boolean delete(Part part) {
+        try {
+            for (Map.Entry<GroupId, Member> member : part.members().entrySet()) {
+                if (unrestored.contains(member.getKey())) {
+                    return false;
+                }
+                member.getValue().sync();
+            }
+            part.file().delete();
+            parts.remove(0);
+            return true;
+        } catch (IOException e) {
+            LOG.warn(
+                    "keeping a file of the write-ahead log file={} cause={}",
+                    part.file().path(),
+                    e.toString());
+            return false;
+        }
+    }
+
+    /** Call it after closing the groups. It leaves no files behind unless a group failed to sync. */
+    @Override
+    public void close() {
+        synchronized (writing) {
+            closed = true;
+            active = null;
+        }
+        reclaim();
+        for (Part part : parts) {
+            try {
+                part.file().close();
+            } catch (IOException e) {
+                LOG.warn("cannot close the write-ahead log file={}", part.file().path(), e);
+            }
+        }
+    }
+}

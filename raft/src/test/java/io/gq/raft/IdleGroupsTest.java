@@ -1,0 +1,113 @@
+package io.gq.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.gq.core.GroupId;
+import io.gq.core.NodeId;
+import io.gq.core.replication.Leadership;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A group without traffic sends no heartbeats, and still notices every failure without help from the broker. */
+final class IdleGroupsTest {
+    /** Longer than the longest election timeout. */
+    private static final Duration SILENCE = Duration.ofSeconds(2);
+
+    private TestCluster cluster;
+    private GroupId group;
+
+    @BeforeEach
+    void start(@TempDir Path directory) throws IOException {
+        cluster = new TestCluster(directory, 3);
+        group = cluster.create();
+        cluster.lead(group, 1);
+        cluster.write(group, "a");
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    private void awaitNoAppends() {
+        AtomicReference<List<OptionalLong>> last = new AtomicReference<>();
+        await().atMost(TestCluster.LONG).during(SILENCE).until(() -> {
+            List<OptionalLong> now = List.of(
+                    cluster.host(2).raft.lastAppendNanos(new NodeId(1)),
+                    cluster.host(3).raft.lastAppendNanos(new NodeId(1)));
+            return now.equals(last.getAndSet(now));
+        });
+    }
+
+    @Test
+    void shouldKeepItsLeaderAndServeReadsAndWrites() {
+        Leadership before = cluster.host(1).group(group).leadership();
+        awaitNoAppends();
+
+        cluster.get(cluster.host(2).group(group).readBarrier(TestCluster.LONG));
+        assertThat(cluster.host(1).propose(group, "b").accepted()).isTrue();
+
+        cluster.awaitWords(group, List.of("a", "b"));
+        assertThat(cluster.host(1).group(group).leadership()).isEqualTo(before);
+        awaitNoAppends();
+    }
+
+    @Test
+    void shouldElectALeaderWhenTheOldOneClosesTheGroup() {
+        awaitNoAppends();
+        cluster.host(1).raft.close(group);
+
+        assertThat(cluster.awaitLeader(group).id).isNotEqualTo(1);
+    }
+
+    @Test
+    void shouldElectALeaderWhenTheOldOneStops() {
+        awaitNoAppends();
+        cluster.host(1).stop();
+
+        assertThat(cluster.awaitLeader(group).id).isNotEqualTo(1);
+    }
+
+    @Test
+    void shouldLeadAFollowerThatReopensTheGroup() {
+        awaitNoAppends();
+        cluster.host(2).raft.close(group);
+        cluster.host(2).open(group, List.of());
+
+        cluster.host(2).awaitWords(group, List.of("a"));
+        assertThat(cluster.host(2).group(group).leadership().leader()).contains(new NodeId(1));
+    }
+
+    @Test
+    void shouldStepDownAndBeReplacedWhenItsConnectionsSilentlyDropEverything() throws IOException {
+        try (CuttingProxy second = proxy(2);
+                CuttingProxy third = proxy(3)) {
+            cluster.write(group, "b");
+            awaitNoAppends();
+            long term = cluster.host(1).group(group).leadership().term();
+            second.dropEverything();
+            third.dropEverything();
+
+            await().atMost(TestCluster.LONG).until(() -> !cluster.host(1).leadsReady(group));
+            await().atMost(TestCluster.LONG)
+                    .until(() ->
+                            cluster.host(2).group(group).leadership().leader().isEmpty()
+                                    || cluster.host(2).group(group).leadership().term() > term);
+        }
+    }
+
+    private CuttingProxy proxy(int id) throws IOException {
+        CuttingProxy proxy = new CuttingProxy(cluster.host(id).raft.port());
+        cluster.addresses.put(RaftHostKind.PARTITIONS, new NodeId(id), "127.0.0.1", proxy.port());
+        return proxy;
+    }
+}
