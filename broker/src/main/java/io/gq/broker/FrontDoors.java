@@ -14,6 +14,7 @@ import io.gq.broker.grpc.QuotaInterceptor;
 import io.gq.broker.grpc.ScalingEndpoint;
 import io.gq.broker.grpc.SchedulesEndpoint;
 import io.gq.broker.grpc.SecurityEndpoint;
+import io.gq.broker.grpc.TransactionsEndpoint;
 import io.gq.broker.peer.ForwardingEndpoint;
 import io.gq.broker.peer.PeerEndpoint;
 import io.gq.broker.security.Logins;
@@ -108,6 +109,7 @@ final class FrontDoors {
                                 node.services().moves(),
                                 runtime.config().cluster().requestTimeout()),
                         new GroupsEndpoint(node.services().groups()),
+                        new TransactionsEndpoint(node.services().transactions()),
                         node.maintenance().configEndpoint(),
                         node.maintenance().diagnosticsEndpoint(),
                         new QueuesEndpoint(node.services().queues()),

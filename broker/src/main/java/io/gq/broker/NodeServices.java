@@ -17,6 +17,7 @@ import io.gq.broker.metrics.GroupMeters;
 import io.gq.broker.metrics.HalfMessageMeters;
 import io.gq.broker.metrics.MoveMeters;
 import io.gq.broker.metrics.PartitionMeters;
+import io.gq.broker.metrics.TransactionMeters;
 import io.gq.broker.peer.ControllerClient;
 import io.gq.broker.peer.Mesh;
 import io.gq.broker.peer.PeerClients;
@@ -54,12 +55,14 @@ import io.gq.core.service.FetchService;
 import io.gq.core.service.HalfMessageService;
 import io.gq.core.service.MoveService;
 import io.gq.core.service.PartitionBudgets;
+import io.gq.core.service.Principal;
 import io.gq.core.service.ProcessBudgets;
 import io.gq.core.service.ScalingService;
 import io.gq.core.service.ScheduleService;
 import io.gq.core.service.Services;
 import io.gq.core.service.StorageService;
 import io.gq.core.service.TopicService;
+import io.gq.core.service.TransactionService;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -141,6 +144,9 @@ final class NodeServices {
         ResourceNames names = new ImageNames(state.images()::image);
         LeaderQueueService queueService = queues.service(AuthorizingServices.topics(authorizer, names, topics));
         ProcessBudgets budgets = budgets();
+        TransactionService transactionService = transactions.service(produce(), proposals);
+        TransactionMeters.register(
+                runtime.metrics(), runtime.clock(), () -> transactionService.list(Principal.ANONYMOUS));
         services = AuthorizingServices.of(
                 authorizer,
                 names,
@@ -158,6 +164,7 @@ final class NodeServices {
                         schedules(),
                         halfMessages(budgets),
                         moves(),
+                        transactionService,
                         budgets));
     }
 

@@ -57,6 +57,8 @@ import io.gq.cli.topic.CreateTopicCommand;
 import io.gq.cli.topic.DeleteTopicCommand;
 import io.gq.cli.topic.DescribeTopicCommand;
 import io.gq.cli.topic.ListTopicsCommand;
+import io.gq.cli.transaction.AbortTransactionCommand;
+import io.gq.cli.transaction.ListTransactionsCommand;
 import io.gq.core.Version;
 import picocli.AutoComplete.GenerateCompletion;
 import picocli.CommandLine;
@@ -119,6 +121,8 @@ public final class GqAdmin {
                 .addSubcommand(new DescribeGroupCommand(terminal))
                 .addSubcommand(new ResetOffsetsCommand(terminal))
                 .addSubcommand(new DeleteGroupCommand(terminal))
+                .addSubcommand(new ListTransactionsCommand(terminal))
+                .addSubcommand(new AbortTransactionCommand(terminal))
                 .addSubcommand(new CreateQueueCommand(terminal))
                 .addSubcommand(new ListQueuesCommand(terminal))
                 .addSubcommand(new DescribeQueueCommand(terminal))

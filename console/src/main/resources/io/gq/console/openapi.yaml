@@ -347,6 +347,33 @@ paths:
           description: OK
           content: {application/json: {schema: {$ref: "#/components/schemas/OffsetResetResult"}}}
         default: {$ref: "#/components/responses/Problem"}
+  /transactions:
+    get:
+      operationId: listTransactions
+      tags: [Transactions]
+      summary: List the transactions in progress
+      parameters:
+        - $ref: "#/components/parameters/limit"
+        - $ref: "#/components/parameters/after"
+        - $ref: "#/components/parameters/q"
+        - {name: sort, in: query, schema: {type: string, enum: [name, "-name"]}}
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/TransactionPage"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /transactions/{transaction}/abort:
+    parameters:
+      - {name: transaction, in: path, required: true, schema: {type: string}, description: The transactional id.}
+    post:
+      operationId: abortTransaction
+      tags: [Transactions]
+      summary: Abort the open transaction of a transactional id
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/TransactionAbort"}}}
+        default: {$ref: "#/components/responses/Problem"}
   /queues:
     get:
       operationId: listQueues
@@ -1254,6 +1281,31 @@ components:
         next: {type: string, description: Pass it as after. Absent on the last page.}
         total: {type: integer, format: int64}
         unavailable_partitions: {type: array, items: {type: integer}, description: Partitions whose items are missing.}
+    Transaction:
+      type: object
+      required: [id, state, started_ms, timeout_ms, partitions, groups]
+      properties:
+        id: {type: string, description: The transactional id.}
+        state: {type: string, enum: [open, committing, aborting]}
+        started_ms: {type: integer, format: int64}
+        timeout_ms: {type: integer, format: int64}
+        partitions:
+          type: array
+          items: {type: object, required: [topic, partition], properties: {topic: {type: string}, partition: {type: integer}}}
+        groups: {type: array, items: {type: string}, description: The consumer groups for which it commits offsets.}
+    TransactionPage:
+      type: object
+      required: [items, total, unavailable_partitions]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/Transaction"}}
+        next: {type: string, description: Pass it as after. Absent on the last page.}
+        total: {type: integer, format: int64}
+        unavailable_partitions: {type: array, items: {type: integer}, description: Partitions whose items are missing.}
+    TransactionAbort:
+      type: object
+      required: [aborted]
+      properties:
+        aborted: {type: boolean, description: False if no transaction was open.}
     GroupDetails:
       type: object
       required: [name, epoch, rebalancing, members, offsets]

@@ -17,6 +17,7 @@ import io.gq.kafka.security.Login;
 import io.gq.kafka.security.QuotaApis;
 import io.gq.kafka.security.ScramApis;
 import io.gq.kafka.share.ShareApis;
+import io.gq.kafka.transaction.TransactionApis;
 
 /** Lists every API that the listener serves. */
 final class KafkaApis {
@@ -37,6 +38,7 @@ final class KafkaApis {
         ConfigApis.register(apis, env);
         StorageApis.register(apis, env);
         GroupApis.register(apis, env);
+        TransactionApis.register(apis, env);
         ShareApis.register(apis, env);
         ReassignmentApis.register(apis, env);
         return apis;

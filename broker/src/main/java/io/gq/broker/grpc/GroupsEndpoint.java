@@ -115,7 +115,7 @@ public final class GroupsEndpoint extends GroupsGrpc.GroupsImplBase {
                 GroupsEndpoint::committed);
     }
 
-    private static GroupService.Offset offset(GroupOffset offset) {
+    static GroupService.Offset offset(GroupOffset offset) {
         return new GroupService.Offset(
                 Wire.topicId(offset.getTopicId()),
                 offset.getName(),
@@ -124,7 +124,7 @@ public final class GroupsEndpoint extends GroupsGrpc.GroupsImplBase {
                 offset.getMetadata());
     }
 
-    private static CommitGroupOffsetsResponse committed(List<@Nullable BrokerException> refusals) {
+    static CommitGroupOffsetsResponse committed(List<@Nullable BrokerException> refusals) {
         CommitGroupOffsetsResponse.Builder response = CommitGroupOffsetsResponse.newBuilder();
         for (BrokerException refusal : refusals) {
             response.addErrors(refusal == null ? Error.getDefaultInstance() : ErrorMapping.toProto(refusal));

@@ -7,10 +7,12 @@ import io.gq.core.service.ByteBudget;
 import io.gq.core.service.PartitionBudgets;
 import io.gq.core.service.ProduceService.Produced;
 import io.gq.core.service.TopicSpec;
+import io.gq.core.service.TransactionService;
 import io.gq.proto.v1.ProduceRequest;
 import io.gq.proto.v1.ProduceResponse;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -173,14 +175,19 @@ final class ProduceStream implements StreamObserver<ProduceRequest> {
                         "batch: " + request.getBatch().size() + " bytes (expected: <= " + bytesMax
                                 + ", max_message_size)");
             }
-            return env.services()
-                    .produce()
-                    .produce(
-                            connection.principal(),
-                            topic,
-                            partition,
-                            AliasingMarshaller.writable(request.getBatch()),
-                            p.timeout);
+            ByteBuffer batch = AliasingMarshaller.writable(request.getBatch());
+            return request.getTransactionalId().isEmpty()
+                    ? env.services().produce().produce(connection.principal(), topic, partition, batch, p.timeout)
+                    : env.services()
+                            .transactions()
+                            .produce(
+                                    connection.principal(),
+                                    request.getTransactionalId(),
+                                    TransactionService.Protocol.IMPLICIT,
+                                    topic,
+                                    partition,
+                                    batch,
+                                    p.timeout);
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }

@@ -46,6 +46,7 @@ public final class AuthorizingServices {
                 new AuthorizedSchedules(permissions, services.schedules()),
                 new AuthorizedHalfMessages(permissions, services.halfMessages()),
                 new AuthorizedMoves(authorizer, services.moves()),
+                new AuthorizedTransactions(permissions, services.transactions()),
                 services.budgets());
     }
 }

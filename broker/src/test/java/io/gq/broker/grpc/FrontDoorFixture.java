@@ -84,6 +84,7 @@ final class FrontDoorFixture implements AutoCloseable {
                                 new FakeSchedules(),
                                 null, // this fixture has no endpoint for half messages
                                 new FakeMoves(),
+                                null, // this fixture has no transactions endpoint
                                 ProcessBudgets.limited(
                                         config.produce().processBytesMax().bytes(),
                                         config.produce().partitionBytesMax().bytes(),

@@ -17,6 +17,7 @@ import io.gq.proto.v1.ScalingGrpc;
 import io.gq.proto.v1.SchedulesGrpc;
 import io.gq.proto.v1.SecurityGrpc;
 import io.gq.proto.v1.TransactionPeerGrpc;
+import io.gq.proto.v1.TransactionsGrpc;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServiceDescriptor;
 import io.grpc.health.v1.HealthGrpc;
@@ -35,6 +36,7 @@ class MethodTableTest {
                         BrokerGrpc.getServiceDescriptor(),
                         AdminGrpc.getServiceDescriptor(),
                         GroupsGrpc.getServiceDescriptor(),
+                        TransactionsGrpc.getServiceDescriptor(),
                         ConfigGrpc.getServiceDescriptor(),
                         DiagnosticsGrpc.getServiceDescriptor(),
                         MovesGrpc.getServiceDescriptor(),

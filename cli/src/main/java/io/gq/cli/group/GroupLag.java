@@ -4,6 +4,7 @@ import io.gq.client.GqClient;
 import io.gq.client.consumer.ConsumedRecord;
 import io.gq.client.consumer.Consumer;
 import io.gq.core.TopicPartition;
+import io.gq.core.service.Isolation;
 import io.gq.core.service.ReadLevel;
 import java.time.Duration;
 import java.util.HashMap;
@@ -27,7 +28,10 @@ record GroupLag(long end, long records, Duration age) {
      */
     static Map<TopicPartition, GroupLag> of(GqClient client, Map<TopicPartition, Long> offsets, long nowMs) {
         Map<TopicPartition, GroupLag> lags = new HashMap<>();
-        try (Consumer consumer = client.consumer().pollRecordsMax(1).build()) {
+        try (Consumer consumer = client.consumer()
+                .isolation(Isolation.READ_UNCOMMITTED)
+                .pollRecordsMax(1)
+                .build()) {
             Map<TopicPartition, Long> ends = consumer.endOffsets(offsets.keySet(), ReadLevel.LINEARIZABLE);
             Set<TopicPartition> behind = new HashSet<>();
             ends.forEach((tp, end) -> {

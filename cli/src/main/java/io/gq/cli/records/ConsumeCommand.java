@@ -20,6 +20,7 @@ import io.gq.client.queue.QueueConsumer;
 import io.gq.client.queue.QueueRecord;
 import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;
+import io.gq.core.service.Isolation;
 import io.gq.core.service.ReadLevel;
 import java.io.IOException;
 import java.time.Duration;
@@ -125,6 +126,13 @@ public final class ConsumeCommand implements ClusterCommand, Callable<Integer> {
     ReadLevel read;
 
     @Option(
+            names = "--isolation",
+            paramLabel = "LEVEL",
+            description =
+                    "read_committed (default) omits aborted transactions and waits for open ones; read_uncommitted prints all records.")
+    Isolation isolation = Isolation.READ_COMMITTED;
+
+    @Option(
             names = "--format",
             paramLabel = "FORMAT",
             description = "Output template. Fields: %%p partition, %%o offset,%n%%k key, %%v"
@@ -172,6 +180,7 @@ public final class ConsumeCommand implements ClusterCommand, Callable<Integer> {
                 LateNotice silence = common.explainSilence(client::unreachable, timeout, terminal);
                 Consumer consumer = client.consumer()
                         .level(read == null ? ReadLevel.COMMITTED : read)
+                        .isolation(isolation)
                         .start(fromStart() ? OffsetReset.EARLIEST : OffsetReset.LATEST)
                         .pollRecordsMax(POLL_RECORDS_MAX)
                         .blockMax(timeout)
@@ -189,6 +198,10 @@ public final class ConsumeCommand implements ClusterCommand, Callable<Integer> {
     }
 
     private void checkSource() {
+        if (queue != null && isolation != Isolation.READ_COMMITTED) {
+            throw new UsageException(
+                    "--isolation cannot be changed for --queue; queues deliver only committed records");
+        }
         if (queue == null && topics.isEmpty()) {
             throw new UsageException("specify at least one topic, or --queue");
         }

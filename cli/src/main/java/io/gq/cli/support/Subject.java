@@ -5,6 +5,7 @@ public enum Subject {
     RECORDS("Records"),
     TOPICS("Topics"),
     GROUPS("Consumer groups"),
+    TRANSACTIONS("Transactions"),
     QUEUES("Queues"),
     JOBS("Jobs and schedules"),
     CLUSTER("Cluster"),

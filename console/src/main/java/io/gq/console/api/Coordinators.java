@@ -26,9 +26,10 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Calls the coordinators of consumer groups. */
+/** Calls the coordinators of consumer groups and transactions. */
 final class Coordinators {
 
     record Listed(String name, int members, int topics) {}
@@ -94,16 +95,21 @@ final class Coordinators {
     }
 
     CompletableFuture<Page<Listed>> list(Request request) {
-        return cluster.gather(request.principal(), list, null).thenApply(gathered -> {
-            Map<String, Listed> groups = new HashMap<>();
-            gathered.results().values().forEach(listed -> listed.forEach(group -> groups.put(group.name(), group)));
+        return gather(request, list, Listed::name);
+    }
+
+    /** Merges the lists of all coordinators into one page. */
+    <T> CompletableFuture<Page<T>> gather(Request request, Call<Void, List<T>> call, Function<T, String> name) {
+        return cluster.gather(request.principal(), call, null).thenApply(gathered -> {
+            Map<String, T> items = new HashMap<>();
+            gathered.results().values().forEach(listed -> listed.forEach(item -> items.put(name.apply(item), item)));
             List<Integer> missing = cluster.findTopic(request.principal(), CoordinatorTopic.NAME).stream()
                     .flatMap(topic -> topic.partitions().stream())
                     .filter(shard ->
                             shard.leader() == null || !gathered.results().containsKey(shard.leader()))
                     .map(TopicDescription.Partition::partition)
                     .toList();
-            return Page.byName(request, groups.values(), Listed::name).withUnavailablePartitions(missing);
+            return Page.byName(request, items.values(), name).withUnavailablePartitions(missing);
         });
     }
 
@@ -128,12 +134,12 @@ final class Coordinators {
     }
 
     /** If the coordinators' topic is missing, the local service creates it and asks for a retry. */
-    private <Q, R> CompletableFuture<R> call(Principal principal, String group, Call<Q, R> call, Q argument) {
+    <Q, R> CompletableFuture<R> call(Principal principal, String key, Call<Q, R> call, Q argument) {
         return cluster.retry(() -> {
             NodeId node = cluster.findTopic(principal, CoordinatorTopic.NAME)
                     .map(topic -> Cluster.leader(
                             topic,
-                            CoordinatorTopic.shardOf(group, topic.partitions().size())))
+                            CoordinatorTopic.shardOf(key, topic.partitions().size())))
                     .orElse(cluster.self());
             return cluster.at(node, principal, call, argument);
         });

@@ -33,6 +33,7 @@ public record RestApi(Routes routes, Cluster cluster) {
         new PartitionsResource(cluster, operations).register(routes);
         new GroupsResource(cluster, coordinators, logs, scanner).register(routes);
         new OffsetResets(cluster, coordinators, logs).register(routes);
+        new TransactionsResource(cluster, coordinators).register(routes);
         new QueuesResource(cluster).register(routes);
         new WorkersResource(cluster).register(routes);
         new DeadLettersResource(cluster).register(routes);

@@ -15,4 +15,5 @@ public record Services(
         ScheduleService schedules,
         HalfMessageService halfMessages,
         MoveService moves,
+        TransactionService transactions,
         ProcessBudgets budgets) {}

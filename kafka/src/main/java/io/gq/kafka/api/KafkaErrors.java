@@ -53,6 +53,8 @@ public final class KafkaErrors {
         if (cause(failure) instanceof BrokerException e && e.code().retriable()) {
             return switch (e.code()) {
                 case DISK_FULL, STORAGE_ERROR, REPLICA_DAMAGED -> Errors.KAFKA_STORAGE_ERROR;
+                // Producers retry this code without refreshing their metadata.
+                case TRANSACTION_COMPLETING -> Errors.NOT_ENOUGH_REPLICAS;
                 default -> Errors.NOT_LEADER_OR_FOLLOWER;
             };
         }
@@ -127,7 +129,11 @@ public final class KafkaErrors {
             case UNSUPPORTED_VERSION, UPGRADE_UNFINISHED -> Errors.UNSUPPORTED_VERSION;
             case OUT_OF_ORDER_SEQUENCE -> Errors.OUT_OF_ORDER_SEQUENCE_NUMBER;
             case UNKNOWN_PRODUCER_ID -> Errors.UNKNOWN_PRODUCER_ID;
-            case PRODUCER_FENCED -> Errors.INVALID_PRODUCER_EPOCH;
+            case PRODUCER_FENCED, TRANSACTION_ABORTED -> Errors.INVALID_PRODUCER_EPOCH;
+            case INVALID_TRANSACTION_STATE -> Errors.INVALID_TXN_STATE;
+            case UNKNOWN_TRANSACTIONAL_ID -> Errors.INVALID_PRODUCER_ID_MAPPING;
+            case INVALID_TRANSACTION_TIMEOUT -> Errors.INVALID_TRANSACTION_TIMEOUT;
+            case UNSUPPORTED_IN_TRANSACTION -> Errors.INVALID_RECORD;
             case UNAUTHENTICATED, UNAUTHORIZED -> Errors.TOPIC_AUTHORIZATION_FAILED;
             case UNKNOWN_GROUP -> Errors.GROUP_ID_NOT_FOUND;
             case UNKNOWN_MEMBER -> Errors.UNKNOWN_MEMBER_ID;

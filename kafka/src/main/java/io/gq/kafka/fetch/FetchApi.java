@@ -94,7 +94,8 @@ public final class FetchApi {
                         request.minBytes(),
                         Math.min(config.fetchBytesMax(), context.connection().fetchBytesMax())),
                 bytesMax,
-                ReadLevel.LEADER);
+                ReadLevel.LEADER,
+                Isolations.of(request.isolationLevel()));
         return env.services()
                 .fetch()
                 .fetch(context.principal(), query)
@@ -143,9 +144,10 @@ public final class FetchApi {
                 reject(read.topic(), read.result(), fetched.error());
                 continue;
             }
+            // The service has removed aborted batches, so the client has none to skip.
             read.result()
                     .setHighWatermark(fetched.highWatermark())
-                    .setLastStableOffset(fetched.highWatermark())
+                    .setLastStableOffset(fetched.lastStableOffset())
                     .setLogStartOffset(fetched.logStartOffset())
                     .setAbortedTransactions(request.isolationLevel() == READ_COMMITTED ? List.of() : null);
             // Only the first batch of a response may exceed the limits; librdkafka disconnects if a response is too

@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 import io.gq.core.service.FetchService.At;
 import io.gq.core.service.FetchService.Listed;
 import io.gq.core.service.FetchService.OffsetQuery;
+import io.gq.core.service.Isolation;
 import io.gq.core.service.ReadLevel;
 import io.gq.core.service.TopicSpec;
 import io.gq.kafka.api.ApiRegistry;
@@ -64,13 +65,14 @@ public final class OffsetLookupApis {
         Duplicates<Map.Entry<String, Integer>> duplicates = new Duplicates<>(request.topics().stream()
                 .flatMap(topic -> topic.partitions().stream()
                         .map(partition -> Map.entry(topic.name(), partition.partitionIndex()))));
+        Isolation isolation = Isolations.of(request.isolationLevel());
         List<CompletableFuture<ListOffsetsTopicResponse>> topics = new ArrayList<>();
         for (ListOffsetsTopic topic : request.topics()) {
             topics.add(Futures.each(
                             topic.partitions(),
                             partition -> {
                                 duplicates.reject(Map.entry(topic.name(), partition.partitionIndex()));
-                                return listOffset(context, topic.name(), partition);
+                                return listOffset(context, topic.name(), partition, isolation);
                             },
                             (partition, failure) -> new ListOffsetsPartitionResponse()
                                     .setPartitionIndex(partition.partitionIndex())
@@ -83,12 +85,18 @@ public final class OffsetLookupApis {
     }
 
     private CompletableFuture<ListOffsetsPartitionResponse> listOffset(
-            RequestContext context, String topic, ListOffsetsPartition partition) {
+            RequestContext context, String topic, ListOffsetsPartition partition, Isolation isolation) {
         long timestamp = partition.timestamp();
         if (timestamp < 0 && context.version() < VERSIONS_MIN.getOrDefault(timestamp, Integer.MAX_VALUE)) {
             throw Errors.UNSUPPORTED_VERSION.exception();
         }
-        return lookUp(context, topic, partition.partitionIndex(), partition.currentLeaderEpoch(), position(timestamp))
+        return lookUp(
+                        context,
+                        topic,
+                        partition.partitionIndex(),
+                        partition.currentLeaderEpoch(),
+                        position(timestamp),
+                        isolation)
                 .thenApply(listed -> {
                     ListOffsetsPartitionResponse result =
                             new ListOffsetsPartitionResponse().setPartitionIndex(partition.partitionIndex());
@@ -142,7 +150,13 @@ public final class OffsetLookupApis {
      */
     private CompletableFuture<EpochEndOffset> endOffset(
             RequestContext context, String topic, OffsetForLeaderPartition partition) {
-        return lookUp(context, topic, partition.partition(), partition.currentLeaderEpoch(), new At.Latest())
+        return lookUp(
+                        context,
+                        topic,
+                        partition.partition(),
+                        partition.currentLeaderEpoch(),
+                        new At.Latest(),
+                        Isolation.READ_UNCOMMITTED)
                 .thenApply(listed -> new EpochEndOffset()
                         .setPartition(partition.partition())
                         .setLeaderEpoch(partition.leaderEpoch() < 0 ? (int) listed.term() : partition.leaderEpoch())
@@ -150,12 +164,15 @@ public final class OffsetLookupApis {
     }
 
     private CompletableFuture<Listed> lookUp(
-            RequestContext context, String topic, int partition, int clientEpoch, At at) {
+            RequestContext context, String topic, int partition, int clientEpoch, At at, Isolation isolation) {
         TopicSpec spec = env.topics().spec(topic);
         LeaderEpochs.check(env.services().cluster(), context, spec, partition, clientEpoch);
         return env.services()
                 .fetch()
-                .listOffsets(context.principal(), List.of(new OffsetQuery(spec, partition, at)), ReadLevel.LINEARIZABLE)
+                .listOffsets(
+                        context.principal(),
+                        List.of(new OffsetQuery(spec, partition, at, isolation)),
+                        ReadLevel.LINEARIZABLE)
                 .thenApply(results -> results.get(0))
                 .thenCompose(listed -> listed.error() == null ? completedFuture(listed) : failedFuture(listed.error()));
     }

@@ -10,7 +10,8 @@ import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /**
- * Omits the stored batches that Kafka clients cannot read: those that wrap delayed records, and those that deduplication has emptied.
+ * Omits the stored batches that Kafka clients cannot read: those that wrap delayed records, and the empty ones that stand for removed
+ * records and transaction markers.
  *
  * <p>Clients accept gaps between batches, but advance only past what they receive. If a response would end in omitted offsets, a commit
  * marker at the last of them takes their place: the one kind of record that clients skip.

@@ -9,6 +9,7 @@ import io.gq.core.service.Address;
 import io.gq.core.service.BrokerDescription;
 import io.gq.core.service.ClusterService;
 import io.gq.core.service.KafkaGroupService;
+import io.gq.core.service.TransactionService;
 import io.gq.kafka.api.ApiHandler;
 import io.gq.kafka.api.Futures;
 import io.gq.kafka.api.KafkaErrors;
@@ -22,8 +23,8 @@ import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData.Coordinator;
 import org.apache.kafka.common.protocol.Errors;
 
-/** FindCoordinator: a group's coordinator is the leader of its shard. */
-record FindCoordinatorHandler(KafkaGroupService groups, ClusterService cluster)
+/** FindCoordinator: the coordinator of a group or transactional id is the leader of its shard. */
+record FindCoordinatorHandler(KafkaGroupService groups, TransactionService transactions, ClusterService cluster)
         implements ApiHandler<FindCoordinatorRequestData> {
 
     private static final int BATCHED_VERSION = 4;
@@ -38,8 +39,7 @@ record FindCoordinatorHandler(KafkaGroupService groups, ClusterService cluster)
         return Futures.each(
                         batched ? request.coordinatorKeys() : List.of(request.key()),
                         key -> {
-                            requireGroup(request.keyType());
-                            NodeId node = groups.coordinator(context.principal(), key);
+                            NodeId node = coordinator(context, request.keyType(), key);
                             Address address = addresses.computeIfAbsent(node, id -> address(context, id));
                             return completedFuture(new Coordinator()
                                     .setKey(key)
@@ -52,13 +52,13 @@ record FindCoordinatorHandler(KafkaGroupService groups, ClusterService cluster)
                         batched ? new FindCoordinatorResponseData().setCoordinators(found) : single(found.get(0)));
     }
 
-    private static void requireGroup(byte keyType) {
-        if (keyType == TRANSACTION) {
-            // Every client treats this code as fatal instead of retrying until its timeout.
-            throw Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.exception(
-                    "gq does not support transactions; remove transactional.id.");
-        }
-        require(keyType == GROUP, "key type: " + keyType + " (expected: 0, a group)");
+    private NodeId coordinator(RequestContext context, byte keyType, String key) {
+        require(
+                keyType == GROUP || keyType == TRANSACTION,
+                "key type: " + keyType + " (expected: 0 for a group, or 1 for a transactional id)");
+        return keyType == GROUP
+                ? groups.coordinator(context.principal(), key)
+                : transactions.coordinator(context.principal(), key);
     }
 
     private Address address(RequestContext context, NodeId node) {
@@ -69,8 +69,8 @@ record FindCoordinatorHandler(KafkaGroupService groups, ClusterService cluster)
                 .filter(broker -> broker.node().equals(node))
                 .findFirst()
                 .map(BrokerDescription::address)
-                .orElseThrow(() -> Errors.COORDINATOR_NOT_AVAILABLE.exception("The group's coordinator, broker " + node
-                        + ", has no listener named '" + context.listener() + "'."));
+                .orElseThrow(() -> Errors.COORDINATOR_NOT_AVAILABLE.exception(
+                        "The coordinator, broker " + node + ", has no listener named '" + context.listener() + "'."));
     }
 
     private static Coordinator failed(String key, Throwable failure) {

@@ -35,7 +35,8 @@ public final class GroupApis {
                 0,
                 6,
                 KafkaErrors::ofCoordinator,
-                new FindCoordinatorHandler(groups, env.services().cluster()));
+                new FindCoordinatorHandler(
+                        groups, env.services().transactions(), env.services().cluster()));
         apis.add(JoinGroupRequestData.class, 0, 9, KafkaErrors::ofCoordinator, classic::join);
         apis.add(SyncGroupRequestData.class, 0, 5, KafkaErrors::ofCoordinator, classic::sync);
         apis.add(HeartbeatRequestData.class, 0, 4, KafkaErrors::ofCoordinator, classic::heartbeat);
@@ -53,7 +54,7 @@ public final class GroupApis {
                 1,
                 10,
                 KafkaErrors::ofCoordinator,
-                new OffsetFetchHandler(groups, env.topics()));
+                new OffsetFetchHandler(groups, env.services().transactions(), env.topics()));
         apis.add(DescribeGroupsRequestData.class, 0, 6, KafkaErrors::ofCoordinator, admin::describeClassic);
         apis.add(
                 ConsumerGroupDescribeRequestData.class,

@@ -35,12 +35,12 @@ public final class GroupErrors {
         return map(Map.of(ErrorCode.MESSAGE_TOO_LARGE, Errors.GROUP_MAX_SIZE_REACHED), failure);
     }
 
-    static Errors ofCommit(Throwable failure) {
+    public static Errors ofCommit(Throwable failure) {
         return map(COMMIT, failure);
     }
 
-    /** Clients do not retry ListGroups after NOT_COORDINATOR. */
-    static Errors ofList(Throwable failure) {
+    /** Clients do not retry ListGroups or ListTransactions after NOT_COORDINATOR. */
+    public static Errors ofList(Throwable failure) {
         Errors error = KafkaErrors.ofCoordinator(failure);
         return error == Errors.NOT_COORDINATOR ? Errors.COORDINATOR_LOAD_IN_PROGRESS : error;
     }

@@ -8,7 +8,6 @@ import io.gq.core.TopicId;
 import io.gq.core.service.ClassicGroupService.Membership;
 import io.gq.core.service.GroupService;
 import io.gq.core.service.KafkaGroupService;
-import io.gq.core.service.TopicDescription;
 import io.gq.kafka.api.Futures;
 import io.gq.kafka.api.RequestContext;
 import io.gq.kafka.api.TopicLookup;
@@ -55,13 +54,14 @@ record OffsetCommitHandlers(KafkaGroupService groups, TopicLookup topics) {
                     new OffsetCommitResponseTopic().setName(requested.name()).setTopicId(requested.topicId());
             response.topics().add(results);
             for (OffsetCommitRequestPartition partition : requested.partitions()) {
-                Errors error = check(topic, partition);
+                Errors error = topic.errorOfCommit(partition.partitionIndex(), partition.committedMetadata());
                 OffsetCommitResponsePartition result = new OffsetCommitResponsePartition()
                         .setPartitionIndex(partition.partitionIndex())
                         .setErrorCode(error.code());
                 results.partitions().add(result);
                 if (error == Errors.NONE) {
-                    offsets.add(offset(topic.get(), partition));
+                    offsets.add(topic.offset(
+                            partition.partitionIndex(), partition.committedOffset(), partition.committedMetadata()));
                     pending.add(result);
                 }
             }
@@ -84,23 +84,6 @@ record OffsetCommitHandlers(KafkaGroupService groups, TopicLookup topics) {
                         .map(failure -> failure == null ? Errors.NONE : Errors.STALE_MEMBER_EPOCH)
                         .toList())
                 .exceptionally(failure -> Collections.nCopies(offsets.size(), GroupErrors.ofCommit(failure)));
-    }
-
-    private static Errors check(ResolvedTopic topic, OffsetCommitRequestPartition partition) {
-        Errors error = topic.errorOf(partition.partitionIndex());
-        return error == Errors.NONE && orEmpty(partition.committedMetadata()).length() > GroupService.METADATA_MAX
-                ? Errors.OFFSET_METADATA_TOO_LARGE
-                : error;
-    }
-
-    /** Clients read every negative offset as "none". */
-    private static GroupService.Offset offset(TopicDescription topic, OffsetCommitRequestPartition partition) {
-        return new GroupService.Offset(
-                topic.id(),
-                topic.name(),
-                partition.partitionIndex(),
-                Math.max(-1, partition.committedOffset()),
-                orEmpty(partition.committedMetadata()));
     }
 
     CompletableFuture<OffsetDeleteResponseData> delete(RequestContext context, OffsetDeleteRequestData request) {

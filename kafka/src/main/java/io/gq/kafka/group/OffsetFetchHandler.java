@@ -2,16 +2,21 @@ package io.gq.kafka.group;
 
 import io.gq.core.service.GroupService.Offset;
 import io.gq.core.service.KafkaGroupService;
+import io.gq.core.service.TransactionService;
+import io.gq.core.service.TransactionService.GroupOffsets;
 import io.gq.kafka.api.ApiHandler;
 import io.gq.kafka.api.Futures;
 import io.gq.kafka.api.KafkaErrors;
 import io.gq.kafka.api.RequestContext;
 import io.gq.kafka.api.TopicLookup;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -29,7 +34,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /** OffsetFetch. A coordinator that is not ready returns an error and never "no offset", which would make the consumer reset its position. */
-record OffsetFetchHandler(KafkaGroupService groups, TopicLookup topics) implements ApiHandler<OffsetFetchRequestData> {
+record OffsetFetchHandler(KafkaGroupService groups, TransactionService transactions, TopicLookup topics)
+        implements ApiHandler<OffsetFetchRequestData> {
 
     private static final int BATCHED_VERSION = 8;
     private static final int TOPIC_ID_VERSION = 10;
@@ -37,11 +43,11 @@ record OffsetFetchHandler(KafkaGroupService groups, TopicLookup topics) implemen
     @Override
     public CompletableFuture<OffsetFetchResponseData> handle(RequestContext context, OffsetFetchRequestData request) {
         if (context.version() < BATCHED_VERSION) {
-            return fetch(context, batched(request)).thenApply(OffsetFetchHandler::unbatched);
+            return fetch(context, batched(request), request.requireStable()).thenApply(OffsetFetchHandler::unbatched);
         }
         return Futures.each(
                         new LinkedHashSet<>(request.groups()),
-                        group -> fetch(context, group)
+                        group -> fetch(context, group, request.requireStable())
                                 .thenApply(found -> new OffsetFetchResponseGroup()
                                         .setGroupId(group.groupId())
                                         .setTopics(found)),
@@ -52,12 +58,21 @@ record OffsetFetchHandler(KafkaGroupService groups, TopicLookup topics) implemen
     }
 
     private CompletableFuture<List<OffsetFetchResponseTopics>> fetch(
-            RequestContext context, OffsetFetchRequestGroup group) {
-        return groups.committed(context.principal(), group.groupId()).thenApply(offsets -> {
+            RequestContext context, OffsetFetchRequestGroup group, boolean requireStable) {
+        CompletableFuture<GroupOffsets> stored = requireStable
+                ? transactions.offsets(context.principal(), group.groupId())
+                : groups.committed(context.principal(), group.groupId())
+                        .thenApply(offsets -> new GroupOffsets(offsets, List.of()));
+        return stored.thenApply(offsets -> {
+            Map<Uuid, Set<Integer>> unstable = new HashMap<>();
+            offsets.unstable()
+                    .forEach(topic -> unstable.computeIfAbsent(TopicLookup.uuid(topic.topic()), id -> new HashSet<>())
+                            .addAll(topic.partitions()));
             Map<Uuid, SortedMap<Integer, Offset>> committed = new LinkedHashMap<>();
-            offsets.forEach(offset -> committed
-                    .computeIfAbsent(TopicLookup.uuid(offset.topic()), id -> new TreeMap<>())
-                    .put(offset.partition(), offset));
+            offsets.committed()
+                    .forEach(offset -> committed
+                            .computeIfAbsent(TopicLookup.uuid(offset.topic()), id -> new TreeMap<>())
+                            .put(offset.partition(), offset));
             List<OffsetFetchRequestTopics> requested = group.topics() == null
                     ? committed.values().stream()
                             .map(OffsetFetchHandler::requestFor)
@@ -65,7 +80,7 @@ record OffsetFetchHandler(KafkaGroupService groups, TopicLookup topics) implemen
                     : group.topics();
             return requested.stream()
                     .distinct()
-                    .map(topic -> topic(context, topic, committed))
+                    .map(topic -> topic(context, topic, committed, unstable))
                     .toList();
         });
     }
@@ -81,19 +96,23 @@ record OffsetFetchHandler(KafkaGroupService groups, TopicLookup topics) implemen
     private OffsetFetchResponseTopics topic(
             RequestContext context,
             OffsetFetchRequestTopics requested,
-            Map<Uuid, SortedMap<Integer, Offset>> committed) {
+            Map<Uuid, SortedMap<Integer, Offset>> committed,
+            Map<Uuid, Set<Integer>> unstable) {
         ResolvedTopic topic = context.version() >= TOPIC_ID_VERSION
                 ? ResolvedTopic.byId(topics, context, requested.topicId())
                 : ResolvedTopic.byName(topics, context, requested.name());
         // An unknown name has no offsets, but is not an error.
         Errors error = topic.error() == Errors.UNKNOWN_TOPIC_OR_PARTITION ? Errors.NONE : topic.error();
         Map<Integer, Offset> offsets = committed.getOrDefault(topic.uuid(), Collections.emptySortedMap());
+        Set<Integer> staged = unstable.getOrDefault(topic.uuid(), Set.of());
         return new OffsetFetchResponseTopics()
                 .setName(requested.name())
                 .setTopicId(requested.topicId())
                 .setPartitions(requested.partitionIndexes().stream()
                         .distinct()
-                        .map(index -> partition(index, offsets.get(index), error))
+                        .map(index -> staged.contains(index)
+                                ? partition(index, null, Errors.UNSTABLE_OFFSET_COMMIT)
+                                : partition(index, offsets.get(index), error))
                         .toList());
     }
 

@@ -1,6 +1,7 @@
 package io.gq.kafka.group;
 
 import io.gq.core.BrokerException;
+import io.gq.core.service.GroupService;
 import io.gq.core.service.TopicDescription;
 import io.gq.kafka.api.KafkaErrors;
 import io.gq.kafka.api.RequestContext;
@@ -21,7 +22,7 @@ public record ResolvedTopic(@Nullable TopicDescription description, Errors error
         return resolve(() -> topics.byName(context.principal(), name));
     }
 
-    static ResolvedTopic byId(TopicLookup topics, RequestContext context, Uuid id) {
+    public static ResolvedTopic byId(TopicLookup topics, RequestContext context, Uuid id) {
         return resolve(() -> topics.byId(context.principal(), id));
     }
 
@@ -47,6 +48,19 @@ public record ResolvedTopic(@Nullable TopicDescription description, Errors error
     /** Returns the zero id if there is an error. */
     public Uuid uuid() {
         return description == null ? Uuid.ZERO_UUID : TopicLookup.uuid(description.id());
+    }
+
+    public Errors errorOfCommit(int partition, @Nullable String metadata) {
+        Errors found = errorOf(partition);
+        return found == Errors.NONE && GroupFields.orEmpty(metadata).length() > GroupService.METADATA_MAX
+                ? Errors.OFFSET_METADATA_TOO_LARGE
+                : found;
+    }
+
+    /** Clients read every negative offset as "none". */
+    public GroupService.Offset offset(int partition, long offset, @Nullable String metadata) {
+        return new GroupService.Offset(
+                get().id(), get().name(), partition, Math.max(-1, offset), GroupFields.orEmpty(metadata));
     }
 
     public Errors errorOf(int partition) {

@@ -12,6 +12,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.message.ApiVersionsResponseData.FinalizedFeatureKey;
+import org.apache.kafka.common.message.ApiVersionsResponseData.SupportedFeatureKey;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.DescribeClusterResponseData.DescribeClusterBroker;
@@ -43,7 +45,26 @@ public final class ClusterApis {
             RequestContext context, ApiVersionsRequestData request) {
         Errors error = check(context, request);
         return completedFuture(
-                error == Errors.NONE ? apis.advertised() : new ApiVersionsResponseData().setErrorCode(error.code()));
+                error == Errors.NONE
+                        ? withFeatures(apis.advertised())
+                        : new ApiVersionsResponseData().setErrorCode(error.code()));
+    }
+
+    /** Java producers use KIP-890's protocol, which gives every transaction its own epoch, only if this feature is finalized. */
+    private static ApiVersionsResponseData withFeatures(ApiVersionsResponseData response) {
+        String name = "transaction.version";
+        short level = 2;
+        response.supportedFeatures()
+                .add(new SupportedFeatureKey()
+                        .setName(name)
+                        .setMinVersion(level)
+                        .setMaxVersion(level));
+        response.finalizedFeatures()
+                .add(new FinalizedFeatureKey()
+                        .setName(name)
+                        .setMinVersionLevel(level)
+                        .setMaxVersionLevel(level));
+        return response.setFinalizedFeaturesEpoch(0);
     }
 
     private Errors check(RequestContext context, ApiVersionsRequestData request) {

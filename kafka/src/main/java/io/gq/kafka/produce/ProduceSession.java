@@ -10,6 +10,7 @@ import io.gq.core.service.PartitionBudgets;
 import io.gq.core.service.ProduceService.Produced;
 import io.gq.core.service.Services;
 import io.gq.core.service.TopicSpec;
+import io.gq.core.service.TransactionService.Protocol;
 import io.gq.kafka.api.CloseConnectionException;
 import io.gq.kafka.api.Futures;
 import io.gq.kafka.api.KafkaEnvironment;
@@ -36,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 /** The Produce requests of one connection, which calls it for one request at a time. Every {@code acks} value waits for the commit. */
 final class ProduceSession {
     private static final int LEADER_HINT_VERSION_MIN = 10;
+    private static final int IMPLICIT_TRANSACTION_VERSION_MIN = 12;
     private static final int TOPIC_ID_VERSION_MIN = 13;
 
     private final KafkaEnvironment env;
@@ -62,7 +64,7 @@ final class ProduceSession {
         List<CompletableFuture<?>> awaited = new ArrayList<>(List.of(previous));
         for (TopicProduceData topic : request.topicData()) {
             for (PartitionProduceData partition : topic.partitionData()) {
-                Append append = start(context, topic, partition, bytesMax, timeout);
+                Append append = start(context, request.transactionalId(), topic, partition, bytesMax, timeout);
                 appends.add(append);
                 awaited.add(append.result());
             }
@@ -85,6 +87,7 @@ final class ProduceSession {
 
     private Append start(
             RequestContext context,
+            @Nullable String transactionalId,
             TopicProduceData topic,
             PartitionProduceData partition,
             int bytesMax,
@@ -99,7 +102,8 @@ final class ProduceSession {
                 topic,
                 partition.index(),
                 RecordBatch.at(batch.duplicate(), 0),
-                Futures.attempt(() -> append(context, spec(context, topic), partition.index(), batch, timeout)));
+                Futures.attempt(() ->
+                        append(context, transactionalId, spec(context, topic), partition.index(), batch, timeout)));
     }
 
     private TopicSpec spec(RequestContext context, TopicProduceData topic) {
@@ -109,12 +113,18 @@ final class ProduceSession {
     }
 
     private CompletableFuture<Produced> append(
-            RequestContext context, TopicSpec topic, int partition, ByteBuffer batch, Duration timeout) {
+            RequestContext context,
+            @Nullable String transactionalId,
+            TopicSpec topic,
+            int partition,
+            ByteBuffer batch,
+            Duration timeout) {
         long startNanos = env.nanoTime().getAsLong();
         int bytes = batch.remaining();
         env.metrics().produceReceived(bytes);
-        CompletableFuture<Produced> result =
-                services.produce().produce(context.principal(), topic, partition, batch, timeout);
+        CompletableFuture<Produced> result = RecordBatch.at(batch, 0).transactional()
+                ? appendToTransaction(context, transactionalId, topic, partition, batch, timeout)
+                : services.produce().produce(context.principal(), topic, partition, batch, timeout);
         PartitionBudgets budgets = services.budgets().partitions();
         PartitionBudgets.Key key = new PartitionBudgets.Key(topic.name(), partition);
         context.connection().wroteTo(budgets.charge(key, bytes));
@@ -124,6 +134,23 @@ final class ProduceSession {
                 env.metrics().produceDone(env.nanoTime().getAsLong() - startNanos);
             }
         });
+    }
+
+    private CompletableFuture<Produced> appendToTransaction(
+            RequestContext context,
+            @Nullable String transactionalId,
+            TopicSpec topic,
+            int partition,
+            ByteBuffer batch,
+            Duration timeout) {
+        if (transactionalId == null) {
+            throw Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.exception(
+                    "A transactional batch needs a transactional id.");
+        }
+        Protocol protocol =
+                context.version() >= IMPLICIT_TRANSACTION_VERSION_MIN ? Protocol.IMPLICIT : Protocol.EXPLICIT;
+        return services.transactions()
+                .produce(context.principal(), transactionalId, protocol, topic, partition, batch, timeout);
     }
 
     private ProduceResponseData respond(RequestContext context, short acks, List<Append> appends) {

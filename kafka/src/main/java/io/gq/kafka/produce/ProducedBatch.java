@@ -60,8 +60,8 @@ final class ProducedBatch {
         if (batch.control()) {
             throw invalid("Clients cannot write control records.");
         }
-        if (batch.transactional()) {
-            throw invalid("gq does not support transactions.");
+        if (batch.transactional() && !batch.hasProducerId()) {
+            throw invalid("A transactional batch needs a producer id.");
         }
         if (batch.baseOffset() != 0) {
             throw invalid("baseOffset: " + batch.baseOffset() + " (expected: 0)");

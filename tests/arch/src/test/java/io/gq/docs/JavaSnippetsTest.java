@@ -28,6 +28,7 @@ class JavaSnippetsTest {
             import io.gq.client.producer.*;
             import io.gq.client.queue.*;
             import io.gq.client.schedule.*;
+            import io.gq.client.transaction.*;
             import io.gq.core.record.Compression;
             import java.nio.file.Path;
             import java.time.*;
@@ -51,6 +52,7 @@ class JavaSnippetsTest {
                 "README.md",
                 "docs/java-sdk.md",
                 "docs/groups.md",
+                "docs/transactions.md",
                 "docs/queues.md",
                 "docs/jobs.md",
                 "docs/delays.md",

@@ -15,6 +15,7 @@ import { recordScreen } from '../screens/records/record.js';
 import { scheduledTopicsScreen, schedulesScreen } from '../screens/schedules/list.js';
 import { topicsScreen } from '../screens/topics/list.js';
 import { topicScreen } from '../screens/topics/topic.js';
+import { transactionsScreen } from '../screens/transactions.js';
 import { link } from '../ui/inline.js';
 import { card, Heading } from '../ui/layout.js';
 import { empty, failure } from '../ui/states.js';
@@ -28,6 +29,7 @@ const ROUTES = {
   'topics/*/records/*/*': recordScreen,
   groups: groupsScreen,
   'groups/*': groupScreen,
+  transactions: transactionsScreen,
   queues: queuesScreen,
   'queues/*': queueScreen,
   'queues/*/dead-letters/*': deadLetterScreen,

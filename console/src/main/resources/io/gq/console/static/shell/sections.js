@@ -5,6 +5,7 @@ export const SECTIONS = [
   { name: 'overview', key: 'o' },
   { name: 'topics', key: 't', heading: 'Streams' },
   { name: 'groups', key: 'g' },
+  { name: 'transactions', key: 'x' },
   { name: 'queues', key: 'q', heading: 'Work' },
   { name: 'jobs', key: 'j' },
   { name: 'schedules', key: 's' },

@@ -21,6 +21,7 @@ class ApiVersionsRoundTripTest {
         RecordSamples.addTo(samples);
         AdminSamples.addTo(samples);
         GroupSamples.addTo(samples);
+        TransactionSamples.addTo(samples);
         ShareSamples.addTo(samples);
         SecuritySamples.addTo(samples);
 

@@ -1,0 +1,173 @@
+package io.gq.broker.security;
+
+import io.gq.core.BrokerException;
+import io.gq.core.NodeId;
+import io.gq.core.TopicPartition;
+import io.gq.core.security.Operation;
+import io.gq.core.security.Resource;
+import io.gq.core.service.ClassicGroupService;
+import io.gq.core.service.GroupService;
+import io.gq.core.service.Principal;
+import io.gq.core.service.ProduceService;
+import io.gq.core.service.ProducerIdService.ProducerIdentity;
+import io.gq.core.service.TopicSpec;
+import io.gq.core.service.TransactionService;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Checks the permissions for a transactional id, and for the topics and groups of its transaction, by Kafka's rules. */
+record AuthorizedTransactions(Permissions permissions, TransactionService service) implements TransactionService {
+
+    @Override
+    public NodeId coordinator(Principal principal, String transactionalId) {
+        check(principal, Operation.DESCRIBE, transactionalId);
+        return service.coordinator(principal, transactionalId);
+    }
+
+    @Override
+    public CompletableFuture<ProducerIdentity> initProducer(
+            Principal principal, String transactionalId, Duration timeout, @Nullable ProducerIdentity current) {
+        check(principal, Operation.WRITE, transactionalId);
+        return service.initProducer(principal, transactionalId, timeout, current);
+    }
+
+    @Override
+    public CompletableFuture<Void> addPartitions(
+            Principal principal, Producer producer, List<TopicPartition> partitions) {
+        check(principal, Operation.WRITE, producer.transactionalId());
+        partitions.stream()
+                .map(TopicPartition::topic)
+                .distinct()
+                .forEach(topic -> permissions.check(principal, Operation.WRITE, TopicSpec.named(topic)));
+        return service.addPartitions(principal, producer, partitions);
+    }
+
+    @Override
+    public CompletableFuture<Void> addOffsets(Principal principal, Producer producer, String group) {
+        check(principal, Operation.WRITE, producer.transactionalId());
+        permissions.checkGroup(principal, Operation.READ, group);
+        return service.addOffsets(principal, producer, group);
+    }
+
+    @Override
+    public CompletableFuture<ProduceService.Produced> produce(
+            Principal principal,
+            String transactionalId,
+            Protocol protocol,
+            TopicSpec topic,
+            int partition,
+            ByteBuffer batch,
+            Duration timeout) {
+        check(principal, Operation.WRITE, transactionalId);
+        permissions.check(principal, Operation.WRITE, topic);
+        return service.produce(principal, transactionalId, protocol, topic, partition, batch, timeout);
+    }
+
+    @Override
+    public CompletableFuture<List<@Nullable BrokerException>> commitOffsets(
+            Principal principal,
+            Producer producer,
+            Protocol protocol,
+            ClassicGroupService.Membership member,
+            List<GroupService.Offset> offsets) {
+        check(principal, Operation.WRITE, producer.transactionalId());
+        permissions.checkGroup(principal, Operation.READ, member.group());
+        return permissions.commitPermitted(
+                principal,
+                offsets,
+                permitted -> service.commitOffsets(principal, producer, protocol, member, permitted));
+    }
+
+    @Override
+    public CompletableFuture<GroupOffsets> offsets(Principal principal, String group) {
+        permissions.checkGroup(principal, Operation.DESCRIBE, group);
+        return service.offsets(principal, group)
+                .thenApply(found -> new GroupOffsets(
+                        permissions.visible(principal, found.committed(), GroupService.Offset::name),
+                        found.unstable()));
+    }
+
+    @Override
+    public CompletableFuture<ProducerIdentity> end(
+            Principal principal, Producer producer, Protocol protocol, boolean commit) {
+        check(principal, Operation.WRITE, producer.transactionalId());
+        return service.end(principal, producer, protocol, commit);
+    }
+
+    @Override
+    public List<Description> list(Principal principal) {
+        return service.list(principal).stream()
+                .filter(each -> mayDescribe(
+                        principal, Resource.transactionalId(each.producer().transactionalId())))
+                .map(each -> visible(principal, each))
+                .toList();
+    }
+
+    @Override
+    public CompletableFuture<Description> describe(Principal principal, String transactionalId) {
+        check(principal, Operation.DESCRIBE, transactionalId);
+        return service.describe(principal, transactionalId).thenApply(found -> visible(principal, found));
+    }
+
+    @Override
+    public CompletableFuture<List<PartitionProducer>> describeProducers(
+            Principal principal, TopicSpec topic, int partition) {
+        permissions.check(principal, Operation.READ, topic);
+        return service.describeProducers(principal, topic, partition)
+                .thenApply(producers ->
+                        producers.stream().map(each -> visible(principal, each)).toList());
+    }
+
+    /** Whoever may write with the id could abort its transaction by fencing the producer, so that suffices. */
+    @Override
+    public CompletableFuture<Boolean> abort(Principal principal, String transactionalId) {
+        if (permissions.authorizer().allows(principal, Operation.ALTER, Resource.CLUSTER)) {
+            permissions.authorizer().check(principal, Operation.ALTER, Resource.CLUSTER); // for the audit log
+        } else {
+            check(principal, Operation.WRITE, transactionalId);
+        }
+        return service.abort(principal, transactionalId);
+    }
+
+    @Override
+    public CompletableFuture<Void> abortInPartition(
+            Principal principal, TopicSpec topic, int partition, long producerId) {
+        permissions.authorizer().check(principal, Operation.ALTER, Resource.CLUSTER);
+        return service.abortInPartition(principal, topic, partition, producerId);
+    }
+
+    private Description visible(Principal principal, Description transaction) {
+        return new Description(
+                transaction.producer(),
+                transaction.state(),
+                transaction.timeout(),
+                transaction.startTimeMs(),
+                permissions.visible(principal, transaction.partitions(), TopicPartition::topic),
+                transaction.groups().stream()
+                        .filter(group -> mayDescribe(principal, Resource.group(group)))
+                        .toList());
+    }
+
+    private PartitionProducer visible(Principal principal, PartitionProducer producer) {
+        return mayDescribe(principal, Resource.transactionalId(producer.transactionalId()))
+                ? producer
+                : new PartitionProducer(
+                        producer.producerId(),
+                        producer.epoch(),
+                        producer.lastSequence(),
+                        producer.lastTimestampMs(),
+                        producer.transactionStartOffset(),
+                        "");
+    }
+
+    private boolean mayDescribe(Principal principal, Resource resource) {
+        return permissions.authorizer().allows(principal, Operation.DESCRIBE, resource);
+    }
+
+    private void check(Principal principal, Operation operation, String transactionalId) {
+        permissions.authorizer().check(principal, operation, Resource.transactionalId(transactionalId));
+    }
+}

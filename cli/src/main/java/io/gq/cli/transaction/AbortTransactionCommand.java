@@ -1,0 +1,80 @@
+package io.gq.cli.transaction;
+
+import io.gq.cli.support.ClientCommand;
+import io.gq.cli.support.CommandHelp;
+import io.gq.cli.support.Confirmation;
+import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.Subject;
+import io.gq.cli.support.Terminal;
+import io.gq.cli.support.UsageException;
+import io.gq.client.GqClient;
+import io.gq.client.transaction.Transactions;
+import io.gq.core.TopicPartition;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code gq-admin abort-transaction}. */
+@Command(
+        name = "abort-transaction",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = {
+            "Abort an open transaction.",
+            "Its records are never delivered to read-committed consumers or queues, and its producer's commit fails."
+                    + " A transaction that is already being committed cannot be aborted.",
+            "If a partition has an open transaction that no coordinator lists, as can happen after a recovery with data"
+                    + " loss, name it by --topic, --partition and --producer-id instead of its transactional id."
+        })
+@CommandHelp(
+        subject = Subject.TRANSACTIONS,
+        examples = {
+            "gq-admin abort-transaction billing-1",
+            "gq-admin abort-transaction --topic payments --partition 0 --producer-id 1042"
+        })
+public final class AbortTransactionCommand extends ClientCommand {
+
+    @Parameters(paramLabel = "ID", arity = "0..1", description = "Transactional id.")
+    @Nullable
+    String id;
+
+    @Mixin
+    PartitionOptions source = new PartitionOptions();
+
+    @Option(names = "--producer-id", paramLabel = "N", description = "Producer id, as shown by list-transactions.")
+    @Nullable
+    Long producerId;
+
+    @Mixin
+    Confirmation confirmation = new Confirmation();
+
+    public AbortTransactionCommand(Terminal terminal) {
+        super(terminal);
+    }
+
+    @Override
+    protected int run(GqClient client, Duration limit) {
+        Transactions transactions = client.transactions().within(limit);
+        Optional<TopicPartition> partition = source.selected();
+        if (id != null && partition.isEmpty() && producerId == null) {
+            confirmation.require(terminal, "Abort the open transaction of " + id + "?");
+            boolean aborted = transactions.abort(id);
+            done(
+                    Map.of("transactional_id", id, "aborted", aborted),
+                    aborted ? "aborted the transaction of " + id : id + " has no open transaction");
+        } else if (id == null && partition.isPresent() && producerId != null) {
+            String transaction = "the transaction of producer " + producerId + " in " + partition.get();
+            confirmation.require(terminal, "Abort " + transaction + "?");
+            transactions.abort(partition.get(), producerId);
+            done(Map.of("producer_id", producerId, "aborted", true), "aborted " + transaction);
+        } else {
+            throw new UsageException("specify either a transactional id, or --topic, --partition and --producer-id");
+        }
+        return ExitCodes.OK;
+    }
+}

@@ -1,0 +1,73 @@
+package io.gq.console.api;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import io.gq.console.cluster.Call;
+import io.gq.console.cluster.Cluster;
+import io.gq.console.http.Request;
+import io.gq.console.http.Routes;
+import io.gq.core.service.TransactionService;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+
+/** Lists the transactions in progress, and aborts them. */
+final class TransactionsResource {
+
+    record Partition(String topic, int partition) {}
+
+    record Transaction(
+            String id, String state, long startedMs, long timeoutMs, List<Partition> partitions, List<String> groups) {}
+
+    private record Aborted(boolean aborted) {}
+
+    private final Coordinators coordinators;
+    private final Call<Void, List<Transaction>> list;
+    private final Call<String, Boolean> abort;
+
+    TransactionsResource(Cluster cluster, Coordinators coordinators) {
+        this.coordinators = coordinators;
+        list = cluster.defineRead(
+                "transactions.list",
+                Void.class,
+                new TypeReference<>() {},
+                (principal, none) -> completedFuture(cluster.local().transactions().list(principal).stream()
+                        .filter(each -> each.startTimeMs() >= 0)
+                        .map(TransactionsResource::view)
+                        .toList()));
+        abort = cluster.defineWrite(
+                "transactions.abort",
+                String.class,
+                new TypeReference<>() {},
+                (principal, id) -> cluster.local().transactions().abort(principal, id));
+    }
+
+    void register(Routes routes) {
+        routes.get(
+                "/transactions",
+                request -> coordinators.gather(request, list, Transaction::id),
+                "limit",
+                "after",
+                "q",
+                "sort");
+        routes.change("POST", "/transactions/{transaction}/abort", this::abort);
+    }
+
+    private CompletableFuture<?> abort(Request request) {
+        String id = request.path("transaction");
+        return coordinators.call(request.principal(), id, abort, id).thenApply(Aborted::new);
+    }
+
+    private static Transaction view(TransactionService.Description transaction) {
+        return new Transaction(
+                transaction.producer().transactionalId(),
+                transaction.state().name().toLowerCase(Locale.ROOT),
+                transaction.startTimeMs(),
+                transaction.timeout().toMillis(),
+                transaction.partitions().stream()
+                        .map(partition -> new Partition(partition.topic(), partition.partition()))
+                        .toList(),
+                transaction.groups());
+    }
+}
