@@ -129,6 +129,19 @@ class CompactionTest {
     }
 
     @Test
+    void shouldNotCountTheTimeThatTheClockSkipped() throws IOException {
+        log.append("a=1", "a");
+        log.compact();
+
+        log.machine().cleaner().clockSetForward(CompactedPartition.RETENTION.toMillis());
+        log.expireTombstones();
+        assertThat(log.records().values()).containsExactly("a");
+
+        log.expireTombstones();
+        assertThat(log.records()).isEmpty();
+    }
+
+    @Test
     void shouldNotRemoveANewerTombstoneTogetherWithAnOlderOne() throws IOException {
         log.append("a=1", "a");
         log.compact();
@@ -144,6 +157,18 @@ class CompactionTest {
         int passes = log.passes;
         log.expireTombstones();
         assertThat(log.passes).as("a log without tombstones is not rewritten").isEqualTo(passes);
+    }
+
+    @Test
+    void shouldRemoveExpiredTombstonesWhileANewerCompactionWaitsForThePurge() throws IOException {
+        log.append("a=1", "a");
+        log.compact();
+        log.append("b=1", "b=2");
+        log.proposer().compactTo(4).join();
+        log.clock.advance(CompactedPartition.RETENTION);
+
+        assertThat(log.clean()).isEqualTo(LogCleaner.Status.NEEDS_PURGE);
+        assertThat(log.records().values()).containsExactly("b=1", "b=2");
     }
 
     @Test

@@ -284,7 +284,7 @@ public final class ClusterMember {
                                 partition.serving() && partition.view().cleanTo() > 0)
                         .toList(),
                 () -> env.live().current().compaction(),
-                time::nowMs,
+                time,
                 env.cleanerMetrics(),
                 env.scheduler(),
                 env.scrubbing(),

@@ -1,6 +1,7 @@
 package io.gq.broker.host;
 
 import io.gq.broker.config.CompactionConfig;
+import io.gq.core.time.ClockAgreement;
 import io.gq.core.time.Scheduler;
 import io.gq.partition.log.CleanerMetrics;
 import io.gq.partition.log.LogCleaner;
@@ -36,7 +37,7 @@ final class CompactionDuty {
 
     private final Supplier<? extends Collection<? extends Target>> targets;
     private final Supplier<CompactionConfig> config;
-    private final Supplier<OptionalLong> agreedMs;
+    private final ClockAgreement time;
     private final CleanerMetrics metrics;
     private final Scheduler scheduler;
     private final Executor executor;
@@ -53,14 +54,14 @@ final class CompactionDuty {
     CompactionDuty(
             Supplier<? extends Collection<? extends Target>> targets,
             Supplier<CompactionConfig> config,
-            Supplier<OptionalLong> agreedMs,
+            ClockAgreement time,
             CleanerMetrics metrics,
             Scheduler scheduler,
             Executor executor,
             Duration interval) {
         this.targets = targets;
         this.config = config;
-        this.agreedMs = agreedMs;
+        this.time = time;
         this.metrics = metrics;
         this.scheduler = scheduler;
         this.executor = executor;
@@ -118,8 +119,9 @@ final class CompactionDuty {
         long mapBytes = limits.keyMapBytes(Runtime.getRuntime().maxMemory());
         int stepBytes = (int) Math.min(STEP_BYTES, limits.bytesPerSecond().bytes());
         try {
-            LogCleaner.Step step =
-                    target.cleaner().step(agreedMs.get(), new LogCleaner.Limits(mapBytes, stepBytes), metrics);
+            OptionalLong nowMs = time.nowMs(); // first, because it notices a jump
+            target.cleaner().clockSetForward(time.setForwardMs());
+            LogCleaner.Step step = target.cleaner().step(nowMs, new LogCleaner.Limits(mapBytes, stepBytes), metrics);
             if (step.status() == LogCleaner.Status.NEEDS_PURGE) {
                 target.purgeLog();
             }

@@ -114,7 +114,7 @@ class TopicConfigTest {
     void shouldNameTheNearestSettingWhenOneIsUnknown() {
         assertInvalid(
                 () -> TopicConfig.of(Map.of("retention.ms", "1")),
-                "unknown topic setting 'retention.ms'; the closest is retention_ms; valid settings are retention_ms, ");
+                "unknown topic setting 'retention.ms'; the closest is retention_ms; valid settings are cleanup_policy, ");
     }
 
     @Test

@@ -82,6 +82,8 @@ public final class LogCleaner {
     /** Kept until it is reached. Otherwise a replica whose purge lags would chase a moving offset forever. */
     private long target;
 
+    private long postponedMs;
+
     public LogCleaner(SegmentedLog log, Replica replica) {
         this.log = log;
         this.replica = replica;
@@ -115,6 +117,14 @@ public final class LogCleaner {
         }
     }
 
+    /** Keeps tombstones for longer by the time that the clock has skipped. {@code totalMs} counts since the process started. */
+    public synchronized void clockSetForward(long totalMs) {
+        if (pass == null && totalMs > postponedMs) {
+            log.postponeAging(totalMs - postponedMs);
+            postponedMs = totalMs;
+        }
+    }
+
     private Step begin(OptionalLong nowMs, Limits limits, CleanerMetrics metrics) throws IOException {
         nowMs.ifPresent(log::startAging);
         CleaningProgress progress = log.cleaning();
@@ -128,11 +138,16 @@ public final class LogCleaner {
         if (log.skipTrimmed(target)) {
             return new Step(Status.PASS_COMPLETED, 0);
         }
-        List<LogSegment> segments = log.sealForCleaning(target);
+        long cleanTo = target;
+        List<LogSegment> segments = log.sealForCleaning(cleanTo);
+        if (segments.isEmpty() && tombstonesExpired && progress.cleanedTo() > log.startOffset()) {
+            cleanTo = progress.cleanedTo(); // tombstones need not wait for a replica that holds back the purge
+            segments = log.sealForCleaning(cleanTo);
+        }
         if (segments.isEmpty()) {
             return new Step(Status.NEEDS_PURGE, 0);
         }
-        pass = new CleaningPass(log, replica, metrics, segments, target, tombstonesExpired, limits.mapBytesMax());
+        pass = new CleaningPass(log, replica, metrics, segments, cleanTo, tombstonesExpired, limits.mapBytesMax());
         return new Step(Status.CLEANING, 0);
     }
 

@@ -453,12 +453,21 @@ public final class SegmentedLog implements Closeable {
         return state.rewrites();
     }
 
-    /** Starts the retention of tombstones that were found while there was no agreed time. */
+    /** Starts the retention of tombstones that were found while there was no agreed time, or while the clock was ahead. */
     void startAging(long nowMs) {
         synchronized (lock) {
             CleaningProgress progress = state.cleaning();
-            if (progress.agingSinceMs() == CleaningProgress.NO_TIME) {
+            if (progress.agingSinceMs() == CleaningProgress.NO_TIME || progress.agingSinceMs() > nowMs) {
                 state.cleaning(progress.withAging(progress.agingTo(), nowMs));
+            }
+        }
+    }
+
+    void postponeAging(long byMs) {
+        synchronized (lock) {
+            CleaningProgress progress = state.cleaning();
+            if (progress.agingSinceMs() != CleaningProgress.NO_TIME) {
+                state.cleaning(progress.withAging(progress.agingTo(), progress.agingSinceMs() + byMs));
             }
         }
     }

@@ -60,6 +60,10 @@ public enum FindingKind {
     TRANSACTION_DOUBLED,
     /** The last stable offset stays below the high watermark after every transaction has ended or timed out. */
     STABLE_OFFSET_STUCK,
+    /** A compacted replica holds a value without the later tombstone that deleted its key. */
+    KEY_REVIVED,
+    /** A compacted replica lacks the latest acknowledged value of a key. */
+    LATEST_VALUE_LOST,
     /** A delayed record was acknowledged and never came. */
     DELAYED_LOST,
     /** A delayed record came more than once. */

@@ -61,6 +61,10 @@ public final class HistoryChecker {
         if (transactions != null) {
             TransactionCheck.run(transactions, findings, doubts);
         }
+        CompactionHistory compaction = history.compaction();
+        if (compaction != null) {
+            CompactionCheck.run(compaction, findings, doubts);
+        }
         JobHistory jobs = history.jobs();
         if (jobs != null && jobs.jobs().stream().noneMatch(JobHistory.Job::acknowledged)) {
             doubts.add("jobs acknowledged: 0 (expected: >= 1)");

@@ -76,6 +76,7 @@ public final class HistoryRecorder {
                 null,
                 null,
                 null,
+                null,
                 null);
     }
 

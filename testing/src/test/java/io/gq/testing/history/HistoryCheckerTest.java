@@ -514,7 +514,7 @@ class HistoryCheckerTest {
     private History history() {
         List<LogDump> all = new ArrayList<>(dumps);
         all.add(new LogDump(LogDump.FINAL, P0, startOffset, startOffset + log.size(), log));
-        return new History(appends, reads, ends, all, groupSteps, null, null, null, null);
+        return new History(appends, reads, ends, all, groupSteps, null, null, null, null, null);
     }
 
     private HistoryReport check() {

@@ -137,6 +137,11 @@ record ChaosReport(
         return counts(FindingKind.DELAYED_LOST, FindingKind.DELAYED_TWICE, FindingKind.DELAYED_EARLY);
     }
 
+    /** Deleted keys that returned, and latest values that were lost. */
+    long compactionFaults() {
+        return counts(FindingKind.KEY_REVIVED, FindingKind.LATEST_VALUE_LOST);
+    }
+
     long longestGapMs() {
         return history == null ? 0 : history.longestGap().toMillis();
     }
@@ -207,6 +212,7 @@ record ChaosReport(
         line.put("group_faults", groupFaults());
         line.put("queue_faults", queueFaults());
         line.put("delay_faults", delayFaults());
+        line.put("compaction_faults", compactionFaults());
         line.put("job_faults", jobFaults());
         line.put("injected", injections.stream().filter(Injection::injected).count());
         line.put("not_run", notRun());

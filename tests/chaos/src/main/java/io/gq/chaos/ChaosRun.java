@@ -1,6 +1,7 @@
 package io.gq.chaos;
 
 import io.gq.it.cluster.BrokerProcess;
+import io.gq.it.load.CompactedLoad;
 import io.gq.it.load.DelayedLoad;
 import io.gq.it.load.FinalRead;
 import io.gq.it.load.GroupReaders;
@@ -9,6 +10,7 @@ import io.gq.it.load.KafkaLoad;
 import io.gq.it.load.Load;
 import io.gq.it.load.Pace;
 import io.gq.it.load.QueueWorkers;
+import io.gq.testing.history.CompactionHistory;
 import io.gq.testing.history.DelayHistory;
 import io.gq.testing.history.History;
 import io.gq.testing.history.HistoryChecker;
@@ -40,6 +42,7 @@ final class ChaosRun {
     private static final Duration WHOLE = Duration.ofSeconds(90);
     private static final Duration EQUAL = Duration.ofSeconds(90);
     private static final Duration GROUP_DONE = Duration.ofSeconds(60);
+    private static final Duration COMPACTED_DONE = Duration.ofSeconds(20);
     private static final Duration DELAYED_DONE = Duration.ofSeconds(30);
     private static final Duration QUEUE_DONE = Duration.ofSeconds(60);
     private static final Duration AFTERWARDS = Duration.ofSeconds(2);
@@ -154,6 +157,7 @@ final class ChaosRun {
                         testbed.cluster(), TOPIC, plan.partitions(), topicConfig(), plan.recordsPerS(), pace);
                 QueueWorkers queue = QueueWorkers.start(testbed.cluster(), TOPIC, topicConfig(), load.recorder());
                 DelayedLoad delayed = DelayedLoad.start(testbed.cluster(), topicConfig(), pace);
+                CompactedLoad compacted = CompactedLoad.start(testbed.cluster(), pace);
                 JobLoad jobs = JobLoad.start(testbed.cluster(), topicConfig(), load.recorder());
                 KafkaLoad kafka = new KafkaLoad(
                         testbed.cluster()::kafkaBootstrap, TOPIC, plan.partitions(), load.recorder(), pace);
@@ -165,6 +169,7 @@ final class ChaosRun {
             nemesis.run(plan.schedule(), plan.injectUntil());
             comeBack(testbed);
             delayed.stop(); // the last ones are due when the rest is done
+            compacted.stop();
             Pause.of(AFTERWARDS); // a healthy cluster acknowledges: what still hangs shows
             jobs.stop();
             kafka.stopProducing();
@@ -183,12 +188,14 @@ final class ChaosRun {
             readAll(testbed, load, TOPIC, plan.partitions());
             readAll(testbed, load, JobLoad.QUEUE, JobLoad.PARTITIONS);
             finish(delayed);
+            finish(compacted);
             if (plan.kinds().contains(FaultKind.REPLACE)) {
                 Stream.of(
                                 load.errors(),
                                 group.transientErrors(),
                                 queue.transientErrors(),
                                 jobs.transientErrors(),
+                                compacted.transientErrors(),
                                 delayed.transientErrors())
                         .flatMap(List::stream)
                         .distinct()
@@ -199,6 +206,7 @@ final class ChaosRun {
                     .history()
                     .with(queue.history().and(jobs.runs()))
                     .with(delayed.history())
+                    .with(compacted.history())
                     .with(jobs.history());
             HistoryReport report = new HistoryChecker(HistoryConfig.strict()
                             .withAcknowledgedMin((int) (seconds * plan.recordsPerS() * ACKNOWLEDGED_SHARE)))
@@ -257,6 +265,19 @@ final class ChaosRun {
         delayed.errors().forEach(error -> trouble("delayed records: " + error));
     }
 
+    private void finish(CompactedLoad compacted) throws InterruptedException {
+        try {
+            compacted.finish(COMPACTED_DONE);
+        } catch (RuntimeException e) {
+            trouble("last look at the compacted topic: " + e.getMessage());
+        }
+        compacted.close();
+        CompactionHistory history = compacted.history();
+        out.println("compacted topic: " + history.writes().size() + " writes, "
+                + history.scans().size() + " scans");
+        compacted.errors().forEach(error -> trouble("compacted topic: " + error));
+    }
+
     private void finish(QueueWorkers queue) {
         long beganNs = System.nanoTime();
         try {
@@ -303,6 +324,11 @@ final class ChaosRun {
         JobHistory jobs = history.jobs();
         if (jobs != null) {
             jobs.jobs().forEach(job -> lines.add(job.toString()));
+        }
+        CompactionHistory compaction = history.compaction();
+        if (compaction != null) {
+            compaction.writes().forEach(write -> lines.add(write.toString()));
+            compaction.scans().forEach(scan -> lines.add(scan.toString()));
         }
         DelayHistory delays = history.delays();
         if (delays != null) {

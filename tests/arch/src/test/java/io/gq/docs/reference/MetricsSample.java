@@ -25,6 +25,7 @@ import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -61,6 +62,7 @@ final class MetricsSample {
                 Producer producer = client.producer().build();
                 Consumer consumer = client.consumer().build()) {
             admin.createTopic(NewTopic.of("sample", 1, 1));
+            admin.createTopic(new NewTopic("table", 1, 1, Map.of("cleanup_policy", "compact")));
             client.queues().create(NewQueue.over("sample", "sample"));
             producer.sendAndWait(ProducerRecord.ofText("sample", "now"));
             producer.sendAndWait(ProducerRecord.ofText("sample", "later").deliverAfter(Duration.ofDays(1)));

@@ -34,6 +34,7 @@ final class KafkaTestBroker {
                     home,
                     List.of(
                             "storage.preallocate_bytes=256KB",
+                            "storage.cleanup_interval=500ms",
                             "storage.disk_reserve_bytes=16MB",
                             "groups.shards=2",
                             "security.admin_password_file=" + password));
