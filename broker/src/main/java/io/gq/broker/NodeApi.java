@@ -38,7 +38,8 @@ final class NodeApi implements AutoCloseable {
 
     NodeApi(BrokerRuntime runtime, NodeState state, DiskGuard disk, NodeServices node, SecurityServices security) {
         Executor workers = runtime.threads().api();
-        env = new HttpEnvironment(runtime.node(), security, runtime.nanoClock(), runtime.random(), workers);
+        env = new HttpEnvironment(
+                runtime.node(), security, node.quotas().rates(), runtime.nanoClock(), runtime.random(), workers);
         Optional<SslContext> tls = runtime.certificates()
                 .of(runtime.config().grpcListeners().get(0))
                 .map(TlsContexts::client);

@@ -7,6 +7,7 @@ import io.gq.console.http.Problem;
 import io.gq.console.http.Routes;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.quota.ThrottledException;
 import io.gq.core.security.AuditEvent;
 import io.gq.core.security.SecurityMode;
 import io.gq.core.service.ByteBudget;
@@ -144,7 +145,13 @@ final class ApiRouter {
             run(
                     route,
                     context.request(),
-                    new Exchange(context, route, authenticator, caller, settings.access() != HttpSettings.Access.READ));
+                    new Exchange(
+                            context,
+                            route,
+                            authenticator,
+                            caller,
+                            env.quotas(),
+                            settings.access() != HttpSettings.Access.READ));
         } catch (RuntimeException e) {
             caller.release();
             throw e;
@@ -171,6 +178,9 @@ final class ApiRouter {
                         (result, failure) -> {
                             body.release();
                             open.remove(exchange);
+                            if (failure != null && Failures.cause(failure) instanceof ThrottledException e) {
+                                exchange.retryAfter(e.retryAfter());
+                            }
                             int status = exchange.respond(failure == null ? result : problem(failure));
                             log(route, path, exchange.principal(), status);
                         },

@@ -9,12 +9,15 @@ import io.gq.console.http.Request;
 import io.gq.console.http.Response;
 import io.gq.console.http.Routes;
 import io.gq.core.BrokerException;
+import io.gq.core.quota.Delay;
+import io.gq.core.quota.Quotas;
 import io.gq.core.service.Principal;
 import io.gq.core.time.Scheduler;
 import io.vertx.core.Context;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.ext.web.RoutingContext;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -29,6 +32,7 @@ final class Exchange implements Request {
     private final Routes.Route route;
     private final HttpAuthenticator authenticator;
     private final Scheduler.Cancellable watch;
+    private final RequestQuota quota;
     private final boolean writable;
     private final Map<String, String> query = new HashMap<>();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
@@ -41,12 +45,14 @@ final class Exchange implements Request {
             Routes.Route route,
             HttpAuthenticator authenticator,
             Caller caller,
+            Quotas quotas,
             boolean writable) {
         this.context = context;
         this.loop = context.vertx().getOrCreateContext();
         this.route = route;
         this.authenticator = authenticator;
         this.caller = caller;
+        this.quota = new RequestQuota(quotas, route, caller.principal());
         this.writable = writable;
         for (Map.Entry<String, String> parameter :
                 Urls.parameters(context.request().query())) {
@@ -91,6 +97,7 @@ final class Exchange implements Request {
         caller.ended().ifPresent(reason -> {
             throw reason;
         });
+        quota.admit(body.length);
         content = body;
         if (route.method().equals("DELETE")) {
             requireNoBody();
@@ -163,7 +170,7 @@ final class Exchange implements Request {
     public CompletableFuture<Void> sendEvent(String name, @Nullable String id, Object data) {
         Buffer event = event(name, id, data);
         CompletableFuture<Void> written = new CompletableFuture<>();
-        loop.runOnContext(none -> {
+        after(quota.reserveEvent(name, event.length()).unless(closed::isDone), () -> {
             HttpServerResponse response = context.response();
             if (response.closed() || response.ended()) {
                 written.complete(null);
@@ -178,6 +185,27 @@ final class Exchange implements Request {
             response.write(event).onComplete(outcome -> written.complete(null));
         });
         return written;
+    }
+
+    private void after(Delay delay, Runnable task) {
+        loop.runOnContext(none -> {
+            int ms = delay.remainingMs();
+            if (ms == 0) {
+                task.run();
+            } else {
+                context.vertx().setTimer(Math.min(ms, Delay.RECHECK_INTERVAL.toMillis()), timer -> after(delay, task));
+            }
+        });
+    }
+
+    /** Sets the backoff of the problem that is sent next. */
+    void retryAfter(Duration backoff) {
+        long seconds = (backoff.toMillis() + 999) / 1000;
+        loop.runOnContext(none -> {
+            if (!context.response().headWritten()) {
+                context.response().putHeader("Retry-After", Long.toString(seconds));
+            }
+        });
     }
 
     private static Buffer event(String name, @Nullable String id, Object data) {
@@ -200,6 +228,7 @@ final class Exchange implements Request {
         }
         Response full = result instanceof Response explicit ? explicit : new Response(200, result);
         Buffer json = encode(full.body());
+        quota.responded(json.length());
         finish(response -> response.setStatusCode(full.status())
                 .putHeader("Content-Type", "application/json")
                 .end(json));
@@ -224,7 +253,7 @@ final class Exchange implements Request {
     }
 
     static void reject(HttpServerResponse response, Problem problem) {
-        if (problem.retriable()) {
+        if (problem.retriable() && !response.headers().contains("Retry-After")) {
             response.putHeader("Retry-After", "1");
         }
         if (problem.status() == 401) {

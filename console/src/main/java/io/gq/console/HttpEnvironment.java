@@ -1,6 +1,7 @@
 package io.gq.console;
 
 import io.gq.core.NodeId;
+import io.gq.core.quota.Quotas;
 import io.gq.core.security.SecurityServices;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
@@ -13,4 +14,9 @@ import java.util.random.RandomGenerator;
  * @param workers runs the handlers
  */
 public record HttpEnvironment(
-        NodeId node, SecurityServices security, LongSupplier nanoTime, RandomGenerator secrets, Executor workers) {}
+        NodeId node,
+        SecurityServices security,
+        Quotas quotas,
+        LongSupplier nanoTime,
+        RandomGenerator secrets,
+        Executor workers) {}

@@ -11,7 +11,10 @@ import io.gq.console.http.Payload;
 import io.gq.console.http.Request;
 import io.gq.console.http.Routes;
 import io.gq.core.NodeId;
+import io.gq.core.quota.Quotas;
 import io.gq.core.security.AuditSink;
+import io.gq.core.security.Quota;
+import io.gq.core.security.QuotaEntity;
 import io.gq.core.security.SecurityServices;
 import io.gq.core.service.Address;
 import io.gq.core.service.HealthReport;
@@ -31,6 +34,7 @@ import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -46,6 +50,8 @@ class ApiAccessTest {
     private record Echo(Payload payload, int count, List<String> tags) {}
 
     private final CompletableFuture<Request> waiting = new CompletableFuture<>();
+    private final AtomicLong nanos = new AtomicLong();
+    private final Quotas quotas = Quotas.unmetered(nanos::get);
     private HttpListener listener;
 
     private void start(Access access, HttpSettings.@Nullable Tls tls) throws IOException {
@@ -57,6 +63,9 @@ class ApiAccessTest {
                 "q");
         routes.change("DELETE", "/names/{name}", request -> completedFuture(null), "key");
         routes.data("/echo", request -> completedFuture(request.body(Echo.class).payload()));
+        routes.data("/queues/{queue}/jobs", request -> completedFuture(null));
+        routes.data("/queues/{queue}/leases", request -> completedFuture("x".repeat(250)));
+        routes.data("/queues/{queue}/leases/{lease}/complete", request -> completedFuture(null));
         routes.get("/wait", request -> {
             waiting.complete(request);
             return request.closed();
@@ -70,6 +79,7 @@ class ApiAccessTest {
                 new HttpEnvironment(
                         new NodeId(1),
                         new SecurityServices(new FakeAuthentication(), null, null, AuditSink.NONE),
+                        quotas,
                         System::nanoTime,
                         new SecureRandom(),
                         Runnable::run));
@@ -107,6 +117,29 @@ class ApiAccessTest {
                 .contains("403 Forbidden", "application/problem+json", "http.api");
         assertThat(send("GET /console/", "", HOST)).contains("403 Forbidden");
         assertThat(send("GET /api/metrics", "", "Host: any.test")).endsWith("gq_up 1");
+    }
+
+    @Test
+    void shouldRejectOnlyTheRequestsThatCountTowardsAnExceededQuota() throws IOException {
+        start(Access.WRITE, null);
+        quotas.update(List.of(new Quota(
+                QuotaEntity.ofUser("anonymous"),
+                Map.of("producer_byte_rate", 100.0, "consumer_byte_rate", 100.0, "request_rate", 3.0))));
+        String enqueue = "POST /api/v1/queues/q/jobs";
+        String lease = "POST /api/v1/queues/q/leases";
+
+        assertThat(send(enqueue, " ".repeat(400), HOST, JSON)).contains("204");
+        assertThat(send(enqueue, "{}", HOST, JSON))
+                .contains("429", "producer_byte_rate")
+                .containsIgnoringCase("Retry-After: 4");
+        assertThat(send(lease, "{}", HOST, JSON)).contains("200 OK");
+        assertThat(send(lease, "{}", HOST, JSON)).contains("429", "consumer_byte_rate");
+        assertThat(send("GET /api/v1/names/a", "", HOST)).contains("200 OK");
+        assertThat(send("GET /api/v1/names/a", "", HOST)).contains("200 OK");
+        assertThat(send("GET /api/v1/names/a", "", HOST)).contains("429", "request_rate");
+        assertThat(send(lease + "/1/complete", "{}", HOST, JSON)).contains("204");
+        nanos.addAndGet(4_000_000_000L);
+        assertThat(send(enqueue, "{}", HOST, JSON)).contains("204");
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.gq.console.HttpSettings.Access;
 import io.gq.console.http.Credentials;
 import io.gq.console.http.Routes;
 import io.gq.core.NodeId;
+import io.gq.core.quota.Quotas;
 import io.gq.core.security.AuditEvent;
 import io.gq.core.security.SecurityMode;
 import io.gq.core.security.SecurityServices;
@@ -74,6 +75,7 @@ class LoginTest {
                 new HttpEnvironment(
                         new NodeId(2),
                         new SecurityServices(authentication, null, null, audited::add),
+                        Quotas.unmetered(nanoTime::get),
                         nanoTime::get,
                         new SecureRandom(),
                         Runnable::run));
