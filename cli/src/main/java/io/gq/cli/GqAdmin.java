@@ -36,18 +36,24 @@ import io.gq.cli.scaling.UndrainCommand;
 import io.gq.cli.security.AlterUserCommand;
 import io.gq.cli.security.CreateTokenCommand;
 import io.gq.cli.security.CreateUserCommand;
+import io.gq.cli.security.DeleteQuotaCommand;
+import io.gq.cli.security.DeleteTenantCommand;
 import io.gq.cli.security.DeleteUserCommand;
 import io.gq.cli.security.DescribeSecurityCommand;
 import io.gq.cli.security.DisableUserCommand;
 import io.gq.cli.security.EnableUserCommand;
 import io.gq.cli.security.GrantCommand;
 import io.gq.cli.security.ListAclsCommand;
+import io.gq.cli.security.ListQuotasCommand;
+import io.gq.cli.security.ListTenantsCommand;
 import io.gq.cli.security.ListTokensCommand;
 import io.gq.cli.security.ListUsersCommand;
 import io.gq.cli.security.RevokeCommand;
 import io.gq.cli.security.RevokeTokenCommand;
 import io.gq.cli.security.SetPasswordCommand;
+import io.gq.cli.security.SetQuotaCommand;
 import io.gq.cli.security.SetSecurityModeCommand;
+import io.gq.cli.security.SetTenantCommand;
 import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.Commands;
 import io.gq.cli.support.Terminal;
@@ -144,6 +150,12 @@ public final class GqAdmin {
                 .addSubcommand(new GrantCommand(terminal))
                 .addSubcommand(new RevokeCommand(terminal))
                 .addSubcommand(new ListAclsCommand(terminal))
+                .addSubcommand(new SetQuotaCommand(terminal))
+                .addSubcommand(new ListQuotasCommand(terminal))
+                .addSubcommand(new DeleteQuotaCommand(terminal))
+                .addSubcommand(new SetTenantCommand(terminal))
+                .addSubcommand(new ListTenantsCommand(terminal))
+                .addSubcommand(new DeleteTenantCommand(terminal))
                 .addSubcommand(new DescribeSecurityCommand(terminal))
                 .addSubcommand(new SetSecurityModeCommand(terminal))
                 .addSubcommand(new FinalizeUpgradeCommand(terminal))

@@ -4,6 +4,7 @@ import io.gq.client.GqException;
 import io.gq.client.internal.ClientRuntime;
 import io.gq.client.internal.SecurityCalls;
 import io.gq.core.ErrorCode;
+import io.gq.core.quota.TenantUsage;
 import io.gq.core.security.Acl;
 import io.gq.core.security.AclFilter;
 import io.gq.core.security.Quota;
@@ -147,6 +148,11 @@ public final class Security {
 
     /** Returns all tenants, or the caller's own if the caller belongs to one. */
     public List<Tenant> tenants() {
+        return List.copyOf(calls.tenants().keySet());
+    }
+
+    /** Returns the same tenants as {@link #tenants}, in the same order, with what they use. The bytes can be a few seconds old. */
+    public Map<Tenant, TenantUsage> tenantUsage() {
         return calls.tenants();
     }
 

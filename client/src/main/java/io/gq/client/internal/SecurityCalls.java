@@ -3,6 +3,7 @@ package io.gq.client.internal;
 import io.gq.client.GqException;
 import io.gq.client.admin.SecurityStatus;
 import io.gq.core.ErrorCode;
+import io.gq.core.quota.TenantUsage;
 import io.gq.core.security.Acl;
 import io.gq.core.security.AclFilter;
 import io.gq.core.security.KafkaCoded;
@@ -34,6 +35,7 @@ import io.gq.proto.v1.DescribeSecurityResponse;
 import io.gq.proto.v1.ListAclsRequest;
 import io.gq.proto.v1.ListQuotasRequest;
 import io.gq.proto.v1.ListTenantsRequest;
+import io.gq.proto.v1.ListTenantsResponse;
 import io.gq.proto.v1.ListTokensRequest;
 import io.gq.proto.v1.ListUsersRequest;
 import io.gq.proto.v1.ListUsersResponse;
@@ -47,7 +49,9 @@ import io.gq.proto.v1.TokenInfo;
 import io.gq.proto.v1.UserInfo;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -230,14 +234,19 @@ public final class SecurityCalls {
                 DeleteTenantRequest.newBuilder().setName(name).build());
     }
 
-    public List<Tenant> tenants() {
-        return caller
-                .call(SecurityGrpc.getListTenantsMethod(), ListTenantsRequest.getDefaultInstance())
-                .getTenantsList()
-                .stream()
-                .map(tenant -> new Tenant(
-                        tenant.getName(), tenant.getTopicsMax(), tenant.getPartitionsMax(), tenant.getBytesMax()))
-                .toList();
+    public Map<Tenant, TenantUsage> tenants() {
+        ListTenantsResponse response =
+                caller.call(SecurityGrpc.getListTenantsMethod(), ListTenantsRequest.getDefaultInstance());
+        Map<Tenant, TenantUsage> tenants = new LinkedHashMap<>();
+        for (TenantInfo tenant : response.getTenantsList()) {
+            ListTenantsResponse.Usage usage =
+                    response.getUsageOrDefault(tenant.getName(), ListTenantsResponse.Usage.getDefaultInstance());
+            tenants.put(
+                    new Tenant(
+                            tenant.getName(), tenant.getTopicsMax(), tenant.getPartitionsMax(), tenant.getBytesMax()),
+                    new TenantUsage(usage.getTopics(), usage.getPartitions(), usage.getBytes()));
+        }
+        return Collections.unmodifiableMap(tenants);
     }
 
     private static UserDescription user(ListUsersResponse.Entry entry) {

@@ -4,13 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.gq.broker.EmbeddedBroker;
+import io.gq.client.Credentials;
 import io.gq.client.GqClient;
+import io.gq.client.GqException;
 import io.gq.client.admin.Admin;
 import io.gq.client.admin.NewTopic;
 import io.gq.client.consumer.Consumer;
 import io.gq.client.producer.Producer;
 import io.gq.client.producer.ProducerRecord;
 import io.gq.client.queue.NewQueue;
+import io.gq.core.security.QuotaEntity;
+import io.gq.core.security.Tenant;
 import io.gq.docs.Words;
 import io.gq.testing.TestCertificates;
 import java.io.IOException;
@@ -26,6 +30,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -35,6 +40,7 @@ final class MetricsSample {
 
     private static final Pattern REGISTERED = Pattern.compile("\"(gq_[a-z0-9_]+)\"");
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final String ADMIN_PASSWORD = "the password of admin";
     private static final Duration POLL = Duration.ofMillis(100);
 
     private static String shared = "";
@@ -56,11 +62,13 @@ final class MetricsSample {
         URI metrics = URI.create("http://" + address + "/metrics");
         List<String> settings = new ArrayList<>(tlsListener(home));
         settings.addAll(List.of("http.enabled=true", "listeners.http.bind=" + address, "groups.shards=1"));
+        settings.add("security.admin_password_file=" + Files.writeString(home.resolve("password"), ADMIN_PASSWORD));
         try (EmbeddedBroker broker = EmbeddedBroker.start(home, settings);
                 GqClient client = GqClient.connect(broker.bootstrap());
                 Admin admin = client.admin();
                 Producer producer = client.producer().build();
                 Consumer consumer = client.consumer().build()) {
+            addQuotas(broker);
             admin.createTopic(NewTopic.of("sample", 1, 1));
             admin.createTopic(new NewTopic("table", 1, 1, Map.of("cleanup_policy", "compact")));
             client.queues().create(NewQueue.over("sample", "sample"));
@@ -83,6 +91,20 @@ final class MetricsSample {
             });
             return scrape.get();
         }
+    }
+
+    private static void addQuotas(EmbeddedBroker broker) {
+        // The broker creates the superuser shortly after it has become ready.
+        await().atMost(TIMEOUT).ignoreException(GqException.class).untilAsserted(() -> {
+            try (GqClient client = GqClient.builder()
+                    .bootstrap(broker.bootstrap())
+                    .credentials(Credentials.password("admin", ADMIN_PASSWORD))
+                    .build()) {
+                client.security()
+                        .alterQuota(QuotaEntity.ofUser(QuotaEntity.DEFAULT), Map.of("request_rate", 1e6), Set.of());
+                client.security().putTenant(new Tenant("sample", 1, 0, 0));
+            }
+        });
     }
 
     private static List<String> tlsListener(Path home) throws IOException, InterruptedException {

@@ -33,6 +33,7 @@ import io.gq.core.Feature;
 import io.gq.core.NodeId;
 import io.gq.core.PeerId;
 import io.gq.core.Version;
+import io.gq.core.quota.Quotas;
 import io.gq.core.security.AuditSink;
 import io.gq.core.security.SecurityServices;
 import io.gq.core.service.Address;
@@ -102,6 +103,7 @@ class RestApiBenchmark {
                     new HttpEnvironment(
                             NODE,
                             new SecurityServices(new FakeAuthentication(), null, null, AuditSink.NONE),
+                            Quotas.unmetered(System::nanoTime),
                             System::nanoTime,
                             new SecureRandom(),
                             workers));
