@@ -438,6 +438,24 @@ tests:
       - {series: 'gq_queue_records{job="gq", queue="mail", state="delayed"}', values: '5x60'}
     alert_rule_test: [{alertname: GqDeadLetters, eval_time: 1h, exp_alerts: []}]
 
+  - name: GqHalfMessagesUndecided fires
+    interval: 1m
+    input_series:
+      - {series: 'gq_half_messages_oldest_age_seconds{job="gq", topic="orders"}', values: '0+60x60'}
+    alert_rule_test:
+      - alertname: GqHalfMessagesUndecided
+        eval_time: 1h
+        exp_alerts:
+          - exp_labels: {severity: warning, job: "gq", topic: "orders"}
+            exp_annotations:
+              summary: "A half message in topic orders has been undecided for 30 minutes."
+              runbook: docs/recovery.md#half-messages-stay-undecided
+  - name: GqHalfMessagesUndecided does not fire
+    interval: 1m
+    input_series:
+      - {series: 'gq_half_messages_oldest_age_seconds{job="gq", topic="orders"}', values: '12x60'}
+    alert_rule_test: [{alertname: GqHalfMessagesUndecided, eval_time: 1h, exp_alerts: []}]
+
   - name: GqCertificateExpiring fires
     interval: 1m
     input_series:

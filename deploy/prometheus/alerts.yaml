@@ -183,6 +183,13 @@ groups:
           summary: "Queue {{ $labels.queue }} has dead letters."
           runbook: docs/recovery.md#a-queue-has-dead-letters
 
+      - alert: GqHalfMessagesUndecided
+        expr: max by (job, cluster, topic) (gq_half_messages_oldest_age_seconds) > 1800
+        labels: {severity: warning}
+        annotations:
+          summary: "A half message in topic {{ $labels.topic }} has been undecided for 30 minutes."
+          runbook: docs/recovery.md#half-messages-stay-undecided
+
       - alert: GqCertificateExpiring
         expr: min by (job, cluster, node) (gq_tls_certificate_expiry_seconds) < 14 * 86400
         for: 10m

@@ -12,6 +12,7 @@ import io.gq.proto.v1.BrokerGrpc;
 import io.gq.proto.v1.ConfigGrpc;
 import io.gq.proto.v1.ForwardingGrpc;
 import io.gq.proto.v1.GroupsGrpc;
+import io.gq.proto.v1.HalfMessagesGrpc;
 import io.gq.proto.v1.LoginGrpc;
 import io.gq.proto.v1.PeerGrpc;
 import io.gq.proto.v1.QueuesGrpc;
@@ -27,6 +28,7 @@ import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -53,7 +55,11 @@ public final class QuotaInterceptor extends ServerTransportFilter implements Ser
     private static final Set<String> NEVER_DELAYED =
             names(GroupsGrpc.getHeartbeatMethod(), GroupsGrpc.getLeaveMethod(), QueuesGrpc.getSettleMethod());
 
-    private static final Set<String> READS = names(BrokerGrpc.getFetchMethod(), QueuesGrpc.getLeaseMethod());
+    /** The unary calls that carry records. */
+    private static final Map<String, QuotaKey> BYTE_RATES = Map.of(
+            BrokerGrpc.getFetchMethod().getFullMethodName(), QuotaKey.CONSUMER_BYTE_RATE,
+            QueuesGrpc.getLeaseMethod().getFullMethodName(), QuotaKey.CONSUMER_BYTE_RATE,
+            HalfMessagesGrpc.getPrepareMethod().getFullMethodName(), QuotaKey.PRODUCER_BYTE_RATE);
 
     private final Quotas quotas;
     private final Scheduler scheduler;
@@ -111,12 +117,12 @@ public final class QuotaInterceptor extends ServerTransportFilter implements Ser
             delay = requests.reserve(1)
                     .and(limiter(QuotaKey.PRODUCER_BYTE_RATE, principal).reserve(0));
         } else {
-            RateLimiter consumed =
-                    READS.contains(method) ? limiter(QuotaKey.CONSUMER_BYTE_RATE, principal) : RateLimiter.UNLIMITED;
+            QuotaKey byteRate = BYTE_RATES.get(method);
+            RateLimiter bytes = byteRate == null ? RateLimiter.UNLIMITED : limiter(byteRate, principal);
             connections.forEach(limiter -> limiter.check(DELAY_MAX));
-            consumed.check(DELAY_MAX);
+            bytes.check(DELAY_MAX);
             requests.check(DELAY_MAX);
-            delay = requests.reserve(1).and(consumed.reserve(0));
+            delay = requests.reserve(1).and(bytes.reserve(0));
         }
         if (!connections.isEmpty() && chargedUsers.add(principal.name())) {
             for (RateLimiter limiter : connections) {

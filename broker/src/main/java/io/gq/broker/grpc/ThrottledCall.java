@@ -9,6 +9,7 @@ import io.gq.proto.v1.FetchRequest;
 import io.gq.proto.v1.FetchResponse;
 import io.gq.proto.v1.LeaseRequest;
 import io.gq.proto.v1.LeaseResponse;
+import io.gq.proto.v1.PrepareHalfMessageRequest;
 import io.gq.proto.v1.ProduceRequest;
 import io.gq.proto.v1.ProduceResponse;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
@@ -100,6 +101,9 @@ final class ThrottledCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
             RateLimiter bytes = limiters.apply(QuotaKey.PRODUCER_BYTE_RATE);
             bytes.charge(produce.getBatch().size());
             delay = bytes.reserve(0).and(limiters.apply(QuotaKey.REQUEST_RATE).reserve(1));
+        } else if (request instanceof PrepareHalfMessageRequest prepare) {
+            limiters.apply(QuotaKey.PRODUCER_BYTE_RATE)
+                    .charge(prepare.getBatch().size());
         } else if (request instanceof FetchRequest fetch && consumed().isLimited()) {
             return (Q) fetch.toBuilder()
                     .setMaxBytes(cap(fetch.getMaxBytes()))

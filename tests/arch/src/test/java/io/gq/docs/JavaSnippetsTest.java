@@ -24,6 +24,7 @@ class JavaSnippetsTest {
             import io.gq.client.*;
             import io.gq.client.admin.*;
             import io.gq.client.consumer.*;
+            import io.gq.client.half.*;
             import io.gq.client.jobs.*;
             import io.gq.client.producer.*;
             import io.gq.client.queue.*;
@@ -41,6 +42,8 @@ class JavaSnippetsTest {
 
                 abstract void process(ConsumedRecord record);
                 abstract void bill(String order);
+                abstract Decision lookUpOutcome(String id);
+                abstract void bookAndCommit(String id);
                 abstract String send(String mail);
 
                 void run() throws Exception {
@@ -56,6 +59,7 @@ class JavaSnippetsTest {
                 "docs/queues.md",
                 "docs/jobs.md",
                 "docs/delays.md",
+                "docs/half-messages.md",
                 "docs/tls.md"
             })
     void shouldCompile(String page, @TempDir Path directory) throws IOException {

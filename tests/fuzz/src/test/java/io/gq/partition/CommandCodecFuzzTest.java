@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.gq.core.QueueId;
 import io.gq.core.TopicId;
+import io.gq.core.half.CheckPolicy;
+import io.gq.core.half.HalfMessageId;
 import io.gq.core.queue.LetterId;
 import io.gq.core.record.Compression;
 import io.gq.core.replication.LogPosition;
@@ -18,6 +20,8 @@ import io.gq.partition.content.RecordIds;
 import io.gq.partition.delay.DelayChanges;
 import io.gq.partition.delay.DelayEntry;
 import io.gq.partition.delay.Delays;
+import io.gq.partition.half.HalfChange;
+import io.gq.partition.half.HalfCommand;
 import io.gq.partition.queue.KeyLimits;
 import io.gq.partition.queue.Mark;
 import io.gq.partition.queue.OffsetRange;
@@ -50,6 +54,13 @@ public final class CommandCodecFuzzTest {
         var trim = new PartitionCommand.Trim(9, 500, 3);
         seeds.put("command/trim", Input.array(CommandCodec.encode(trim)));
         seeds.put("command/trim-padded", Input.array(CommandCodec.encodePadded(trim, 40)));
+        var half = new HalfMessageId("g", "i");
+        List<HalfChange> halves = List.of(
+                new HalfChange.Prepare(half, 1000, 39, 5, 6, CheckPolicy.DEFAULT),
+                new HalfChange.Decide(half, 1002, true));
+        seeds.put("command/append-half", Input.array(CommandCodec.encode(append.withHalfChanges(halves))));
+        var postpone = new PartitionCommand.Half(9, new HalfCommand.Postpone(half, 1, 2));
+        seeds.put("command/half-postpone", Input.array(CommandCodec.encode(postpone)));
         seeds.put("held/whole", Input.array(new SnapshotProgress(10, 12, 20, 7).encode()));
         tableCommands(append)
                 .forEach((name, command) -> seeds.put("command/" + name, Input.array(CommandCodec.encode(command))));
