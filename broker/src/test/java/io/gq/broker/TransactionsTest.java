@@ -98,23 +98,27 @@ class TransactionsTest {
             write(producer, IMPLICIT, "orders", partition, 0, "kept");
         }
         List<GroupService.Offset> offsets = List.of(new GroupService.Offset(topic.id(), "orders", 0, 5, ""));
-        call(node -> node.transactions().commitOffsets(ANONYMOUS, producer, IMPLICIT, new Membership("g", "", "", -1), offsets));
+        call(node -> node.transactions()
+                .commitOffsets(ANONYMOUS, producer, IMPLICIT, new Membership("g", "", "", -1), offsets));
 
         assertThat(read("orders", 1, READ_UNCOMMITTED)).containsExactly("kept");
         assertThat(read("orders", 1, READ_COMMITTED)).isEmpty();
         assertThat(end("orders", 1, READ_COMMITTED)).isZero();
         assertThat(end("orders", 1, READ_UNCOMMITTED)).isEqualTo(1);
-        assertThat(call(node -> node.transactions().offsets(ANONYMOUS, "g")).unstable()).hasSize(1);
+        assertThat(call(node -> node.transactions().offsets(ANONYMOUS, "g")).unstable())
+                .hasSize(1);
         TransactionService.Description open = call(node -> node.transactions().describe(ANONYMOUS, "both"));
         assertThat(open.state()).isEqualTo(TransactionService.State.OPEN);
         assertThat(open.partitions()).hasSize(3);
         assertThat(open.groups()).containsExactly("g");
-        CompletableFuture<List<Fetched>> poll = services(2).fetch().fetch(ANONYMOUS, query("orders", 0, WAIT, READ_COMMITTED));
+        CompletableFuture<List<Fetched>> poll =
+                services(2).fetch().fetch(ANONYMOUS, query("orders", 0, WAIT, READ_COMMITTED));
 
         Producer next = end(producer, IMPLICIT, true);
         assertThat(values(poll.join().get(0))).containsExactly("kept");
-        TransactionService.GroupOffsets stable = call(node -> node.transactions().offsets(ANONYMOUS, "g"));
- assertThat(stable).isEqualTo(new TransactionService.GroupOffsets(offsets, List.of()));
+        TransactionService.GroupOffsets stable =
+                call(node -> node.transactions().offsets(ANONYMOUS, "g"));
+        assertThat(stable).isEqualTo(new TransactionService.GroupOffsets(offsets, List.of()));
         write(next, IMPLICIT, "orders", 1, 0, "dropped");
         end(next, IMPLICIT, false);
         assertThat(read("orders", 1, READ_UNCOMMITTED)).containsExactly("kept", "dropped");
@@ -152,8 +156,9 @@ class TransactionsTest {
         Producer stuck = init("stuck", WAIT);
         write(stuck, IMPLICIT, "stuck", 1, 0, "stuck");
         write(stuck, IMPLICIT, "stuck", 2, 0, "stuck");
-        List<TransactionService.PartitionProducer> producers = call(node -> node.transactions().describeProducers(ANONYMOUS, TopicSpec.named("stuck"), 1));
- assertThat(producers)
+        List<TransactionService.PartitionProducer> producers =
+                call(node -> node.transactions().describeProducers(ANONYMOUS, TopicSpec.named("stuck"), 1));
+        assertThat(producers)
                 .extracting(TransactionService.PartitionProducer::transactionalId)
                 .containsExactly("stuck");
         call(node -> node.transactions().abortInPartition(ANONYMOUS, TopicSpec.named("stuck"), 1, stuck.producerId()));
@@ -168,15 +173,25 @@ class TransactionsTest {
         TopicDescription topic = create("orphans", Map.of());
         write(init("alive", WAIT), IMPLICIT, "orphans", 1, 0, "alive");
         Producer lost = new Producer("lost", 1L << 40, 0);
-        await().atMost(WAIT).ignoreExceptions().until(() -> BROKERS.values().stream()
-                .map(broker -> broker.state().hosted().find(topic.partitions().get(0).group()).orElseThrow())
-                .filter(replica -> replica.leadsReady())
-                .map(replica -> replica.appender().appendInTransaction(batch(lost, 0, "lost", List.of()), "lost", () -> completedFuture(1L)).join())
-                .findAny()
-                .isPresent());
+        await().atMost(WAIT)
+                .ignoreExceptions()
+                .until(() -> BROKERS.values().stream()
+                        .map(broker -> broker.state()
+                                .hosted()
+                                .find(topic.partitions().get(0).group())
+                                .orElseThrow())
+                        .filter(replica -> replica.leadsReady())
+                        .map(replica -> replica.appender()
+                                .appendInTransaction(
+                                        batch(lost, 0, "lost", List.of()), "lost", () -> completedFuture(1L))
+                                .join())
+                        .findAny()
+                        .isPresent());
 
         await().atMost(WAIT).until(() -> {
-            BROKERS.values().forEach(broker -> broker.services().transactions().orphans().check());
+            BROKERS.values()
+                    .forEach(
+                            broker -> broker.services().transactions().orphans().check());
             return end("orphans", 0, READ_COMMITTED) > 0;
         });
         assertThat(read("orphans", 0, READ_COMMITTED)).isEmpty();
@@ -192,9 +207,19 @@ class TransactionsTest {
         assertFails(ErrorCode.UNSUPPORTED_IN_TRANSACTION, () -> write(producer, IMPLICIT, "deduplicating", 0, 0, "x"));
         assertFails(ErrorCode.UNSUPPORTED_IN_TRANSACTION, () -> write(producer, IMPLICIT, "unsynced", 0, 0, "x"));
         assertFails(ErrorCode.INVALID_TOPIC, () -> write(producer, IMPLICIT, "@coordinator", 0, 0, "x"));
-        List<RecordHeader> delayed = List.of(new RecordHeader(BrokerHeaders.DELIVER_AT, UTF_8.encode(Long.toString(System.currentTimeMillis() + 3_600_000))));
-        assertFails(ErrorCode.UNSUPPORTED_IN_TRANSACTION, () -> call(node -> node.transactions()
-                .produce(ANONYMOUS, "unsupported", IMPLICIT, TopicSpec.named("plain"), 0, batch(producer, 0, "x", delayed), WAIT)));
+        List<RecordHeader> delayed = List.of(new RecordHeader(
+                BrokerHeaders.DELIVER_AT, UTF_8.encode(Long.toString(System.currentTimeMillis() + 3_600_000))));
+        assertFails(
+                ErrorCode.UNSUPPORTED_IN_TRANSACTION,
+                () -> call(node -> node.transactions()
+                        .produce(
+                                ANONYMOUS,
+                                "unsupported",
+                                IMPLICIT,
+                                TopicSpec.named("plain"),
+                                0,
+                                batch(producer, 0, "x", delayed),
+                                WAIT)));
     }
 
     @Test
@@ -226,9 +251,18 @@ class TransactionsTest {
     }
 
     private static TopicDescription create(String name, Map<String, String> config) {
-        TopicDescription topic = services(1).topics().create(ANONYMOUS, new TopicService.NewTopic(name, 3, 3, config), WAIT).join();
-        await().atMost(WAIT).until(() -> BROKERS.values().stream()
-                .allMatch(broker -> topic.partitions().stream().allMatch(partition -> broker.state().hosted().find(partition.group()).filter(replica -> replica.serving()).isPresent())));
+        TopicDescription topic = services(1)
+                .topics()
+                .create(ANONYMOUS, new TopicService.NewTopic(name, 3, 3, config), WAIT)
+                .join();
+        await().atMost(WAIT)
+                .until(() -> BROKERS.values().stream()
+                        .allMatch(broker -> topic.partitions().stream()
+                                .allMatch(partition -> broker.state()
+                                        .hosted()
+                                        .find(partition.group())
+                                        .filter(replica -> replica.serving())
+                                        .isPresent())));
         return topic;
     }
 
@@ -237,9 +271,17 @@ class TransactionsTest {
         return new Producer(id, identity.producerId(), identity.epoch());
     }
 
-    private static void write(Producer producer, Protocol protocol, String topic, int partition, int sequence, String value) {
-        call(node -> node.transactions().produce(
-                ANONYMOUS, producer.transactionalId(), protocol, TopicSpec.named(topic), partition, batch(producer, sequence, value, List.of()), WAIT));
+    private static void write(
+            Producer producer, Protocol protocol, String topic, int partition, int sequence, String value) {
+        call(node -> node.transactions()
+                .produce(
+                        ANONYMOUS,
+                        producer.transactionalId(),
+                        protocol,
+                        TopicSpec.named(topic),
+                        partition,
+                        batch(producer, sequence, value, List.of()),
+                        WAIT));
     }
 
     private static ByteBuffer batch(Producer producer, int sequence, String value, List<RecordHeader> headers) {
@@ -257,17 +299,22 @@ class TransactionsTest {
     }
 
     private static long end(String topic, int partition, Isolation isolation) {
-        var query = new FetchService.OffsetQuery(TopicSpec.named(topic), partition, new FetchService.At.Latest(), isolation);
-        return call(node -> node.fetch().listOffsets(ANONYMOUS, List.of(query), ReadLevel.LINEARIZABLE).thenApply(listed -> {
-            if (listed.get(0).error() != null) {
-                throw listed.get(0).error();
-            }
-            return listed.get(0).offset();
-        }));
+        var query = new FetchService.OffsetQuery(
+                TopicSpec.named(topic), partition, new FetchService.At.Latest(), isolation);
+        return call(node -> node.fetch()
+                .listOffsets(ANONYMOUS, List.of(query), ReadLevel.LINEARIZABLE)
+                .thenApply(listed -> {
+                    if (listed.get(0).error() != null) {
+                        throw listed.get(0).error();
+                    }
+                    return listed.get(0).offset();
+                }));
     }
 
     private static List<String> read(String topic, int partition, Isolation isolation) {
-        return call(node -> node.fetch().fetch(ANONYMOUS, query(topic, partition, Duration.ZERO, isolation)).thenApply(fetched -> values(fetched.get(0))));
+        return call(node -> node.fetch()
+                .fetch(ANONYMOUS, query(topic, partition, Duration.ZERO, isolation))
+                .thenApply(fetched -> values(fetched.get(0))));
     }
 
     private static FetchService.FetchQuery query(String topic, int partition, Duration wait, Isolation isolation) {
@@ -280,17 +327,26 @@ class TransactionsTest {
             throw fetched.error();
         }
         List<String> values = new ArrayList<>();
-        RecordBatches.in(fetched.batches()).forEach(batch -> batch.records().forEach(record -> values.add(UTF_8.decode(record.value()).toString())));
+        RecordBatches.in(fetched.batches())
+                .forEach(batch -> batch.records()
+                        .forEach(record ->
+                                values.add(UTF_8.decode(record.value()).toString())));
         return values;
     }
 
     /** Tries the brokers in turn, as a client without metadata would, until one succeeds or fails for good. */
     private static <T> T call(Function<Services, CompletableFuture<T>> request) {
         AtomicReference<CompletableFuture<T>> last = new AtomicReference<>();
-        await().atMost(WAIT).pollDelay(Duration.ZERO).until(() -> BROKERS.keySet().stream().anyMatch(node -> {
-            last.set(completedFuture(services(node)).thenCompose(request));
-            return last.get().handle((result, failure) -> failure == null || isFinal(ErrorMapping.toBrokerException(failure).code())).join();
-        }));
+        await().atMost(WAIT)
+                .pollDelay(Duration.ZERO)
+                .until(() -> BROKERS.keySet().stream().anyMatch(node -> {
+                    last.set(completedFuture(services(node)).thenCompose(request));
+                    return last.get()
+                            .handle((result, failure) -> failure == null
+                                    || isFinal(ErrorMapping.toBrokerException(failure)
+                                            .code()))
+                            .join();
+                }));
         return last.get().join();
     }
 
@@ -299,7 +355,11 @@ class TransactionsTest {
     }
 
     private static void assertFails(ErrorCode code, Runnable call) {
-        assertThatThrownBy(call::run).cause().isInstanceOfSatisfying(BrokerException.class, e -> assertThat(e.code()).as(e.getMessage()).isEqualTo(code));
+        assertThatThrownBy(call::run)
+                .cause()
+                .isInstanceOfSatisfying(
+                        BrokerException.class,
+                        e -> assertThat(e.code()).as(e.getMessage()).isEqualTo(code));
     }
 
     private static Services services(int node) {
@@ -325,7 +385,11 @@ class TransactionsTest {
                 "listeners.http.bind=127.0.0.1:0",
                 "groups.shards=3",
                 "shutdown.transfer_timeout=1s");
-        var flags = new BrokerFlags(Optional.empty(), Optional.empty(), Optional.of(dir.resolve("broker" + node).toString()), settings);
+        var flags = new BrokerFlags(
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of(dir.resolve("broker" + node).toString()),
+                settings);
         return ConfigLoader.load(flags, Map.of()).config();
     }
 }
