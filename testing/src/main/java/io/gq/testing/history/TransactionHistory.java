@@ -55,7 +55,13 @@ public record TransactionHistory(
         ends = Map.copyOf(ends);
     }
 
-    public long count(Outcome outcome) {
+    public String summary() {
+        return count(Outcome.COMMITTED) + " committed, " + count(Outcome.ABORTED) + " aborted, "
+                + count(Outcome.UNKNOWN) + " unknown; " + finalRead.size() + " records visible, " + copies.size()
+                + " copied, " + reads.size() + " read meanwhile";
+    }
+
+    long count(Outcome outcome) {
         return transactions.stream().filter(one -> one.outcome() == outcome).count();
     }
 }

@@ -137,6 +137,16 @@ record ChaosReport(
         return counts(FindingKind.DELAYED_LOST, FindingKind.DELAYED_TWICE, FindingKind.DELAYED_EARLY);
     }
 
+    /** Aborted reads, torn transactions, lost or doubled writes, and stuck last stable offsets. */
+    long transactionFaults() {
+        return counts(
+                FindingKind.ABORTED_READ,
+                FindingKind.TRANSACTION_TORN,
+                FindingKind.TRANSACTION_LOST,
+                FindingKind.TRANSACTION_DOUBLED,
+                FindingKind.STABLE_OFFSET_STUCK);
+    }
+
     /** Deleted keys that returned, and latest values that were lost. */
     long compactionFaults() {
         return counts(FindingKind.KEY_REVIVED, FindingKind.LATEST_VALUE_LOST);
@@ -212,6 +222,7 @@ record ChaosReport(
         line.put("group_faults", groupFaults());
         line.put("queue_faults", queueFaults());
         line.put("delay_faults", delayFaults());
+        line.put("transaction_faults", transactionFaults());
         line.put("compaction_faults", compactionFaults());
         line.put("job_faults", jobFaults());
         line.put("injected", injections.stream().filter(Injection::injected).count());

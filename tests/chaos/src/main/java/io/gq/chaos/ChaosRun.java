@@ -10,6 +10,7 @@ import io.gq.it.load.KafkaLoad;
 import io.gq.it.load.Load;
 import io.gq.it.load.Pace;
 import io.gq.it.load.QueueWorkers;
+import io.gq.it.load.TransactionalLoad;
 import io.gq.testing.history.CompactionHistory;
 import io.gq.testing.history.DelayHistory;
 import io.gq.testing.history.History;
@@ -19,6 +20,7 @@ import io.gq.testing.history.HistoryReport;
 import io.gq.testing.history.HistoryReport.Verdict;
 import io.gq.testing.history.JobHistory;
 import io.gq.testing.history.QueueHistory;
+import io.gq.testing.history.TransactionHistory;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
@@ -42,6 +44,7 @@ final class ChaosRun {
     private static final Duration WHOLE = Duration.ofSeconds(90);
     private static final Duration EQUAL = Duration.ofSeconds(90);
     private static final Duration GROUP_DONE = Duration.ofSeconds(60);
+    private static final Duration TRANSACTIONS_DONE = Duration.ofSeconds(60);
     private static final Duration COMPACTED_DONE = Duration.ofSeconds(20);
     private static final Duration DELAYED_DONE = Duration.ofSeconds(30);
     private static final Duration QUEUE_DONE = Duration.ofSeconds(60);
@@ -157,6 +160,7 @@ final class ChaosRun {
                         testbed.cluster(), TOPIC, plan.partitions(), topicConfig(), plan.recordsPerS(), pace);
                 QueueWorkers queue = QueueWorkers.start(testbed.cluster(), TOPIC, topicConfig(), load.recorder());
                 DelayedLoad delayed = DelayedLoad.start(testbed.cluster(), topicConfig(), pace);
+                TransactionalLoad transactional = TransactionalLoad.start(testbed.cluster(), topicConfig(), pace);
                 CompactedLoad compacted = CompactedLoad.start(testbed.cluster(), pace);
                 JobLoad jobs = JobLoad.start(testbed.cluster(), topicConfig(), load.recorder());
                 KafkaLoad kafka = new KafkaLoad(
@@ -170,6 +174,7 @@ final class ChaosRun {
             comeBack(testbed);
             delayed.stop(); // the last ones are due when the rest is done
             compacted.stop();
+            transactional.stop();
             Pause.of(AFTERWARDS); // a healthy cluster acknowledges: what still hangs shows
             jobs.stop();
             kafka.stopProducing();
@@ -189,6 +194,7 @@ final class ChaosRun {
             readAll(testbed, load, JobLoad.QUEUE, JobLoad.PARTITIONS);
             finish(delayed);
             finish(compacted);
+            TransactionHistory transactions = finish(transactional, load);
             if (plan.kinds().contains(FaultKind.REPLACE)) {
                 Stream.of(
                                 load.errors(),
@@ -196,6 +202,7 @@ final class ChaosRun {
                                 queue.transientErrors(),
                                 jobs.transientErrors(),
                                 compacted.transientErrors(),
+                                transactional.transientErrors(),
                                 delayed.transientErrors())
                         .flatMap(List::stream)
                         .distinct()
@@ -208,6 +215,9 @@ final class ChaosRun {
                     .with(delayed.history())
                     .with(compacted.history())
                     .with(jobs.history());
+            if (transactions != null) {
+                history = history.with(transactions);
+            }
             HistoryReport report = new HistoryChecker(HistoryConfig.strict()
                             .withAcknowledgedMin((int) (seconds * plan.recordsPerS() * ACKNOWLEDGED_SHARE)))
                     .check(history);
@@ -263,6 +273,21 @@ final class ChaosRun {
         out.println("delayed records: " + delayed.history().seen().size() + " came, " + missing + " are missing");
         delayed.close();
         delayed.errors().forEach(error -> trouble("delayed records: " + error));
+    }
+
+    /** Returns null, and reports a trouble, if the topics could not be read. */
+    private @Nullable TransactionHistory finish(TransactionalLoad transactional, Load load) {
+        TransactionHistory history = null;
+        try {
+            history = transactional.finish(TRANSACTIONS_DONE);
+            out.println("transactions: " + history.summary());
+            load.topics().awaitReplicasEqual(TransactionalLoad.TOPIC, EQUAL);
+            load.topics().awaitReplicasEqual(TransactionalLoad.COPY_TOPIC, EQUAL);
+        } catch (RuntimeException e) {
+            trouble("last look at the transactions: " + e.getMessage());
+        }
+        transactional.errors().forEach(error -> trouble("transactions: " + error));
+        return history;
     }
 
     private void finish(CompactedLoad compacted) throws InterruptedException {
@@ -324,6 +349,16 @@ final class ChaosRun {
         JobHistory jobs = history.jobs();
         if (jobs != null) {
             jobs.jobs().forEach(job -> lines.add(job.toString()));
+        }
+        TransactionHistory transactions = history.transactions();
+        if (transactions != null) {
+            Stream.of(
+                            transactions.transactions(),
+                            transactions.reads(),
+                            transactions.finalRead(),
+                            transactions.copies())
+                    .flatMap(List::stream)
+                    .forEach(event -> lines.add(event.toString()));
         }
         CompactionHistory compaction = history.compaction();
         if (compaction != null) {
