@@ -2,7 +2,9 @@ package io.gq.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gq.core.Feature;
 import io.gq.core.record.RecordBatch;
+import io.gq.core.record.RecordBatches;
 import io.gq.core.replication.SnapshotReader;
 import io.gq.core.time.ClockAgreement;
 import io.gq.partition.append.Appended;
@@ -14,6 +16,7 @@ import io.gq.partition.log.RetentionPolicy;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** What a partition deletes by itself, and when. Broker 1 leads it. */
@@ -187,6 +190,24 @@ class RetentionTest {
         round();
         pass(WEEK.plusDays(1));
         assertThat(logStart()).isEqualTo(4);
+    }
+
+    @Test
+    void shouldStopAtAnOpenTransaction() {
+        group.machine.observe(Feature.TRANSACTIONS::level);
+        append(2);
+        ByteBuffer batch = PartitionWorkload.batch(1, 1_000, 7, 0);
+        RecordBatches.markTransactional(batch);
+        RecordBatches.stampProducer(batch, 7, (short) 0, 0);
+        appender.appendInTransaction(batch, "id", () -> CompletableFuture.completedFuture(1L))
+                .join();
+        append(2);
+        round();
+        pass(WEEK.plusDays(1));
+        assertThat(logStart()).isEqualTo(2);
+        appender.appendMarker(7, 1, true).join();
+        pass(MINUTE);
+        assertThat(logStart()).isEqualTo(5);
     }
 
     @Test
