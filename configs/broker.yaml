@@ -180,7 +180,7 @@ append:
   entries_in_flight_max: 8
   # Payloads up to this size are written to the Raft log as well as the segment, so they need only one fsync; the
   # segment is synced at the next checkpoint. At most 4KB. 0 disables this.
-  inline_bytes_max: 1KB
+  inline_bytes_max: 4KB
   # Maximum bytes of batches waiting for an entry, per partition. Above it, produce requests fail with THROTTLED.
   queue_bytes_max: 32MB
 
@@ -190,8 +190,8 @@ append:
 storage:
   # Maximum step by which a segment file grows. Steps start at 64KB and then match the segment's current size.
   preallocate_bytes: 4MB
-  # Maximum number of concurrent fdatasync calls on segments and Raft logs, across all partitions. Elections and the
-  # state store are exempt. Raise it for disks that handle many syncs in parallel, but note that Linux writeback
+  # Maximum number of concurrent fdatasync calls on segments and Raft logs, across all partitions. The state store
+  # is exempt. Raise it for disks that handle many syncs in parallel, but note that Linux writeback
   # throttling (/sys/block/DEVICE/queue/wbt_lat_usec) makes hundreds of them wait for each other.
   syncs_max: 4
   # Number of threads that delete and sync files in the background, shared by all partitions. The syncs that
@@ -206,6 +206,9 @@ storage:
   read_cache_bytes: 0
   # Interval between retention and compaction checks.
   cleanup_interval: 1m
+  # Maximum number of partition replicas on this broker. A request to create partitions beyond it is rejected. 0 derives
+  # it: one replica per 512 KB of heap and per 8 files that the process may open, whichever is lower.
+  replicas_max: 0
   # Quota for the record batches of all replicas on this broker. It is treated like the size of the disk, so
   # disk_reserve_bytes applies to it too. Followers still accept what their leader has committed, so use a similar value
   # on every broker. 0 is unlimited.

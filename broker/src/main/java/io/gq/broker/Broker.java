@@ -43,6 +43,11 @@ public final class Broker implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Broker.class);
     private static final Duration READY_INTERVAL = Duration.ofMillis(200);
 
+    /** A check visits every replica, so a ready broker with many of them is checked less often. */
+    private static final Duration READY_INTERVAL_WHEN_LARGE = Duration.ofSeconds(1);
+
+    private static final int REPLICAS_CHECKED_OFTEN_MAX = 200;
+
     private final BrokerConfig config;
     private final UnaryOperator<Authorizer> authorizers;
     private final BrokerRuntime runtime;
@@ -160,6 +165,26 @@ public final class Broker implements AutoCloseable {
     }
 
     /** From here on the node says how it stands, to probes and in its metrics. */
+    private void watchReadiness(Readiness readiness, Duration delay) {
+        runtime.scheduler().after(delay, () -> {
+            if (stopping.get()) {
+                return;
+            }
+            boolean serving = false;
+            try {
+                state.catchUp().ask();
+                serving = readiness.check().passes();
+                doors.serving(serving);
+                if (serving) {
+                    ready.countDown();
+                }
+            } finally {
+                boolean large = state.hosted().all().size() > REPLICAS_CHECKED_OFTEN_MAX;
+                watchReadiness(readiness, serving && large ? READY_INTERVAL_WHEN_LARGE : READY_INTERVAL);
+            }
+        });
+    }
+
     private void startWatching(NodeStorage disk, Joining cluster, NodeLoad load) throws IOException {
         Readiness readiness = new Readiness(
                 cluster::olderCopy,
@@ -171,16 +196,7 @@ public final class Broker implements AutoCloseable {
                 state.catchUp(),
                 stopping::get,
                 runtime.nanoClock());
-        runtime.scheduler().every(READY_INTERVAL, () -> {
-            state.catchUp().ask();
-            if (!stopping.get()) {
-                boolean serving = readiness.check().passes();
-                doors.serving(serving);
-                if (serving) {
-                    ready.countDown();
-                }
-            }
-        });
+        watchReadiness(readiness, READY_INTERVAL);
         load.start();
         NodeMonitoring.register(runtime, state);
         NodeGauges.register(

@@ -1,5 +1,6 @@
 package io.gq.broker;
 
+import io.gq.broker.config.ReplicaBudget;
 import io.gq.broker.data.DiskGuard;
 import io.gq.broker.metrics.ByteRate;
 import io.gq.controller.placement.BrokerLoad;
@@ -18,12 +19,15 @@ final class NodeLoad {
     private final NodeState state;
     private final DiskGuard disk;
     private final ByteRate produceRate;
+    private final int replicasMax;
     private volatile long storedBytesLately; // a beat tells it, and there may be dozens of beats a second
 
     NodeLoad(BrokerRuntime runtime, NodeState state, DiskGuard disk) {
         this.runtime = runtime;
         this.state = state;
         this.disk = disk;
+        this.replicasMax =
+                ReplicaBudget.ofThisProcess(runtime.config().storage().replicasMax());
         this.produceRate = new ByteRate(runtime.metrics()::produceBytes, runtime.nanoClock());
     }
 
@@ -54,6 +58,7 @@ final class NodeLoad {
                 .setProduceBytesPerS(produceRate.bytesPerS())
                 .setDiskFreeBytes(disk.freeBytes())
                 .setDiskFull(disk.full())
+                .setReplicasMax(replicasMax)
                 .build();
     }
 
@@ -70,6 +75,17 @@ final class NodeLoad {
                                 heard.load().getDiskFull())));
         loads.put(runtime.node(), new BrokerLoad(storedBytes(), produceRate.bytesPerS(), disk.full()));
         return loads;
+    }
+
+    /** How many replicas each broker can hold, as far as they have reported it. */
+    Map<NodeId, Integer> capacities() {
+        Map<NodeId, Integer> capacities = new HashMap<>();
+        state.peers()
+                .states()
+                .forEach((peer, heard) -> capacities.put(peer, heard.load().getReplicasMax()));
+        capacities.put(runtime.node(), replicasMax);
+        capacities.values().removeIf(max -> max == 0);
+        return capacities;
     }
 
     BrokerReport report() {

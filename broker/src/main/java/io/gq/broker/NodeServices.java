@@ -268,7 +268,14 @@ final class NodeServices {
 
     private TopicService topics() {
         return new ControllerTopicService(
-                proposals, changes, state.images(), router, state.leaders(), descriptions, load::ofAll);
+                proposals,
+                changes,
+                state.images(),
+                router,
+                state.leaders(),
+                descriptions,
+                load::ofAll,
+                load::capacities);
     }
 
     private ClusterService cluster() {

@@ -31,10 +31,14 @@ final class CommandDecider {
             case FOUND_CLUSTER -> found(image, command.getFoundCluster(), timestampMs);
             case REGISTER_BROKER -> BrokerRegistry.register(image, command.getRegisterBroker(), timestampMs);
             case SET_BROKER_STATE -> BrokerRegistry.setState(image, command.getSetBrokerState(), timestampMs);
-            case CREATE_TOPIC -> TopicControl.create(image, command.getCreateTopic(), timestampMs);
+            case CREATE_TOPIC ->
+                ReplicaCapacity.check(
+                        image, command, TopicControl.create(image, command.getCreateTopic(), timestampMs));
             case DELETE_TOPIC -> TopicControl.delete(image, command.getDeleteTopic(), timestampMs);
             case ALTER_TOPIC -> TopicControl.alter(image, command.getAlterTopic(), timestampMs);
-            case ADD_PARTITIONS -> TopicControl.addPartitions(image, command.getAddPartitions(), timestampMs);
+            case ADD_PARTITIONS ->
+                ReplicaCapacity.check(
+                        image, command, TopicControl.addPartitions(image, command.getAddPartitions(), timestampMs));
             case CONFIRM_DELETION -> TopicControl.confirmDeletion(image, command.getConfirmDeletion(), timestampMs);
             case ALLOCATE_PRODUCER_IDS ->
                 ProducerIdBlocks.allocate(image, command.getAllocateProducerIds(), timestampMs);

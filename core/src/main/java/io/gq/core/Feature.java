@@ -32,6 +32,8 @@ public enum Feature {
 
     /** The write-ahead log, which after a crash may hold the only copy of a group's latest entries and vote. */
     WRITE_AHEAD_LOG(3),
+    /** Limits on the replicas per broker, in the commands that create partitions. */
+    REPLICA_CAPACITY(3),
     /** Replica moves: their commands in the controller's log, and the assignment that a partition records in its own. */
     REPLICA_MOVES(3),
     /** Joining, draining, removing and rebalancing brokers: the roster in the controller's log. */

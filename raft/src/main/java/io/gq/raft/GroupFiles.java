@@ -7,6 +7,8 @@ import io.gq.core.PeerId;
 import io.gq.core.replication.DamagedReplicaException;
 import io.gq.core.replication.LogPosition;
 import io.gq.raft.disk.Directories;
+import io.gq.raft.disk.SharedDirectorySync;
+import io.gq.raft.disk.VoteFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,8 +20,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.server.RaftServerConfigKeys;
-import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,6 +37,7 @@ final class GroupFiles {
     private final PeerId self;
     private final InstantSource clock;
     private final Path root;
+    private final SharedDirectorySync rootNames;
     private final Path damaged;
     private final GroupRegistry registry;
 
@@ -45,6 +46,7 @@ final class GroupFiles {
         this.self = self;
         this.clock = clock;
         this.root = directory.resolve("groups");
+        this.rootNames = new SharedDirectorySync(root);
         this.damaged = directory.resolve("damaged");
         Files.createDirectories(root);
         this.registry = new GroupRegistry(directory.resolve("registry"));
@@ -123,20 +125,15 @@ final class GroupFiles {
      */
     private void format(GroupId group, long term) throws IOException {
         Directories.delete(directory(group));
-        RaftStorage storage = RaftStorage.newBuilder()
-                .setDirectory(directory(group).toFile())
-                .setOption(RaftStorage.StartupOption.FORMAT)
-                .setStorageFreeSpaceMin(RaftServerConfigKeys.STORAGE_FREE_SPACE_MIN_DEFAULT)
-                .setLogCorruptionPolicy(RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION)
-                .build();
-        storage.initialize();
-        if (term > 0) {
-            storage.getMetadataFile().persist(RaftStorageMetadata.valueOf(term, RaftPeerId.valueOf(self.toString())));
-        }
-        storage.close();
-        Directories.sync(directory(group).resolve("current"));
+        Path current =
+                Files.createDirectory(Files.createDirectory(directory(group)).resolve("current"));
+        RaftStorageMetadata vote = term > 0
+                ? RaftStorageMetadata.valueOf(term, RaftPeerId.valueOf(self.toString()))
+                : RaftStorageMetadata.getDefault();
+        Directories.write(current.resolve(VoteFile.NAME), VoteFile.encode(vote).array());
+        Directories.sync(current);
         Directories.sync(directory(group));
-        Directories.sync(root);
+        rootNames.sync();
     }
 
     /** Tells a disk that never held the group from one that lost it. */
@@ -157,7 +154,7 @@ final class GroupFiles {
 
     /** The groups that were created on this disk and not deleted. */
     Set<GroupId> known() {
-        return Set.copyOf(registry.all().keySet());
+        return registry.ids();
     }
 
     /** From here on the group is known as one that is being deleted. Nothing happens where it is not known. */

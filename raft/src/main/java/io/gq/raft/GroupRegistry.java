@@ -4,6 +4,7 @@ import io.gq.core.GroupId;
 import io.gq.core.PeerId;
 import io.gq.core.replication.LogPosition;
 import io.gq.raft.disk.Directories;
+import io.gq.raft.disk.SharedDirectorySync;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -12,8 +13,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
@@ -65,19 +68,28 @@ final class GroupRegistry {
     private static final String REASON = "reason ";
     private static final String DISMISSAL = "dismissal ";
 
+    private static final int LOCKS = 64;
+
     private final Path directory;
+    private final SharedDirectorySync names;
+
+    /** By group, so that the groups of a new topic are written in parallel and share the syncs of the directory. */
+    private final List<Object> locks = Stream.generate(Object::new).limit(LOCKS).toList();
 
     GroupRegistry(Path directory) throws IOException {
         this.directory = directory;
+        this.names = new SharedDirectorySync(directory);
         Files.createDirectories(directory);
         Directories.sync(Directories.parent(directory));
         Directories.sync(directory); // a process that died may have left an entry whose name is not durable
     }
 
     /** The group's entry; empty where the group was never created here. */
-    synchronized Optional<Entry> find(GroupId group) {
-        Path file = file(group);
-        return Files.exists(file) ? Optional.of(read(file)) : Optional.empty();
+    Optional<Entry> find(GroupId group) {
+        synchronized (lock(group)) {
+            Path file = file(group);
+            return Files.exists(file) ? Optional.of(read(file)) : Optional.empty();
+        }
     }
 
     /** A group of which nobody knows any more whether it voted does not vote, and keeps no other one from being opened. */
@@ -89,44 +101,61 @@ final class GroupRegistry {
         }
     }
 
-    synchronized void put(GroupId group, Entry entry) throws IOException {
-        Directories.replace(file(group), encode(entry));
+    void put(GroupId group, Entry entry) throws IOException {
+        synchronized (lock(group)) {
+            Directories.rewrite(file(group), encode(entry));
+            names.sync();
+        }
     }
 
     /** Moves a group on from a state; false, and nothing changed, where it is not in that state any more. */
-    synchronized boolean move(GroupId group, State from, State to) throws IOException {
-        Optional<Entry> known = find(group).filter(entry -> entry.state() == from);
-        if (known.isPresent()) {
-            put(group, new Entry(to, known.get().founders()));
+    boolean move(GroupId group, State from, State to) throws IOException {
+        synchronized (lock(group)) {
+            Optional<Entry> known = find(group).filter(entry -> entry.state() == from);
+            if (known.isPresent()) {
+                put(group, new Entry(to, known.get().founders()));
+            }
+            return known.isPresent();
         }
-        return known.isPresent();
     }
 
     /** False, and nothing changed, where the group is not known, or is being deleted. */
-    synchronized boolean distrust(GroupId group, Distrust why) throws IOException {
-        Optional<Entry> known = find(group).filter(entry -> entry.state() != State.DELETING);
-        if (known.isPresent()) {
-            put(group, new Entry(State.DISTRUSTED, known.get().founders(), why));
+    boolean distrust(GroupId group, Distrust why) throws IOException {
+        synchronized (lock(group)) {
+            Optional<Entry> known = find(group).filter(entry -> entry.state() != State.DELETING);
+            if (known.isPresent()) {
+                put(group, new Entry(State.DISTRUSTED, known.get().founders(), why));
+            }
+            return known.isPresent();
         }
-        return known.isPresent();
     }
 
-    synchronized void remove(GroupId group) throws IOException {
-        if (Files.deleteIfExists(file(group))) {
-            Directories.sync(directory);
+    void remove(GroupId group) throws IOException {
+        synchronized (lock(group)) {
+            if (Files.deleteIfExists(file(group))) {
+                names.sync();
+            }
         }
+    }
+
+    /** The ids of {@link #all}, without reading their entries. */
+    Set<GroupId> ids() {
+        return Directories.list(directory).stream()
+                .map(file -> file.getFileName().toString())
+                .filter(name -> !name.endsWith(".tmp"))
+                .map(GroupId::parse)
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     /** All groups known here, in the order of their ids. */
-    synchronized SortedMap<GroupId, Entry> all() {
+    SortedMap<GroupId, Entry> all() {
         SortedMap<GroupId, Entry> all = new TreeMap<>((a, b) -> a.value().compareTo(b.value()));
-        for (Path file : Directories.list(directory)) {
-            String name = file.getFileName().toString();
-            if (!name.endsWith(".tmp")) {
-                all.put(GroupId.parse(name), read(file));
-            }
-        }
+        ids().forEach(group -> find(group).ifPresent(entry -> all.put(group, entry)));
         return all;
+    }
+
+    private Object lock(GroupId group) {
+        return locks.get(Math.floorMod(group.hashCode(), LOCKS));
     }
 
     private Path file(GroupId group) {

@@ -27,6 +27,7 @@ final class HostedGroup implements AppendGate.Log {
     private static final Logger LOG = LoggerFactory.getLogger(HostedGroup.class);
 
     private final GroupId id;
+    private final RaftGroupId raftId;
     private final RaftServer server;
     private final Path directory;
     private final AtomicReference<@Nullable String> end = new AtomicReference<>();
@@ -47,6 +48,7 @@ final class HostedGroup implements AppendGate.Log {
             RaftEnvironment environment,
             MachineOwner owner) {
         this.id = id;
+        this.raftId = RaftGroupId.valueOf(id.value());
         this.server = server;
         this.directory = directory;
         this.machine = new RatisStateMachine(id, machine, config, environment, owner);
@@ -60,7 +62,7 @@ final class HostedGroup implements AppendGate.Log {
     }
 
     RaftGroupId raftId() {
-        return RaftGroupId.valueOf(id.value());
+        return raftId;
     }
 
     Proposals proposals() {
@@ -164,6 +166,9 @@ final class HostedGroup implements AppendGate.Log {
      * waits for the disk. Empty while the group starts and once it is fenced.
      */
     OptionalLong waitingWrites() {
+        if (!machine.isWritingLog()) {
+            return OptionalLong.empty();
+        }
         try {
             gate.checkOpen();
             RaftLog log = division().getRaftLog();

@@ -10,6 +10,8 @@ import io.gq.core.replication.StateMachine;
 import io.gq.raft.disk.ConfigurationFile;
 import io.gq.raft.disk.DurableLog;
 import io.gq.raft.disk.RaftLogFiles;
+import io.gq.raft.internals.OpeningDirectories;
+import io.gq.raft.internals.ServerProperties;
 import io.gq.raft.transport.PeerTls;
 import io.gq.raft.transport.PeerTransport;
 import io.gq.raft.wal.WriteAheadLog;
@@ -23,7 +25,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.RaftConfigKeys;
-import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupManagementRequest;
 import org.apache.ratis.protocol.RaftGroup;
@@ -31,7 +32,6 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.RaftServerConfigKeys;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,6 +47,7 @@ final class OpenGroups {
     private final RaftConfig config;
     private final RaftEnvironment environment;
     private final GroupFiles files;
+    private final OpeningDirectories opening;
     private final WriteAheadLog wal;
     private final RaftServer server;
     private final Map<GroupId, RatisGroup> groups = new ConcurrentHashMap<>();
@@ -67,17 +68,16 @@ final class OpenGroups {
         this.environment = environment;
         this.files = files;
         this.wal = wal;
-        RaftProperties properties = config.properties();
+        this.opening = new OpeningDirectories(files.root());
+        ServerProperties properties = config.properties();
         properties.set(RaftConfigKeys.Rpc.TYPE_KEY, PeerRpcType.class.getName());
-        RaftServerConfigKeys.setStorageDir(
-                properties, List.of(node.directory().resolve("none").toFile()));
+        properties.storeGroupsIn(opening); // empty, so the server starts without groups
         this.server = RaftServer.newBuilder()
                 .setServerId(RaftPeerId.valueOf(node.self().toString()))
                 .setStateMachineRegistry(this::machine)
                 .setProperties(properties)
                 .setParameters(PeerRpcType.parameters(new PeerRpcType.Wiring(this::find, appendTimes, transport(node))))
                 .build();
-        RaftServerConfigKeys.setStorageDir(properties, List.of(files.root().toFile()));
     }
 
     private PeerTransport.Setup transport(RaftNode of) {
@@ -135,6 +135,7 @@ final class OpenGroups {
     void add(HostedGroup hosted, List<PeerId> firstVoters) throws IOException {
         List<RaftPeer> peers =
                 firstVoters.stream().map(peer -> node.kind().raftPeer(peer)).toList();
+        opening.add(hosted.directory());
         try {
             Replies.check(
                     server.groupManagementAsync(GroupManagementRequest.newAdd(
@@ -149,6 +150,8 @@ final class OpenGroups {
         } catch (CompletionException | BrokerException e) {
             throw new IOException(
                     "group cannot be started: " + Replies.unwrap(e).getMessage(), e);
+        } finally {
+            opening.remove(hosted.directory());
         }
     }
 

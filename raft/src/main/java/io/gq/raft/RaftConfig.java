@@ -1,6 +1,6 @@
 package io.gq.raft;
 
-import io.gq.raft.internals.LogBufferProperties;
+import io.gq.raft.internals.ServerProperties;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -266,8 +266,8 @@ public record RaftConfig(
     }
 
     /** The one place where settings become Ratis' properties. */
-    RaftProperties properties() {
-        RaftProperties p = new LogBufferProperties();
+    ServerProperties properties() {
+        ServerProperties p = new ServerProperties();
         elections(p);
         log(p);
 

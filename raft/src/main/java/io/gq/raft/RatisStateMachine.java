@@ -12,6 +12,7 @@ import io.gq.core.replication.PayloadStore;
 import io.gq.core.replication.StateMachine;
 import io.gq.raft.disk.LogPurge;
 import io.gq.raft.disk.MemberConfiguration;
+import io.gq.raft.wal.LogWriter;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -70,6 +71,7 @@ final class RatisStateMachine extends BaseStateMachine {
     private final ReentrantLock lock = new ReentrantLock();
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile RaftServer.@Nullable Division division;
+    private volatile @Nullable LogWriter logWriter;
     private volatile @Nullable AppendGate gate;
     private volatile LogPosition applied;
     private volatile LogPosition checkpointed;
@@ -147,7 +149,7 @@ final class RatisStateMachine extends BaseStateMachine {
                 owner.dismissal(),
                 environment.io().groups(),
                 environment.scheduler());
-        PooledLog.install(
+        logWriter = PooledLog.install(
                 initialized,
                 owner.openLogFiles(storage.getMetadataFile().getMetadata()),
                 syncedLog,
@@ -254,6 +256,11 @@ final class RatisStateMachine extends BaseStateMachine {
             proposal.enterLog();
         }
         return transaction;
+    }
+
+    boolean isWritingLog() {
+        LogWriter writer = logWriter;
+        return writer != null && writer.isBusy();
     }
 
     /** Grows with each payload that is written; 0 where entries have none. */

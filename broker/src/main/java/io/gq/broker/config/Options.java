@@ -69,7 +69,7 @@ final class Options {
                         s.size("append.entry_bytes_min", "512KB"),
                         s.integer("append.entry_batches_max", 4096),
                         s.integer("append.entries_in_flight_max", 8),
-                        s.size("append.inline_bytes_max", "1KB"),
+                        s.size("append.inline_bytes_max", "4KB"),
                         s.size("append.queue_bytes_max", "32MB"))),
                 s.section(() -> new StorageConfig(
                         s.size("storage.preallocate_bytes", "4MB"),
@@ -79,6 +79,7 @@ final class Options {
                         s.size("storage.write_cache_bytes", "16MB"),
                         s.size("storage.read_cache_bytes", "0"),
                         s.duration("storage.cleanup_interval", "1m"),
+                        s.integer("storage.replicas_max", 0),
                         s.size("storage.stored_bytes_max", "0"),
                         s.size("storage.disk_reserve_bytes", "512MB"),
                         s.duration("storage.disk_check_interval", "1s"))),

@@ -13,6 +13,7 @@ import java.time.Duration;
  * @param writeCacheBytes the part of the state store's memory for changes that are not flushed yet
  * @param readCacheBytes replaces the state store's half of the budget, unless it is 0
  * @param cleanupInterval how often retention is looked at
+ * @param replicasMax of partitions on this node; 0: see {@link ReplicaBudget}
  * @param storedBytesMax what record batches may take on this node, of which the reserve stays free too; 0: no limit
  * @param diskReserveBytes produce is refused with DISK_FULL while less than this is free
  * @param diskCheckInterval how often free space is looked at
@@ -25,6 +26,7 @@ public record StorageConfig(
         ByteSize writeCacheBytes,
         ByteSize readCacheBytes,
         Duration cleanupInterval,
+        int replicasMax,
         ByteSize storedBytesMax,
         ByteSize diskReserveBytes,
         Duration diskCheckInterval) {
@@ -43,6 +45,7 @@ public record StorageConfig(
                         readCacheBytes,
                         "0, or at least storage.write_cache_bytes: " + writeCacheBytes)
                 .range("cleanup_interval", cleanupInterval, "100ms", "1d")
+                .range("replicas_max", replicasMax, 0, 1_000_000)
                 .range("stored_bytes_max", storedBytesMax, "0", "1024TB")
                 .that(
                         storedBytesMax.bytes() == 0 || storedBytesMax.bytes() >= 2 * diskReserveBytes.bytes(),

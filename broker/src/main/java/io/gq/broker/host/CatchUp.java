@@ -3,9 +3,12 @@ package io.gq.broker.host;
 import io.gq.core.replication.ReplicatedGroup;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashSet;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
 
 /**
@@ -30,20 +33,28 @@ public final class CatchUp {
 
     /** Asks for the replicas that are behind; to be called again and again. Waits for none. */
     public void ask() {
-        Set<ReplicatedGroup> now = Set.copyOf(open.get());
+        Set<ReplicatedGroup> now = new HashSet<>(open.get());
         caughtUp.retainAll(now);
-        for (ReplicatedGroup replica : now) {
-            if (asking.size() >= ASKING_MAX) {
-                return;
+        now.removeAll(caughtUp);
+        Queue<ReplicatedGroup> behind = new ConcurrentLinkedQueue<>(now);
+        for (int free = ASKING_MAX - asking.size(); free > 0; free--) {
+            askNext(behind);
+        }
+    }
+
+    /** Each success frees its place for the next replica; after a failure the place waits for the next call of {@link #ask}. */
+    private void askNext(Queue<ReplicatedGroup> behind) {
+        for (ReplicatedGroup next = behind.poll(); next != null; next = behind.poll()) {
+            ReplicatedGroup replica = next;
+            if (has(replica) || !asking.add(replica)) {
+                continue;
             }
-            if (!caughtUp.contains(replica) && asking.add(replica)) {
-                CompletableFuture<?> unused = replica.readBarrier(BARRIER_TIMEOUT)
-                        .whenComplete((nothing, failure) -> {
-                            if (failure == null) {
-                                caughtUp.add(replica);
-                            }
-                            asking.remove(replica);
-                        });
+            CompletableFuture<Void> passed = replica.readBarrier(BARRIER_TIMEOUT)
+                    .thenRun(() -> caughtUp.add(replica))
+                    .whenComplete((nothing, failure) -> asking.remove(replica));
+            if (!passed.isDone()) {
+                CompletableFuture<?> unused = passed.thenRun(() -> askNext(behind));
+                return;
             }
         }
     }

@@ -552,9 +552,9 @@ public final class ClusterMember {
         Map<GroupId, Long> led = new HashMap<>();
         Map<GroupId, Long> ends = new HashMap<>();
         for (HostedPartition partition : env.hosted().all()) {
-            Leadership leadership = partition.group().leadership();
-            if (leadership.role() == Leadership.Role.LEADER && leadership.ready() && partition.serving()) {
-                led.put(partition.id(), leadership.term());
+            long term = partition.leaderTerm();
+            if (partition.leadsReady() && partition.serving() && partition.leaderTerm() == term) {
+                led.put(partition.id(), term);
                 ends.put(partition.id(), partition.view().highWatermark());
             }
         }

@@ -2,7 +2,9 @@ package io.gq.broker.host;
 
 import io.gq.core.time.ClockAgreement;
 import io.gq.core.time.Scheduler;
+import io.gq.partition.PartitionStateMachine;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -44,24 +46,28 @@ final class DeliveryDuty {
         }
         boolean waits = true;
         try {
-            deliver();
-            waits = hosted.all().stream()
-                    .anyMatch(partition -> partition.deliveries().waits());
+            waits = deliver();
         } finally {
             scheduler.after(waits ? INTERVAL : IDLE_INTERVAL, this::tick);
         }
     }
 
-    private void deliver() {
+    /** Returns whether a partition that this node leads has delayed records. */
+    private boolean deliver() {
         OptionalLong now = time.steadyMs();
-        if (now.isEmpty()) {
-            return;
+        boolean waits = false;
+        List<HostedPartition> due = new ArrayList<>();
+        for (HostedPartition partition : hosted.all()) {
+            if (partition.leaderTerm() != PartitionStateMachine.NOT_LEADING) {
+                waits |= partition.deliveries().waits();
+                if (now.isPresent() && partition.deliveries().due(now.getAsLong())) {
+                    due.add(partition);
+                }
+            }
         }
-        List<HostedPartition> due = hosted.all().stream()
-                .filter(partition -> partition.deliveries().due(now.getAsLong()))
-                .toList();
         if (!due.isEmpty() && !full.getAsBoolean()) {
             due.forEach(partition -> partition.deliveries().deliverDue());
         }
+        return waits;
     }
 }

@@ -254,6 +254,9 @@ public final class HostedPartition implements ScrubTarget, CompactionDuty.Target
     }
 
     public boolean leadsReady() {
+        if (leaderTerm() == PartitionStateMachine.NOT_LEADING) {
+            return false; // much cheaper than asking Raft
+        }
         Leadership leadership = group.leadership();
         return leadership.role() == Leadership.Role.LEADER && leadership.ready();
     }

@@ -21,6 +21,10 @@ public final class LeaderTable {
 
     private final ConcurrentHashMap<GroupId, Leader> leaders = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<GroupId, Long> ends = new ConcurrentHashMap<>();
+
+    /** The claims that each broker made last, as long as repeating them would change nothing. */
+    private final ConcurrentHashMap<NodeId, Map<GroupId, Long>> applied = new ConcurrentHashMap<>();
+
     private final CopyOnWriteArrayList<Runnable> listeners = new CopyOnWriteArrayList<>();
 
     public Optional<Leader> leaderOf(GroupId group) {
@@ -38,12 +42,22 @@ public final class LeaderTable {
         return end == null ? OptionalLong.empty() : OptionalLong.of(end);
     }
 
-    /** Takes all claims of one broker: groups it no longer names are leaderless unless another broker claimed them. */
+    /** Takes all claims of one broker: groups it no longer names are leaderless unless another broker claimed them. The map must not change afterwards. */
     public void claims(NodeId node, Map<GroupId, Long> ledTerms) {
-        boolean changed =
-                leaders.entrySet().removeIf(e -> e.getValue().node().equals(node) && !ledTerms.containsKey(e.getKey()));
-        for (Map.Entry<GroupId, Long> claim : ledTerms.entrySet()) {
-            changed |= claim(node, claim.getKey(), claim.getValue());
+        boolean changed;
+        synchronized (applied) {
+            if (ledTerms.equals(applied.get(node))) {
+                return;
+            }
+            changed = leaders.entrySet()
+                    .removeIf(e -> e.getValue().node().equals(node) && !ledTerms.containsKey(e.getKey()));
+            if (changed) {
+                applied.clear(); // a claim that had lost to one of these counts again
+            }
+            for (Map.Entry<GroupId, Long> claim : ledTerms.entrySet()) {
+                changed |= claim(node, claim.getKey(), claim.getValue());
+            }
+            applied.put(node, ledTerms);
         }
         if (changed) {
             listeners.forEach(Runnable::run);

@@ -9,7 +9,6 @@ import io.gq.core.time.Scheduler;
 import io.gq.proto.v1.BrokerLoad;
 import io.gq.proto.v1.HeartbeatRequest;
 import io.gq.proto.v1.HeartbeatResponse;
-import io.gq.proto.v1.LedGroup;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -25,7 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells every other broker, every interval and at once when a leader changes, which groups this one leads, and listens to theirs. A
+ * Tells every other broker, every interval and at once when a leader changes, which groups this one leads, and listens to theirs.
+ * After the first beat, only {@link LeadershipChanges changes} are sent. A
  * broker that is silent for the silence limit loses its claims to leadership in the {@link LeaderTable}; Raft alone decides who leads,
  * this only decides where clients are sent. Safe for use by many threads.
  */
@@ -33,10 +33,13 @@ public final class Heartbeats {
 
     private static final Logger LOG = LoggerFactory.getLogger(Heartbeats.class);
     private static final Duration AT_ONCE = Duration.ofMillis(2);
-    /** After a failover a hundred leaders are ready within a second, and each beat names them all: */
+    /** After a failover a hundred leaders are ready within a second, so their announcements are batched: */
     private static final Duration APART = Duration.ofMillis(25);
     /** so much further apart are beats for each group in them. */
     private static final Duration APART_PER_GROUP = Duration.ofNanos(500_000);
+
+    /** Finding that a group has not changed is about this much cheaper than naming it. */
+    private static final int GROUPS_COMPARED_PER_NAMED = 20;
 
     /**
      * What this broker says of itself, asked for at each beat.
@@ -69,12 +72,18 @@ public final class Heartbeats {
     private final long run;
     private final Map<NodeId, LastBeat> lastBeats = new HashMap<>(); // guarded by itself
     private long beats; // guarded by this
+
+    /** The last beat sent to each broker that takes changes. */
+    private final Map<NodeId, Sent> bases = new ConcurrentHashMap<>();
+
     private volatile long beatAtNanos;
     private volatile int groupsNamed;
     private volatile Runnable onRemoved = () -> {};
     private Scheduler.Cancellable ticking = () -> {};
 
-    private record LastBeat(long run, long beat) {}
+    private record LastBeat(long run, long beat, Map<GroupId, Long> terms) {}
+
+    private record Sent(long beat, LeadershipChanges.Led led) {}
 
     /**
      * @param run of this process, another one than its predecessor's
@@ -137,28 +146,32 @@ public final class Heartbeats {
         }
     }
 
-    /** Another broker's beat. One that a later one has overtaken says nothing any more. */
-    public void heard(HeartbeatRequest beat) {
-        Map<GroupId, Long> claims = new HashMap<>();
-        Map<GroupId, Long> ends = new HashMap<>();
-        for (LedGroup led : beat.getLedList()) {
-            GroupId group = GroupId.parse(led.getGroupId());
-            claims.put(group, led.getTerm());
-            ends.put(group, led.getEndOffset());
-        }
+    /**
+     * Another broker's beat. One that a later one has overtaken says nothing any more.
+     *
+     * @return false if it holds changes to a beat that did not arrive, so that the next one must be complete
+     */
+    public boolean heard(HeartbeatRequest beat) {
         NodeId from = new NodeId(beat.getNodeId());
         synchronized (lastBeats) {
             LastBeat last = lastBeats.get(from);
-            if (last != null && last.run() == beat.getRun() && beat.getBeat() > 0 && beat.getBeat() < last.beat()) {
-                return;
+            boolean sameRun = last != null && last.run() == beat.getRun();
+            if (sameRun && beat.getBeat() > 0 && beat.getBeat() < last.beat()) {
+                return true;
             }
-            lastBeats.put(from, new LastBeat(beat.getRun(), beat.getBeat()));
             peers.heard(beat, nanoClock.getAsLong());
-            leaders.claims(from, claims);
-            leaders.ends(ends);
             leaderless.accept(
                     from,
                     beat.getLeaderlessList().stream().map(GroupId::parse).collect(Collectors.toUnmodifiableSet()));
+            boolean complete = beat.getBaseBeat() == 0;
+            if (!complete && !(sameRun && last.beat() == beat.getBaseBeat())) {
+                return false;
+            }
+            LeadershipChanges.Led led = LeadershipChanges.decode(complete ? Map.of() : last.terms(), beat);
+            lastBeats.put(from, new LastBeat(beat.getRun(), beat.getBeat(), led.terms()));
+            leaders.claims(from, led.terms());
+            leaders.ends(led.ends());
+            return true;
         }
     }
 
@@ -168,31 +181,44 @@ public final class Heartbeats {
         Self now = self.get();
         leaders.claims(node, now.ledTerms());
         leaders.ends(now.ends());
-        HeartbeatRequest.Builder builder = now.identity().setRun(run).setBeat(++beats);
-        now.ledTerms()
-                .forEach((group, term) -> builder.addLed(LedGroup.newBuilder()
-                        .setGroupId(group.toString())
-                        .setTerm(term)
-                        .setEndOffset(now.ends().getOrDefault(group, 0L))));
-        now.leaderless().forEach(group -> builder.addLeaderless(group.toString()));
-        groupsNamed = builder.getLedCount() + builder.getLeaderlessCount();
-        HeartbeatRequest request = builder.setNodeId(node.value())
+        HeartbeatRequest.Builder common = now.identity()
+                .setRun(run)
+                .setBeat(++beats)
+                .setNodeId(node.value())
                 .setClusterId(clusterId)
                 .setLoad(now.load())
-                .setStopping(now.stopping())
-                .build();
+                .setStopping(now.stopping());
+        now.leaderless().forEach(group -> common.addLeaderless(group.toString()));
+        Sent sent = new Sent(beats, new LeadershipChanges.Led(now.ledTerms(), now.ends()));
+        int named = now.ledTerms().size() / GROUPS_COMPARED_PER_NAMED;
         for (NodeId other : others.get()) {
             if (peers.endpoint(other, "grpc").isPresent() && inFlight.add(other)) {
-                send(other, request);
+                HeartbeatRequest request = request(other, common.clone(), sent);
+                named = Math.max(named, request.getLedCount() + request.getLeaderlessCount());
+                send(other, request, sent);
             }
         }
+        groupsNamed = named;
         dropTheSilent();
     }
 
-    private void send(NodeId other, HeartbeatRequest request) {
+    private HeartbeatRequest request(NodeId other, HeartbeatRequest.Builder request, Sent sent) {
+        Sent base = bases.replace(other, sent);
+        LeadershipChanges.encode(base == null ? LeadershipChanges.Led.NONE : base.led(), sent.led(), request);
+        return request.setBaseBeat(base == null ? 0 : base.beat()).build();
+    }
+
+    private void send(NodeId other, HeartbeatRequest request, Sent sent) {
         CompletableFuture<HeartbeatResponse> answer =
                 clients.call(other, silence.toMillis(), (stub, out) -> stub.heartbeat(request, out));
         CompletableFuture<?> unused = answer.whenComplete((response, failure) -> {
+            if (failure == null && response.getTakesChanges()) {
+                if (request.getBaseBeat() == 0) {
+                    bases.putIfAbsent(other, sent);
+                }
+            } else if (bases.remove(other) != null && failure == null) {
+                beatSoon();
+            }
             inFlight.remove(other);
             if (failure != null) {
                 LOG.debug("heartbeat not delivered node={} cause={}", other, failure.toString());

@@ -149,7 +149,7 @@ public final class PeerEndpoint extends PeerGrpc.PeerImplBase {
                 HeartbeatResponse.newBuilder().setNodeId(self.node().value()).setIncarnation(self.incarnation());
         try {
             Member node = member(request.getClusterId());
-            node.heartbeats().heard(request);
+            response.setTakesChanges(node.heartbeats().heard(request));
             response.setClusterId(node.clusterId());
         } catch (BrokerException e) {
             response.setError(ErrorMapping.toProto(e));

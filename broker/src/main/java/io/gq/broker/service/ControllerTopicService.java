@@ -5,6 +5,7 @@ import io.gq.broker.metadata.LeaderTable;
 import io.gq.controller.ControllerProposals;
 import io.gq.controller.ManualPlacement;
 import io.gq.controller.Proposal;
+import io.gq.controller.ReplicaCapacity;
 import io.gq.controller.image.BrokerImage;
 import io.gq.controller.image.ClusterImage;
 import io.gq.controller.image.PartitionImage;
@@ -39,8 +40,12 @@ public final class ControllerTopicService implements TopicService {
     private final LeaderTable leaders;
     private final Descriptions descriptions;
     private final Supplier<Map<NodeId, BrokerLoad>> loads;
+    private final Supplier<Map<NodeId, Integer>> capacities;
 
-    /** @param loads how much each broker has to do: new partitions go where there is least */
+    /**
+     * @param loads how much each broker has to do: new partitions go where there is least
+     * @param capacities how many replicas each broker can hold
+     */
     public ControllerTopicService(
             ControllerProposals proposals,
             MetadataChanges changes,
@@ -48,7 +53,8 @@ public final class ControllerTopicService implements TopicService {
             Router router,
             LeaderTable leaders,
             Descriptions descriptions,
-            Supplier<Map<NodeId, BrokerLoad>> loads) {
+            Supplier<Map<NodeId, BrokerLoad>> loads,
+            Supplier<Map<NodeId, Integer>> capacities) {
         this.proposals = proposals;
         this.changes = changes;
         this.images = images;
@@ -56,6 +62,7 @@ public final class ControllerTopicService implements TopicService {
         this.leaders = leaders;
         this.descriptions = descriptions;
         this.loads = loads;
+        this.capacities = capacities;
     }
 
     @Override
@@ -81,13 +88,17 @@ public final class ControllerTopicService implements TopicService {
                 image,
                 loads.get(),
                 new io.gq.controller.NewTopic(topic.name(), topic.partitions(), topic.replicas(), topic.config()));
-        return ManualPlacement.apply(image, proposal, topic.placement());
+        return placed(image, proposal, topic.placement());
+    }
+
+    private Proposal placed(ClusterImage image, Proposal proposal, List<List<NodeId>> placement) {
+        return ReplicaCapacity.limit(image, ManualPlacement.apply(image, proposal, placement), capacities.get());
     }
 
     private Proposal addition(String topic, int partitions, List<List<NodeId>> placement) {
         TopicSpec spec = TopicSpec.named(TopicName.check(topic));
         ClusterImage image = images.ready();
-        return ManualPlacement.apply(image, proposals.addPartitions(image, loads.get(), spec, partitions), placement);
+        return placed(image, proposals.addPartitions(image, loads.get(), spec, partitions), placement);
     }
 
     private Proposal alteration(String topic, Map<String, String> set, List<String> unset) {

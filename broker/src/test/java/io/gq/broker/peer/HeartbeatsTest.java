@@ -72,6 +72,62 @@ class HeartbeatsTest {
     }
 
     @Test
+    void shouldApplyChangesToThePreviousBeat() {
+        heartbeats.heard(beat(40, 1, FIRST));
+
+        assertThat(heartbeats.heard(
+                        beat(40, 2, SECOND).toBuilder().setBaseBeat(1).build()))
+                .isTrue();
+        assertThat(leaders.leaderOf(FIRST)).isPresent();
+        assertThat(leaders.leaderOf(SECOND)).isPresent();
+
+        heartbeats.heard(beat(40, 3).toBuilder()
+                .setBaseBeat(2)
+                .addNoLongerLed(FIRST.toString())
+                .build());
+        assertThat(leaders.leaderOf(FIRST)).isEmpty();
+        assertThat(leaders.leaderOf(SECOND)).isPresent();
+    }
+
+    @Test
+    void shouldRequestACompleteBeatWhenOneWasLost() {
+        heartbeats.heard(beat(40, 1, FIRST));
+
+        assertThat(heartbeats.heard(
+                        beat(40, 3, SECOND).toBuilder().setBaseBeat(2).build()))
+                .isFalse();
+        assertThat(heartbeats.heard(
+                        beat(41, 2, SECOND).toBuilder().setBaseBeat(1).build()))
+                .isFalse();
+        assertThat(leaders.leaderOf(FIRST)).isPresent();
+        assertThat(leaders.leaderOf(SECOND)).isEmpty();
+    }
+
+    @Test
+    void shouldRestoreTheClaimsOfABrokerThatWasTakenForDead() {
+        heartbeats.heard(beat(40, 1, FIRST));
+        leaders.silent(TWO);
+
+        heartbeats.heard(beat(40, 2).toBuilder().setBaseBeat(1).build());
+
+        assertThat(leaders.leaderOf(FIRST)).isPresent();
+    }
+
+    @Test
+    void shouldNameOnlyTheGroupsThatChanged() {
+        GroupId third = new GroupId(new UUID(3, 3));
+        var before = new LeadershipChanges.Led(Map.of(FIRST, 1L, SECOND, 1L, third, 1L), Map.of(FIRST, 5L, SECOND, 5L));
+        var now = new LeadershipChanges.Led(Map.of(FIRST, 1L, SECOND, 1L), Map.of(FIRST, 5L, SECOND, 6L));
+        HeartbeatRequest.Builder beat = HeartbeatRequest.newBuilder();
+
+        LeadershipChanges.encode(before, now, beat);
+
+        assertThat(beat.getLedCount()).isEqualTo(1);
+        assertThat(LeadershipChanges.decode(before.terms(), beat.build()))
+                .isEqualTo(new LeadershipChanges.Led(now.terms(), Map.of(SECOND, 6L)));
+    }
+
+    @Test
     void shouldBelieveABrokerThatBeginsToCountAnew() {
         heartbeats.heard(beat(40, 900, FIRST));
 

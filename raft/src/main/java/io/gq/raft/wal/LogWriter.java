@@ -86,6 +86,11 @@ public final class LogWriter {
         return flushIndex.get();
     }
 
+    /** Whether any task is unfinished. */
+    public boolean isBusy() {
+        return busy.get();
+    }
+
     /** For an {@link Operation}, or before the first task. */
     public void resetFlushIndex(long index) {
         flushIndex.set(index);

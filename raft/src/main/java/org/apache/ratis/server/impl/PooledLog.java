@@ -28,7 +28,7 @@ public final class PooledLog {
      *
      * @param synced whether entries are acknowledged only when they are durable
      */
-    public static void install(
+    public static LogWriter install(
             RaftServer.Division division, GroupLogFiles files, boolean synced, IoThreads threads, Scheduler scheduler) {
         RaftServerImpl server = (RaftServerImpl) division;
         LogWriter writer = new LogWriter(files, synced, new Events(server), threads.logWrites(), scheduler);
@@ -41,6 +41,7 @@ public final class PooledLog {
             PooledLogWorker.install(log, server, files, writer, server::submitUpdateCommitEvent);
             LogCacheEviction.install(log, threads.eviction());
             RatisInternals.set(server.getState(), "log", JavaUtils.memoize(() -> open(log, server.getState())));
+            return writer;
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("unsupported Ratis version; gq requires 3.3.0", e);
         }

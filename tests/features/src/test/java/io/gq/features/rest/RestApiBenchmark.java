@@ -155,7 +155,7 @@ class RestApiBenchmark {
                 new BrokerVersions(NODE, Version.NUMBER, peers, NODE::equals),
                 proposals::configInForce);
         TopicService topics =
-                new ControllerTopicService(proposals, null, images, router, leaders, descriptions, Map::of);
+                new ControllerTopicService(proposals, null, images, router, leaders, descriptions, Map::of, Map::of);
         ClusterService cluster = new ImageClusterService(
                 () -> new ClusterService.Node("", NODE, Feature.LEVEL_KNOWN, Version.NUMBER, 1),
                 () -> List.of(NODE),
