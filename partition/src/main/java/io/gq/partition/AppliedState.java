@@ -13,7 +13,11 @@ import io.gq.partition.log.CommittedEntries;
 import io.gq.partition.log.SegmentedLog;
 import io.gq.partition.producer.AppendedBatch;
 import io.gq.partition.producer.ProducerStateTable;
+import io.gq.partition.queue.QueueCommand;
+import io.gq.partition.queue.QueueResult;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -80,7 +84,7 @@ final class AppliedState {
             tables.upgrade(committedOffset);
         }
         return switch (command.kind()) {
-            case APPEND -> append((PartitionCommand.Append) command, log.startOffset());
+            case APPEND -> append((PartitionCommand.Append) command, index, log.startOffset());
             case TRIM -> trim((PartitionCommand.Trim) command, log);
             case QUEUE -> queue((PartitionCommand.Queue) command, index, log);
             case COMPACT -> {
@@ -102,7 +106,7 @@ final class AppliedState {
         };
     }
 
-    private Outcome append(PartitionCommand.Append append, long logStart) {
+    private Outcome append(PartitionCommand.Append append, long index, long logStart) {
         Invariant.check(
                 append.baseOffset() == committedOffset,
                 "group %s: entry at offset %d (expected: the high watermark %d)",
@@ -138,7 +142,14 @@ final class AppliedState {
             tables.level2Contents().apply(append.contents(), append.timestampMs());
         }
         metrics.committed(append.batches().size(), append.endOffset() - append.baseOffset(), append.payloadBytes());
-        return Outcome.DONE;
+        if (append.queueCommands().isEmpty()) {
+            return Outcome.DONE;
+        }
+        List<QueueResult> results = new ArrayList<>();
+        for (QueueCommand command : append.queueCommands()) {
+            results.add(tables.queues().apply(command, index, append.timestampMs(), logStart, committedOffset));
+        }
+        return Outcome.done(QueueResult.encodeAll(results));
     }
 
     private void delay(PartitionCommand.Append append) {

@@ -44,6 +44,7 @@ import org.jspecify.annotations.Nullable;
  *   QUEUE_3 (11): timestampMs i64, {@link QueueCommand}
  *   ASSIGN (14): timestampMs i64, epoch i64, a list of node ids
  *   COMPACT (15): timestampMs i64, cleanTo i64, then zeros, as for TRIM
+ *   APPEND_QUEUES (20), APPEND_QUEUES_INLINE (21): as APPEND_3, with a list of {@link QueueCommand} before the payload
  *   HALF (30): timestampMs i64, {@link HalfCommand}
  * </pre>
  */
@@ -78,6 +79,8 @@ public final class CommandCodec {
         TRIM_GUARDED(13),
         ASSIGN(14),
         COMPACT(15),
+        APPEND_QUEUES(20),
+        APPEND_QUEUES_INLINE(21),
         HALF(30);
 
         private final byte code;
@@ -87,6 +90,9 @@ public final class CommandCodec {
         }
 
         static Form of(PartitionCommand.Append append) {
+            if (!append.queueCommands().isEmpty()) {
+                return append.payload() == null ? APPEND_QUEUES : APPEND_QUEUES_INLINE;
+            }
             if (append.level3()) {
                 return append.payload() == null ? APPEND_3 : APPEND_3_INLINE;
             }
@@ -190,6 +196,9 @@ public final class CommandCodec {
             append.ids().encode(ids);
             ids.list(append.delayChanges(), DelayChanges::encode);
             ids.list(append.halfChanges(), HalfChange::encode);
+            if (!append.queueCommands().isEmpty()) {
+                ids.list(append.queueCommands(), QueueCommand::encode);
+            }
             bytes += append.delays().sizeInBytes() + ids.size();
         } else if (append.more()) {
             bytes += append.delays().sizeInBytes() + append.contents().sizeInBytes();
@@ -255,6 +264,8 @@ public final class CommandCodec {
                 case APPEND_MORE_INLINE -> inline(more(append(in), in), in);
                 case APPEND_3 -> level3(append(in), in);
                 case APPEND_3_INLINE -> inline(level3(append(in), in), in);
+                case APPEND_QUEUES -> withQueues(append(in), in);
+                case APPEND_QUEUES_INLINE -> inline(withQueues(append(in), in), in);
                 case ASSIGN -> new PartitionCommand.Assign(in.getLong(), LoggedAssignment.decode(new Decoder(in)));
                 case DELAY -> new PartitionCommand.Delay(in.getLong(), DelayChanges.decode(new Decoder(in)));
                 case HALF -> new PartitionCommand.Half(in.getLong(), HalfCommand.decode(new Decoder(in)));
@@ -294,10 +305,23 @@ public final class CommandCodec {
         return more;
     }
 
-    private static PartitionCommand.Append level3(PartitionCommand.Append append, ByteBuffer in) {
-        PartitionCommand.Append extended = append.with(Delays.decode(in), IdChanges.decode(new Decoder(in)))
+    private static PartitionCommand.Append withQueues(PartitionCommand.Append append, ByteBuffer in) {
+        PartitionCommand.Append extended =
+                withTables(append, in).withQueueCommands(new Decoder(in).list(QueueCommand::decode));
+        if (extended.queueCommands().isEmpty()) {
+            throw new IllegalArgumentException("an append for queues without their commands");
+        }
+        return extended;
+    }
+
+    private static PartitionCommand.Append withTables(PartitionCommand.Append append, ByteBuffer in) {
+        return append.with(Delays.decode(in), IdChanges.decode(new Decoder(in)))
                 .with(new Decoder(in).list(DelayChanges::decode))
                 .withHalfChanges(new Decoder(in).list(HalfChange::decode));
+    }
+
+    private static PartitionCommand.Append level3(PartitionCommand.Append append, ByteBuffer in) {
+        PartitionCommand.Append extended = withTables(append, in);
         if (!extended.level3()) {
             throw new IllegalArgumentException("a level-3 append that changes no table");
         }

@@ -58,6 +58,7 @@ public sealed interface PartitionCommand {
      * @param delays which batches hold records that wait, from this entry on
      * @param delayChanges what the leader's own batches change in the delay index, at feature level 3
      * @param halfChanges which batches prepare or decide half messages, at feature level 3
+     * @param queueCommands what queues do once the batches are appended, at feature level 3
      * @param payload where the command carries it; null where it is stored beside the Raft log
      */
     record Append(
@@ -74,6 +75,7 @@ public sealed interface PartitionCommand {
             IdChanges ids,
             List<DelayChanges> delayChanges,
             List<HalfChange> halfChanges,
+            List<QueueCommand> queueCommands,
             @Nullable ByteBuffer payload)
             implements PartitionCommand {
 
@@ -81,6 +83,7 @@ public sealed interface PartitionCommand {
             batches = List.copyOf(batches);
             delayChanges = List.copyOf(delayChanges);
             halfChanges = List.copyOf(halfChanges);
+            queueCommands = List.copyOf(queueCommands);
         }
 
         @Override
@@ -112,37 +115,47 @@ public sealed interface PartitionCommand {
                     IdChanges.NONE,
                     List.of(),
                     List.of(),
+                    List.of(),
                     null);
         }
 
         /** The same with its payload in the command. */
         public Append inline(ByteBuffer bytes) {
-            return with(delays, contents, ids, delayChanges, halfChanges, bytes);
+            return with(delays, contents, ids, delayChanges, halfChanges, queueCommands, bytes);
         }
 
         /** The same with what it says of records that wait and of contents. */
         public Append with(Delays changed, Contents taken) {
-            return with(changed, taken, IdChanges.NONE, List.of(), List.of(), payload);
+            return with(changed, taken, IdChanges.NONE, List.of(), List.of(), List.of(), payload);
         }
 
         /** Adds delays and identities at feature level 3. */
         public Append with(Delays changed, IdChanges newIds) {
-            return with(changed, Contents.NONE, newIds, delayChanges, halfChanges, payload);
+            return with(changed, Contents.NONE, newIds, delayChanges, halfChanges, queueCommands, payload);
         }
 
         /** Adds changes of the delay index at feature level 3. */
         public Append with(List<DelayChanges> changes) {
-            return with(delays, contents, ids, changes, halfChanges, payload);
+            return with(delays, contents, ids, changes, halfChanges, queueCommands, payload);
         }
 
         /** Adds changes of half messages at feature level 3. */
         public Append withHalfChanges(List<HalfChange> changes) {
-            return with(delays, contents, ids, delayChanges, changes, payload);
+            return with(delays, contents, ids, delayChanges, changes, queueCommands, payload);
+        }
+
+        /** Adds the steps of queues at feature level 3. */
+        public Append withQueueCommands(List<QueueCommand> commands) {
+            return with(delays, contents, ids, delayChanges, halfChanges, commands, payload);
         }
 
         @Override
         public boolean level3() {
-            return transactional() || !ids.isEmpty() || !delayChanges.isEmpty() || !halfChanges.isEmpty();
+            return transactional()
+                    || !ids.isEmpty()
+                    || !delayChanges.isEmpty()
+                    || !halfChanges.isEmpty()
+                    || !queueCommands.isEmpty();
         }
 
         private Append with(
@@ -151,6 +164,7 @@ public sealed interface PartitionCommand {
                 IdChanges newIds,
                 List<DelayChanges> changes,
                 List<HalfChange> halves,
+                List<QueueCommand> commands,
                 @Nullable ByteBuffer bytes) {
             return new Append(
                     timestampMs,
@@ -166,6 +180,7 @@ public sealed interface PartitionCommand {
                     newIds,
                     changes,
                     halves,
+                    commands,
                     bytes);
         }
 

@@ -1,14 +1,18 @@
 package io.gq.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.gq.core.QueueLimits;
 import io.gq.core.queue.QueuePolicy;
 import io.gq.testing.Seeds;
 import io.gq.testing.SimulatedGroup;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class QueueSimulationTest {
 
@@ -37,6 +41,33 @@ class QueueSimulationTest {
     @Test
     void shouldKeepJobsAndTheirIdsEqualOnAllReplicasAcrossTheUpgrade() {
         check(FeatureLevels.UPGRADE, QueueWorkload.POLICY.withJobs(true).withLimits(QueueLimits.ofKeys(2)), 4);
+    }
+
+    /** Nor does a stream receive more than its credit, or leave leases behind when it breaks. */
+    @ParameterizedTest
+    @MethodSource("streamed")
+    void shouldLeaseRecordsInTheirAppendThroughCrashesAndLeaderChanges(FeatureLevels levels, QueuePolicy policy) {
+        int[] sums = new int[2];
+        Seeds.check(SEEDS, seeds -> {
+            QueueWorkload workload = new QueueWorkload(policy, levels).streaming();
+            new SimulatedGroup(seeds.seed(), 3, workload).run(1500);
+            sums[0] += workload.leasedOnAppend();
+            sums[1] += workload.disclaimed();
+        });
+        if (levels == FeatureLevels.LEVEL_2) {
+            assertThat(sums[0]).as("leased by an append before the upgrade").isZero();
+        } else {
+            assertThat(sums[0]).as("leased by their append").isGreaterThan(SEEDS / 2);
+        }
+        assertThat(sums[1]).as("released after a stream broke").isPositive();
+    }
+
+    static List<Arguments> streamed() {
+        return List.of(
+                arguments(FeatureLevels.LEVEL_2, QueueWorkload.POLICY),
+                arguments(FeatureLevels.LEVEL_3, QueueWorkload.POLICY),
+                arguments(FeatureLevels.LEVEL_3, QueueWorkload.POLICY.withJobs(true)),
+                arguments(FeatureLevels.LEVEL_3, QueueWorkload.BY_KEY));
     }
 
     private static void check(FeatureLevels levels, QueuePolicy policy, int acknowledgedEach) {

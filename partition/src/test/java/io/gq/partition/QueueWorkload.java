@@ -21,13 +21,16 @@ import io.gq.core.record.RecordHeader;
 import io.gq.core.replication.ReplicatedGroup;
 import io.gq.core.replication.StateMachine;
 import io.gq.partition.append.PartitionAppender;
+import io.gq.partition.queue.Lease;
 import io.gq.partition.queue.OffsetRange;
+import io.gq.partition.queue.leader.Credit;
 import io.gq.partition.queue.leader.QueueLeader;
 import io.gq.testing.ManualClock;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -37,6 +40,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /** Workers of a queue beside the clients of a log. They forget records, are too slow, fail, and ask leaders that were replaced. */
@@ -58,6 +62,7 @@ final class QueueWorkload extends PartitionWorkload {
 
     private final FeatureLevels levels;
     private int acts;
+    private boolean streaming;
 
     private final ManualClock clock = new ManualClock();
     private final Map<Integer, Replica> replicas = new HashMap<>();
@@ -69,6 +74,15 @@ final class QueueWorkload extends PartitionWorkload {
 
     private final Set<Long> buried = new HashSet<>();
     private int redelivered;
+    private int leasedOnAppend;
+    private int disclaimed;
+    private long streams = 1_000;
+    /** Offset and token of every delivery. */
+    private final Set<List<Long>> deliveries = new HashSet<>();
+
+    /** Streams that broke, whose workers have yet to tell a leader. */
+    private final List<Stream> brokenStreams = new ArrayList<>();
+
     private boolean deliveredAtLevel2;
     private AssertionError broken;
 
@@ -83,12 +97,91 @@ final class QueueWorkload extends PartitionWorkload {
         final PartitionAppender appender;
         long term = PartitionStateMachine.NOT_LEADING;
         QueueLeader queue;
+        Stream stream;
 
         Replica(PartitionStateMachine machine, ReplicatedGroup group, PartitionAppender appender) {
             this.appender = appender;
             this.machine = machine;
             this.group = group;
         }
+    }
+
+    /** A worker's standing credit at one leader. Once the stream is broken, deliveries are lost on their way. */
+    private final class Stream implements Credit {
+        final long call = streams++;
+        final Replica replica;
+        final Runnable remove;
+        int credit = 4;
+        long reserved = -1;
+        long stableAtDraft;
+        long lastToken;
+        boolean lost;
+
+        Stream(Replica replica) {
+            this.replica = replica;
+            this.remove = replica.queue.onAvailable(() -> {}, this);
+        }
+
+        @Override
+        public LeaseRequest reserve() {
+            if (credit == 0 || reserved >= 0) {
+                return null;
+            }
+            stableAtDraft = replica.machine.lastStableOffset();
+            return new LeaseRequest("stream-" + call, call, credit, 500, Set.of(), Set.of(), false);
+        }
+
+        @Override
+        public void drafted(long records) {
+            checked(() -> assertThat(records).as("drafted against the credit").isBetween(0L, (long) credit));
+            reserved = records;
+        }
+
+        @Override
+        public void completed(List<Leased> leased, Throwable failure) {
+            long records =
+                    leased.stream().mapToLong(one -> one.to() - one.from()).sum();
+            checked(() ->
+                    assertThat(records).as("leased against the reservation").isLessThanOrEqualTo(reserved));
+            reserved = -1;
+            credit -= (int) records;
+            for (Leased one : lost ? List.<Leased>of() : leased) {
+                checked(() -> assertThat(one.token()).as("tokens of a stream").isGreaterThanOrEqualTo(lastToken));
+                lastToken = one.token();
+                leasedOnAppend += one.to() > stableAtDraft ? 1 : 0;
+                checked(() -> given(replica, one));
+            }
+        }
+
+        void breakOff() {
+            lost = true;
+            remove.run();
+            brokenStreams.add(this);
+        }
+    }
+
+    /** Adds workers with standing credit, and lets producers wait for the queue, so that appends can lease their records. */
+    QueueWorkload streaming() {
+        streaming = true;
+        return this;
+    }
+
+    private boolean isCaughtUp() {
+        return replicas.values().stream()
+                .anyMatch(replica -> replica.stream != null
+                        && replica.machine
+                                .queues()
+                                .read(QUEUE, queue -> queue.head().next() >= replica.machine.logEndOffset())
+                                .orElse(false));
+    }
+
+    int leasedOnAppend() {
+        return leasedOnAppend;
+    }
+
+    /** How often a broken stream left leases behind that its worker then released. */
+    int disclaimed() {
+        return disclaimed;
     }
 
     QueueWorkload(QueuePolicy policy, FeatureLevels levels) {
@@ -124,7 +217,10 @@ final class QueueWorkload extends PartitionWorkload {
     @Override
     public void crashed(int replica) {
         super.crashed(replica);
-        replicas.remove(replica);
+        Replica gone = replicas.remove(replica);
+        if (gone != null && gone.stream != null) {
+            gone.stream.breakOff();
+        }
     }
 
     @Override
@@ -202,14 +298,20 @@ final class QueueWorkload extends PartitionWorkload {
     @Override
     public void act(RandomGenerator random) {
         acts++;
-        super.act(random);
+        if (!streaming || isCaughtUp()) {
+            super.act(random);
+        }
         tellWhatBroke();
-        clock.advance(Duration.ofMillis(random.nextInt(30)));
+        clock.advance(Duration.ofMillis(random.nextInt(streaming ? 15 : 30)));
         for (Replica replica : List.copyOf(replicas.values())) {
             long term = replica.machine.leaderTerm();
             if (term != replica.term) {
                 if (replica.queue != null) {
                     replica.queue.close();
+                }
+                if (replica.stream != null) {
+                    replica.stream.breakOff();
+                    replica.stream = null;
                 }
                 replica.term = term;
                 replica.queue = term == PartitionStateMachine.NOT_LEADING
@@ -240,6 +342,9 @@ final class QueueWorkload extends PartitionWorkload {
         if (!queue.opened()) {
             var unused = queue.open(0, 1).exceptionally(failure -> null);
             return;
+        }
+        if (streaming && random.nextInt(3) == 0) {
+            stream(replica, random);
         }
         switch (random.nextInt(6)) {
             case 0 -> queue.tick();
@@ -279,6 +384,46 @@ final class QueueWorkload extends PartitionWorkload {
         }
     }
 
+    private void stream(Replica replica, RandomGenerator random) {
+        if (replica.stream == null) {
+            replica.stream = new Stream(replica);
+        } else if (random.nextInt(20) == 0) {
+            replica.stream.breakOff();
+            replica.stream = null;
+        } else {
+            replica.stream.credit = Math.max(replica.stream.credit, random.nextInt(30));
+            if (replica.queue.available()) {
+                var unused = replica.queue.lease(replica.stream).exceptionally(failure -> null);
+            }
+        }
+        if (!brokenStreams.isEmpty() && brokenStreams.get(0).reserved < 0) {
+            disclaim(replica, brokenStreams.remove(0));
+        } else {
+            Collections.rotate(brokenStreams, 1);
+        }
+    }
+
+    private void disclaim(Replica replica, Stream stream) {
+        Supplier<List<Lease>> unreceived = () -> replica.queue == null
+                ? List.of()
+                : replica.queue.leasesOf("stream-" + stream.call).stream()
+                        .filter(lease -> lease.token() > stream.lastToken)
+                        .toList();
+        List<Lease> before = unreceived.get();
+        Settlement settlement =
+                settlement(Settlement.Kind.UNRECEIVED_AFTER, OffsetRange.of(stream.lastToken), stream.call, "");
+        var unused = replica.queue.settle(List.of(settlement)).whenComplete((rejected, failure) -> {
+            if (failure != null) {
+                brokenStreams.add(stream);
+            } else if (!before.isEmpty()) {
+                disclaimed++;
+                checked(() -> assertThat(unreceived.get())
+                        .as("leases of a broken stream")
+                        .doesNotContainAnyElementsOf(before));
+            }
+        });
+    }
+
     /** A future would keep to itself what is thrown in its callback. */
     private void checked(Runnable callback) {
         try {
@@ -297,8 +442,30 @@ final class QueueWorkload extends PartitionWorkload {
     private void given(Replica replica, Leased leased) {
         for (long offset = leased.from(); offset < leased.to(); offset++) {
             assertThat(acknowledged).as("given out after its acknowledgement").doesNotContainKey(offset);
+            long at = offset;
+            assertThat(offset).as("delivered before its commit").isLessThan(replica.machine.lastStableOffset());
+            assertThat(deliveries.add(List.of(offset, leased.token())))
+                    .as("offset %d leased twice by one entry", offset)
+                    .isTrue();
+            assertThat(replica.machine.applied().index())
+                    .as("the applied index")
+                    .isGreaterThanOrEqualTo(leased.token());
+            // The same entry or a later one may have ended the lease already.
+            replica.machine
+                    .queues()
+                    .read(QUEUE, queue -> queue.lease(at))
+                    .ifPresent(lease -> assertThat(lease.token())
+                            .as("the lease of offset %d", at)
+                            .isGreaterThanOrEqualTo(leased.token()));
             checkTurn(replica, offset);
             redelivered += leased.attempts() > 0 ? 1 : 0;
+        }
+        RecordBatch first = RecordBatches.in(leased.batches()).iterator().next();
+        if (first.baseOffset() >= replica.machine.logStartOffset()) {
+            ByteBuffer stored = replica.machine.read(first.baseOffset(), 1).batches();
+            assertThat(leased.batches().slice(leased.batches().position(), first.sizeInBytes()))
+                    .as("the delivered batch")
+                    .isEqualTo(stored.slice(stored.position(), first.sizeInBytes()));
         }
         deliveredAtLevel2 |= !replica.machine.upgraded();
         held.add(new Held(leased.token(), range(leased)));
@@ -315,7 +482,9 @@ final class QueueWorkload extends PartitionWorkload {
         if (kind == Settlement.Kind.ACKNOWLEDGE) {
             acknowledging.add(one.offsets());
         }
-        var unused = queue.settle(List.of(settlement(kind, one.offsets(), one.token(), "a test")))
+        var unused = queue.settle(
+                        List.of(settlement(kind, one.offsets(), one.token(), "a test")),
+                        streaming && random.nextBoolean())
                 .whenComplete((refused, failure) -> checked(() -> {
                     if (kind != Settlement.Kind.ACKNOWLEDGE) {
                         return;

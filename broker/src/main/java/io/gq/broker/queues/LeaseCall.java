@@ -7,6 +7,7 @@ import io.gq.core.queue.Leased;
 import io.gq.core.queue.Settlement;
 import io.gq.core.service.QueueService.Lease;
 import io.gq.core.time.Scheduler;
+import io.gq.partition.queue.leader.Credit;
 import io.gq.partition.queue.leader.QueueLeader;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,7 +54,7 @@ final class LeaseCall {
 
     CompletableFuture<Lease> start(Scheduler scheduler, Duration waitMax) {
         List<Runnable> subscriptions = partitions.get().stream()
-                .map(partition -> partition.leader().onAvailable(this::wake))
+                .map(partition -> partition.leader().onAvailable(this::wake, new IdleCredit(partition)))
                 .toList();
         onDone(() -> {
             subscriptions.forEach(Runnable::run);
@@ -93,22 +94,27 @@ final class LeaseCall {
 
     private void round() {
         int seen = wakeUps.get();
-        List<Candidate> all = new ArrayList<>(partitions.get());
+        List<Candidate> all = partitions.get();
         if (all.isEmpty()) {
             response.completeExceptionally(new BrokerException(
                     ErrorCode.LEADER_NOT_AVAILABLE, "This broker leads no partition of the queue."));
             return;
         }
+        tryNext(ranked(all, turn).iterator(), seen);
+    }
+
+    /** Returns the partitions that have records now, by priority and otherwise in turn. */
+    static List<Candidate> ranked(List<Candidate> partitions, int turn) {
+        List<Candidate> all = new ArrayList<>(partitions);
         Collections.rotate(all, turn);
         // Each priority is read once, because it may change during the sort.
-        List<Candidate> ordered = all.stream()
+        return all.stream()
                 .filter(partition -> partition.leader().available())
                 .map(partition ->
                         new Ranked(partition, Math.max(0, partition.leader().topPriority())))
                 .sorted(Comparator.comparingInt(Ranked::priority).reversed())
                 .map(Ranked::partition)
                 .toList();
-        tryNext(ordered.iterator(), seen);
     }
 
     private void tryNext(Iterator<Candidate> remaining, int seen) {
@@ -129,17 +135,52 @@ final class LeaseCall {
         CompletableFuture<?> unused = partition.leader().lease(request).whenComplete((leased, failure) -> {
             if (leased == null || leased.isEmpty()) { // another worker was faster, or the leader changed
                 tryNext(remaining, seen);
-            } else if (response.complete(new Lease(leased, partition.lease()))) {
-                leased.forEach(this::count);
             } else {
-                release(partition.leader(), leased);
+                respond(partition, leased);
             }
         });
     }
 
-    private void count(Leased leased) {
-        long records = leased.to() - leased.from();
-        metrics.delivered(records, leased.attempts() == 0 ? 0 : records);
+    private void respond(Candidate partition, List<Leased> leased) {
+        if (response.complete(new Lease(leased, partition.lease()))) {
+            count(leased, metrics);
+        } else {
+            release(partition.leader(), leased);
+        }
+    }
+
+    /** Lets a partition lease records as it appends them while no round is running. The reservation counts as a round. */
+    private final class IdleCredit implements Credit {
+        private final Candidate partition;
+
+        IdleCredit(Candidate partition) {
+            this.partition = partition;
+        }
+
+        @Override
+        public @Nullable LeaseRequest reserve() {
+            if (expired || response.isDone() || !wakeUps.compareAndSet(0, 1)) {
+                return null;
+            }
+            lastTried = partition.leader();
+            return request;
+        }
+
+        @Override
+        public void completed(List<Leased> leased, @Nullable Throwable failure) {
+            if (leased.isEmpty()) {
+                tryNext(Collections.emptyIterator(), 1);
+            } else {
+                respond(new Candidate(partition.leader(), partition.leader().leaseDuration()), leased);
+            }
+        }
+    }
+
+    static void count(List<Leased> delivered, QueueMetrics metrics) {
+        for (Leased leased : delivered) {
+            long records = leased.to() - leased.from();
+            metrics.delivered(records, leased.attempts() == 0 ? 0 : records);
+        }
     }
 
     /** If the release fails, the records are redelivered when their lease expires. */

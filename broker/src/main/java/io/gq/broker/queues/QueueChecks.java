@@ -47,9 +47,11 @@ final class QueueChecks {
         int max = switch (settlement.kind()) {
             case RETRY -> RETRY_RANGE_MAX;
             case CANCEL, RUN_NOW -> 1;
-            case ACKNOWLEDGE, RELEASE, EXTEND, REJECT, UNRECEIVED, START -> RANGE_MAX;
+            case ACKNOWLEDGE, RELEASE, EXTEND, REJECT, UNRECEIVED, UNRECEIVED_AFTER, START -> RANGE_MAX;
         };
-        if (settlement.kind() == Settlement.Kind.UNRECEIVED && settlement.token() == 0) {
+        boolean ofCall = settlement.kind() == Settlement.Kind.UNRECEIVED
+                || settlement.kind() == Settlement.Kind.UNRECEIVED_AFTER;
+        if (ofCall && settlement.token() == 0) {
             throw invalid("token", "0", "the number of a lease call");
         }
         if (settlement.from() < 0

@@ -34,6 +34,8 @@ public record Settlement(Kind kind, int partition, long from, long to, long toke
         /** Like EXTEND, and confirms that the worker is about to process the records. See {@link LeaseRequest#confirmsStart}. */
         START,
         /** Ends the retry backoff of one record. Ignores the token. */
-        RUN_NOW
+        RUN_NOW,
+        /** Like UNRECEIVED, for a broken stream: keeps the leases whose token is at most {@code from}, which the worker received. */
+        UNRECEIVED_AFTER
     }
 }

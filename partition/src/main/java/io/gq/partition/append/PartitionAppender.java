@@ -28,6 +28,7 @@ import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -58,6 +59,7 @@ public final class PartitionAppender implements AutoCloseable {
     private final PartitionMetrics metrics;
     private final Deduplication deduplication;
     private final TransactionalAppender transactional = new TransactionalAppender(this);
+    private final List<AppendCompanion> companions = new CopyOnWriteArrayList<>();
     private final Runnable unsubscribe;
 
     private final Object lock = new Object();
@@ -91,6 +93,12 @@ public final class PartitionAppender implements AutoCloseable {
                 }
             }
         });
+    }
+
+    /** @return removes the companion */
+    public Runnable accompany(AppendCompanion companion) {
+        companions.add(companion);
+        return () -> companions.remove(companion);
     }
 
     /**
@@ -398,9 +406,10 @@ public final class PartitionAppender implements AutoCloseable {
                 inFlight = s.inFlight();
                 proposing = true;
             }
+            Attachments attachments = new Attachments(machine, companions);
             CompletableFuture<Outcome> answer;
             try {
-                ProposedEntry.Encoded encoded = entry.encode(config.inlineBytesMax());
+                ProposedEntry.Encoded encoded = entry.encode(config.inlineBytesMax(), attachments);
                 metrics.proposed(entry.batches().size(), entry.bytes(), inFlight);
                 answer = group.propose(encoded.command(), encoded.payload());
             } catch (RuntimeException e) {
@@ -409,12 +418,15 @@ public final class PartitionAppender implements AutoCloseable {
             synchronized (lock) {
                 proposing = false;
             }
-            var unused = answer.whenComplete((outcome, failure) -> answered(entry, outcome, failure));
+            var unused = answer.whenComplete((outcome, failure) -> answered(entry, attachments, outcome, failure));
         }
     }
 
-    private void answered(ProposedEntry entry, @Nullable Outcome outcome, @Nullable Throwable failure) {
+    private void answered(
+            ProposedEntry entry, Attachments attachments, @Nullable Outcome outcome, @Nullable Throwable failure) {
         BrokerException cause = failureOf(outcome, failure);
+        // While the entry still counts as in flight, so that the next one finds the queues ready for it.
+        attachments.complete(cause == null ? outcome : null, cause);
         List<WaitingBatch> givenUp = List.of();
         synchronized (lock) {
             AppendSession s = entry.session();
@@ -438,6 +450,7 @@ public final class PartitionAppender implements AutoCloseable {
         }
         followLeadership();
         propose();
+        companions.forEach(AppendCompanion::afterAppend);
     }
 
     /** Makes the session fit the newest leadership, and begins a new one where the old is broken and all is answered and applied. */

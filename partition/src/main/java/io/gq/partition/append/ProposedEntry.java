@@ -64,7 +64,7 @@ final class ProposedEntry {
      *
      * @param inlineBytesMax a payload up to this size is part of the command
      */
-    Encoded encode(int inlineBytesMax) {
+    Encoded encode(int inlineBytesMax, Attachments attachments) {
         List<BatchDescriptor> descriptors = new ArrayList<>(batches.size());
         List<DelayedBatch> ended = new ArrayList<>();
         List<DelayedBatch> begun = new ArrayList<>();
@@ -73,6 +73,7 @@ final class ProposedEntry {
         List<HalfChange> halfChanges = new ArrayList<>();
         long offset = baseOffset;
         int bytes = 0;
+        int commandBytes = 0;
         for (WaitingBatch batch : batches) {
             descriptors.add(batch.assign(offset, session.term(), logAppendTime ? timestampMs : Appended.NO_TIME));
             batch.changes(offset, ended, begun);
@@ -80,6 +81,7 @@ final class ProposedEntry {
             batch.halfChange().ifPresent(halfChanges::add);
             offset += batch.offsets();
             bytes += batch.sizeInBytes();
+            commandBytes += batch.commandBytes();
         }
         ByteBuffer payload = join(bytes);
         CRC32C crc = new CRC32C();
@@ -99,6 +101,7 @@ final class ProposedEntry {
                         .with(delayChanges)
                         .withHalfChanges(halfChanges)
                 : append.with(delays, new Contents(forgetBeforeMs, EntryIds.level2Contents(batches)));
+        append = attachments.attach(append, payload, commandBytes + Math.min(bytes, inlineBytesMax));
         return bytes > inlineBytesMax
                 ? new Encoded(CommandCodec.encode(append), payload)
                 : new Encoded(CommandCodec.encode(append.inline(payload)), INLINE.duplicate());

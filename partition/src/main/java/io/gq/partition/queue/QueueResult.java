@@ -23,14 +23,27 @@ public record QueueResult(long token, List<List<OffsetRange>> rejected) {
     }
 
     public ByteBuffer encode() {
-        return ByteBuffer.wrap(new Encoder()
-                .i64(token)
-                .list(rejected, (ranges, out) -> out.list(ranges, OffsetRange::encode))
-                .toArray());
+        return ByteBuffer.wrap(write(new Encoder()).toArray());
     }
 
     public static QueueResult decode(ByteBuffer reply) {
-        Decoder in = new Decoder(reply.duplicate());
+        return read(new Decoder(reply.duplicate()));
+    }
+
+    /** Encodes the reply to an append that carried queue commands. */
+    public static ByteBuffer encodeAll(List<QueueResult> results) {
+        return ByteBuffer.wrap(new Encoder().list(results, QueueResult::write).toArray());
+    }
+
+    public static List<QueueResult> decodeAll(ByteBuffer reply) {
+        return new Decoder(reply.duplicate()).list(QueueResult::read);
+    }
+
+    private Encoder write(Encoder out) {
+        return out.i64(token).list(rejected, (ranges, to) -> to.list(ranges, OffsetRange::encode));
+    }
+
+    private static QueueResult read(Decoder in) {
         return new QueueResult(in.i64(), in.list(step -> step.list(OffsetRange::decode)));
     }
 }

@@ -5,6 +5,7 @@ import io.gq.core.record.CorruptBatchException;
 import io.gq.core.record.Record;
 import io.gq.core.record.RecordBatch;
 import io.gq.partition.PartitionView;
+import io.gq.partition.append.AppendCompanion.Tail;
 import io.gq.partition.queue.Mark;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -20,6 +21,7 @@ final class BatchCache {
     private static final int CACHED_BYTES_MAX = 8 << 20;
 
     private final PartitionView log;
+    private final @Nullable Tail tail;
     private final NavigableMap<Long, ByteBuffer> byBaseOffset = new TreeMap<>();
 
     /** The rest of the latest read. */
@@ -34,7 +36,13 @@ final class BatchCache {
     private long decodedBase = -1;
 
     BatchCache(PartitionView log) {
+        this(log, null);
+    }
+
+    /** @param tail the records that the same entry appends */
+    BatchCache(PartitionView log, @Nullable Tail tail) {
         this.log = log;
+        this.tail = tail;
     }
 
     long bytesRead() {
@@ -51,9 +59,16 @@ final class BatchCache {
 
     /** Returns consecutive batches, starting with the one that holds the offset; empty if the log cannot serve it now. */
     ByteBuffer from(long offset, int bytesMax) {
-        while (chunk.hasRemaining() && header(chunk).nextOffset() <= offset) {
-            chunk.position(chunk.position() + header(chunk).sizeInBytes());
+        if (tail != null && offset >= tail.baseOffset()) {
+            if (!chunk.hasRemaining()
+                    || header(chunk).baseOffset() < tail.baseOffset()
+                    || header(chunk).baseOffset() > offset) {
+                chunk = tail.batches().duplicate();
+            }
+            skipTo(offset);
+            return chunk.duplicate();
         }
+        skipTo(offset);
         if (!chunk.hasRemaining() || header(chunk).baseOffset() > offset) {
             if (bytesRead - clearedAt > CACHED_BYTES_MAX) {
                 byBaseOffset.clear();
@@ -65,6 +80,12 @@ final class BatchCache {
             bytesRead += chunk.remaining();
         }
         return chunk.duplicate();
+    }
+
+    private void skipTo(long offset) {
+        while (chunk.hasRemaining() && header(chunk).nextOffset() <= offset) {
+            chunk.position(chunk.position() + header(chunk).sizeInBytes());
+        }
     }
 
     /** Returns the batch that holds the offset; null if the log cannot serve it now. */

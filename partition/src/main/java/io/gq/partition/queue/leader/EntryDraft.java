@@ -2,11 +2,13 @@ package io.gq.partition.queue.leader;
 
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.partition.append.AppendCompanion.Tail;
 import io.gq.partition.level2.QueueCommands;
 import io.gq.partition.queue.Delivery;
 import io.gq.partition.queue.OffsetRange;
 import io.gq.partition.queue.QueueCommand;
 import io.gq.partition.queue.QueueEntry;
+import io.gq.partition.queue.QueueHead;
 import io.gq.partition.queue.QueueLayout;
 import io.gq.partition.queue.QueueResult;
 import io.gq.partition.queue.QueueStep;
@@ -61,11 +63,19 @@ final class EntryDraft {
     /** All leases of an entry share its token, so a record that it leased and released again must wait for the next entry. */
     private boolean releasedOwnLease;
 
-    EntryDraft(QueueContext queue, long nowMs, OptionalLong wallMs, RandomGenerator random, long permits) {
+    /** @param tail the records that the entry appends before these steps, if any */
+    EntryDraft(
+            QueueContext queue,
+            long nowMs,
+            OptionalLong wallMs,
+            RandomGenerator random,
+            long permits,
+            @Nullable Tail tail) {
         this.queue = queue;
         this.layout = queue.layout();
-        this.log = new BatchCache(queue.machine());
-        this.lastStableOffset = queue.machine().lastStableOffset();
+        this.log = new BatchCache(queue.machine(), tail);
+        this.lastStableOffset = tail == null ? queue.machine().lastStableOffset() : tail.endOffset();
+        this.bytes = tail == null ? 0 : tail.commandBytes();
         this.nowMs = nowMs;
         this.wallMs = wallMs;
         this.random = random;
@@ -141,6 +151,16 @@ final class EntryDraft {
 
     boolean hasCapacity() {
         return !releasedOwnLease && bytes < BYTES_MAX && log.bytesRead() < READ_BYTES_MAX;
+    }
+
+    /** Whether another worker might be leased something. */
+    boolean hasRecords() {
+        QueueHead head = view().head();
+        return permits > 0 && (head.next() < lastStableOffset || head.topPriority() >= 0);
+    }
+
+    QueueCommand command() {
+        return new QueueCommand(queue.id(), nowMs, steps);
     }
 
     int bytes() {

@@ -2,10 +2,12 @@ package io.gq.partition.queue.leader;
 
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.queue.Leased;
 import io.gq.core.replication.ReplicatedGroup;
 import io.gq.partition.CommandCodec;
 import io.gq.partition.PartitionCommand;
-import io.gq.partition.queue.QueueCommand;
+import io.gq.partition.append.AppendCompanion.Attachment;
+import io.gq.partition.append.AppendCompanion.Tail;
 import io.gq.partition.queue.QueueResult;
 import io.gq.partition.queue.QueueStep;
 import java.util.ArrayDeque;
@@ -14,16 +16,16 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Proposes a queue's entries one at a time. All tasks that arrive meanwhile share the next entry, because an entry costs about the same
- * whatever its size. Thread-safe.
+ * whatever its size. While the queue is caught up, that can be an entry of the appender. Thread-safe.
  */
 final class EntryPipeline {
 
@@ -32,23 +34,42 @@ final class EntryPipeline {
     private static final int TASKS_MAX = 5_000;
     private static final int STEPS_PER_TASK = 1_000;
 
+    private static final long DEFERRED_NS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    /** Which entry a task needs. */
+    enum Need {
+        /** It may read old parts of the log, which must not delay producers. */
+        OWN_ENTRY,
+        NEXT_ENTRY,
+        /** No one waits for it, so it causes an entry only if none has taken it along for a while. */
+        ANY_ENTRY
+    }
+
     private final ReplicatedGroup group;
     private final QueueLeader.Outside outside;
-    private final Supplier<EntryDraft> drafts;
+    private final Function<@Nullable Tail, EntryDraft> drafts;
     private final BiConsumer<EntryDraft, QueueResult> onApplied;
     private final Runnable onResponded;
     private final Deque<Submitted<?>> waiting = new ArrayDeque<>(); // guarded by this
+    private int needOwnEntry; // guarded by this
+    private int needNextEntry; // guarded by this
+    private long waitingSinceNs; // guarded by this
+    private boolean flushing; // guarded by this
     private boolean busy; // guarded by this
+
+    /** Whether an append is in flight behind which tasks wait, because an entry of their own would keep the queue out of the next append. */
+    private boolean appending; // guarded by this
+
     private boolean closed; // guarded by this
     private volatile boolean inDoubt;
 
-    private record Submitted<T>(QueueTask<T> task, CompletableFuture<T> response) {}
+    private record Submitted<T>(QueueTask<T> task, Need need, CompletableFuture<T> response) {}
 
     /** For each applied entry, {@code onApplied} runs before its tasks' responses complete, and {@code onResponded} after. */
     EntryPipeline(
             ReplicatedGroup group,
             QueueLeader.Outside outside,
-            Supplier<EntryDraft> drafts,
+            Function<@Nullable Tail, EntryDraft> drafts,
             BiConsumer<EntryDraft, QueueResult> onApplied,
             Runnable onResponded) {
         this.group = group;
@@ -59,19 +80,115 @@ final class EntryPipeline {
     }
 
     <T> CompletableFuture<T> submit(QueueTask<T> task) {
+        return submit(task, Need.OWN_ENTRY);
+    }
+
+    <T> CompletableFuture<T> submit(QueueTask<T> task, Need need) {
         CompletableFuture<T> response = new CompletableFuture<>();
         synchronized (this) {
             if (closed) {
                 return CompletableFuture.failedFuture(notLeader());
             }
-            waiting.add(new Submitted<>(task, response));
-            if (busy) {
-                return response;
+            if (waiting.isEmpty()) {
+                waitingSinceNs = outside.nanoTime().getAsLong();
+            }
+            waiting.add(new Submitted<>(task, need, response));
+            count(need, 1);
+        }
+        resume();
+        return response;
+    }
+
+    private void count(Need need, int change) {
+        needOwnEntry += need == Need.OWN_ENTRY ? change : 0;
+        needNextEntry += need == Need.NEXT_ENTRY ? change : 0;
+    }
+
+    /** Starts an entry if the waiting tasks need one. */
+    void resume() {
+        synchronized (this) {
+            if (busy || !hasWork()) {
+                return;
+            }
+        }
+        outside.reads().execute(this::run);
+    }
+
+    /** Starts an entry for the tasks that could wait for any: now, or only if they have waited long enough. */
+    void flush(boolean now) {
+        synchronized (this) {
+            flushing |= !waiting.isEmpty() && (now || outside.nanoTime().getAsLong() - waitingSinceNs >= DEFERRED_NS);
+        }
+        resume();
+    }
+
+    /** Drafts the waiting tasks, and leases for as many of the workers as there are records, into an entry of the appender. */
+    @Nullable
+    Attachment attach(Tail tail, List<Credit> workers) {
+        int tasks;
+        synchronized (this) {
+            if (closed || needOwnEntry > 0) {
+                return null;
+            }
+            appending = true;
+            tasks = Math.min(TASKS_MAX, waiting.size());
+            if (busy || (tasks == 0 && workers.isEmpty())) {
+                return behindAppend();
             }
             busy = true;
         }
-        outside.reads().execute(this::run);
-        return response;
+        EntryDraft draft = drafts.apply(tail);
+        List<BiConsumer<@Nullable QueueResult, @Nullable Throwable>> responders = draftWaiting(draft, tasks);
+        for (Credit worker : workers) {
+            if (!mayLease(draft)) {
+                break;
+            }
+            CreditTask task = new CreditTask(worker);
+            CompletableFuture<List<Leased>> response = new CompletableFuture<>();
+            var unused = response.whenComplete(task::completed);
+            draft(new Submitted<>(task, Need.NEXT_ENTRY, response), draft, responders);
+        }
+        draft.onDrafted.run();
+        if (responders.isEmpty()) {
+            synchronized (this) {
+                busy = false;
+            }
+            resume();
+            return behindAppend();
+        }
+        return new Attachment(draft.command(), draft.bytes() - tail.commandBytes(), (result, failure) -> {
+            try {
+                inDoubt = result == null;
+                if (result != null) {
+                    onApplied.accept(draft, result);
+                }
+                Throwable cause = result != null || failure != null
+                        ? failure
+                        : new BrokerException(ErrorCode.OUTCOME_UNKNOWN, "The entry returned no result for the queue.");
+                responders.forEach(responder -> responder.accept(result, cause));
+            } finally {
+                synchronized (this) {
+                    busy = false;
+                    appending = false;
+                }
+            }
+        });
+    }
+
+    private static boolean mayLease(EntryDraft draft) {
+        try {
+            return draft.hasCapacity() && draft.hasRecords();
+        } catch (RuntimeException e) {
+            return false; // the queue was dropped or changed under the draft, which must not fail the append
+        }
+    }
+
+    private Attachment behindAppend() {
+        return new Attachment(null, 0, (result, failure) -> {
+            synchronized (this) {
+                appending = false;
+            }
+        });
     }
 
     /** Submits steps that need no decision, over as many entries as they need, and returns how many of them fitted. */
@@ -91,7 +208,7 @@ final class EntryPipeline {
     }
 
     private void run() {
-        while (hasWork()) {
+        do {
             CompletableFuture<?> entry;
             try {
                 entry = nextEntry();
@@ -100,20 +217,28 @@ final class EntryPipeline {
                 continue;
             }
             if (!entry.isDone()) {
-                var unused =
-                        entry.whenComplete((done, failure) -> outside.reads().execute(this::run));
+                var unused = entry.whenComplete((done, failure) -> {
+                    if (hasWork()) {
+                        outside.reads().execute(this::run);
+                    }
+                });
                 return;
             }
-        }
+        } while (hasWork());
     }
 
     private synchronized boolean hasWork() {
-        busy = !waiting.isEmpty();
+        busy = needOwnEntry > 0 || (!appending && (needNextEntry > 0 || flushing));
         return busy;
     }
 
     private synchronized @Nullable Submitted<?> poll() {
-        return waiting.poll();
+        Submitted<?> next = waiting.poll();
+        if (next != null) {
+            count(next.need(), -1);
+        }
+        flushing &= !waiting.isEmpty();
+        return next;
     }
 
     private CompletableFuture<?> nextEntry() {
@@ -121,7 +246,7 @@ final class EntryPipeline {
         synchronized (this) {
             tasks = Math.min(TASKS_MAX, waiting.size());
         }
-        EntryDraft draft = drafts.get();
+        EntryDraft draft = drafts.apply(null);
         QueueContext queue = draft.queue;
         boolean reconfigures = queue.level3()
                 && queue.read(view -> !queue.machine().upgraded()
@@ -137,6 +262,17 @@ final class EntryPipeline {
                 }
             });
         }
+        List<BiConsumer<@Nullable QueueResult, @Nullable Throwable>> responders = draftWaiting(draft, tasks);
+        draft.onDrafted.run();
+        return responders.isEmpty()
+                ? CompletableFuture.completedFuture(null)
+                : propose(draft)
+                        .whenComplete(
+                                (result, failure) -> responders.forEach(responder -> responder.accept(result, failure)))
+                        .thenRun(onResponded);
+    }
+
+    private List<BiConsumer<@Nullable QueueResult, @Nullable Throwable>> draftWaiting(EntryDraft draft, int tasks) {
         List<BiConsumer<@Nullable QueueResult, @Nullable Throwable>> responders = new ArrayList<>();
         for (int i = 0; i < tasks && draft.hasCapacity(); i++) {
             Submitted<?> next = poll();
@@ -145,13 +281,7 @@ final class EntryPipeline {
             }
             draft(next, draft, responders);
         }
-        draft.onDrafted.run();
-        return responders.isEmpty()
-                ? CompletableFuture.completedFuture(null)
-                : propose(draft)
-                        .whenComplete(
-                                (result, failure) -> responders.forEach(responder -> responder.accept(result, failure)))
-                        .thenRun(onResponded);
+        return responders;
     }
 
     private static <T> void draft(
@@ -191,8 +321,7 @@ final class EntryPipeline {
         QueueContext queue = draft.queue;
         long timestampMs =
                 Math.max(queue.machine().lastTimestampMs(), outside.clock().millis());
-        var command = new PartitionCommand.Queue(
-                timestampMs, new QueueCommand(queue.id(), draft.nowMs, draft.steps()), queue.level3());
+        var command = new PartitionCommand.Queue(timestampMs, draft.command(), queue.level3());
         return CompletableFuture.completedFuture(command)
                 .thenCompose(ready -> group.propose(CommandCodec.encode(ready), null))
                 .thenApply(outcome -> {
@@ -223,6 +352,9 @@ final class EntryPipeline {
         synchronized (this) {
             failed = List.copyOf(waiting);
             waiting.clear();
+            needOwnEntry = 0;
+            needNextEntry = 0;
+            flushing = false;
         }
         failed.forEach(submitted -> submitted.response().completeExceptionally(cause));
     }

@@ -1,5 +1,6 @@
 package io.gq.partition.queue.leader;
 
+import io.gq.partition.queue.Delivery;
 import io.gq.partition.queue.Lease;
 import io.gq.partition.queue.OffsetRange;
 import io.gq.partition.queue.QueueResult;
@@ -27,6 +28,13 @@ record MaintenanceTask(LeaseExpiry expiry, boolean ages) implements QueueTask<Bo
                 || LeaseExpiry.isDue(queue, nowMs)
                 || needsTick(queue, nowMs)
                 || (context.layout().indexed() && context.hasBacklog(queue, false));
+    }
+
+    /** Whether it would read no old records. */
+    static boolean isLight(QueueContext context, QueueView queue, long nowMs) {
+        return queue.head().count(Delivery.State.READY) + queue.head().count(Delivery.State.WAITING) == 0
+                && !context.isRestructuring(queue)
+                && !LeaseExpiry.isDue(queue, nowMs);
     }
 
     /** A new leader resumes the log time at the last entry, so time has to be logged while something waits for it. */

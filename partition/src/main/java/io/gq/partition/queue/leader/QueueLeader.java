@@ -10,6 +10,7 @@ import io.gq.core.queue.Settlement;
 import io.gq.core.record.RecordBatch;
 import io.gq.core.replication.ReplicatedGroup;
 import io.gq.partition.PartitionStateMachine;
+import io.gq.partition.append.AppendCompanion.Tail;
 import io.gq.partition.append.PartitionAppender;
 import io.gq.partition.queue.Delivery;
 import io.gq.partition.queue.Lease;
@@ -18,6 +19,7 @@ import io.gq.partition.queue.QueueHead;
 import io.gq.partition.queue.QueueResult;
 import io.gq.partition.queue.QueueStep;
 import io.gq.partition.queue.QueueView;
+import io.gq.partition.queue.leader.EntryPipeline.Need;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -50,6 +52,7 @@ public final class QueueLeader {
     private final long startMs;
     private final long startNs;
     private final EntryPipeline pipeline;
+    private final TailDelivery tailDelivery;
     private final LetterLedger letters;
     private final DeliveryStats stats = new DeliveryStats();
     private final LeaseExpiry expiry = new LeaseExpiry();
@@ -103,11 +106,12 @@ public final class QueueLeader {
         this.startNs = outside.nanoTime().getAsLong();
         this.pipeline = new EntryPipeline(group, outside, this::newDraft, this::applied, this::wake);
         this.letters = new LetterLedger(this::context, pipeline, appender);
-        this.unwatch = machine.onHighWatermark(offset -> {
+        this.tailDelivery = new TailDelivery(pipeline, this::context, this::logTimeMs, () -> {
             if (!listeners.isEmpty()) {
-                outside.reads().execute(this::wake);
+                wake();
             }
         });
+        this.unwatch = appender.accompany(tailDelivery);
     }
 
     /** Applies a changed policy. If it changes the order of records, delivery pauses until they are reindexed. */
@@ -118,6 +122,10 @@ public final class QueueLeader {
         }
         partitions = partitionCount;
         policy = changed;
+    }
+
+    public Duration leaseDuration() {
+        return policy.lease();
     }
 
     public void events(QueueEvents listener) {
@@ -156,13 +164,34 @@ public final class QueueLeader {
 
     /** Leases records to a worker; responds with none if nothing is available for it now. */
     public CompletableFuture<List<Leased>> lease(LeaseRequest request) {
-        return available() ? pipeline.submit(LeaseTask.of(request)) : CompletableFuture.completedFuture(List.of());
+        return available()
+                ? pipeline.submit(LeaseTask.of(request), Need.NEXT_ENTRY)
+                : CompletableFuture.completedFuture(List.of());
+    }
+
+    /** Like {@link #lease(LeaseRequest)}, against credit. The result completes after the credit has been told the same. */
+    public CompletableFuture<List<Leased>> lease(Credit credit) {
+        CreditTask task = new CreditTask(credit);
+        return pipeline.submit(task, Need.NEXT_ENTRY).whenComplete(task::completed);
     }
 
     /** Responds, for each settlement, with the offsets that it did not fit, usually because their lease had ended. */
     public CompletableFuture<List<List<OffsetRange>>> settle(List<Settlement> settlements) {
-        List<CompletableFuture<List<SettleTask.Rejected>>> parts =
-                SettleTask.of(settlements).stream().map(pipeline::submit).toList();
+        return settle(settlements, false);
+    }
+
+    /** @param deferrable whether the worker does not wait for the response, so that acknowledgements can wait for another entry */
+    public CompletableFuture<List<List<OffsetRange>>> settle(List<Settlement> settlements, boolean deferrable) {
+        Need need = need(settlements, deferrable);
+        List<CompletableFuture<List<SettleTask.Rejected>>> parts = new ArrayList<>();
+        SettleTask.of(settlements).forEach(task -> parts.add(pipeline.submit(task, need)));
+        for (Settlement settlement : settlements) {
+            if (settlement.kind() == Settlement.Kind.UNRECEIVED_AFTER) {
+                parts.add(new UnreceivedTask(settlement.token(), settlement.from())
+                        .run(pipeline)
+                        .thenApply(done -> List.of()));
+            }
+        }
         return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new)).thenApply(done -> {
             List<List<OffsetRange>> rejected = new ArrayList<>();
             settlements.forEach(settlement -> rejected.add(new ArrayList<>()));
@@ -170,6 +199,26 @@ public final class QueueLeader {
                     .forEach(range -> rejected.get(range.settlement()).add(range.offsets())));
             return rejected;
         });
+    }
+
+    private Need need(List<Settlement> settlements, boolean deferrable) {
+        // In a queue with key order or limits, other records wait for an acknowledgement.
+        boolean defers = deferrable && !policy.byKey() && !policy.limits().any();
+        for (Settlement settlement : settlements) {
+            switch (settlement.kind()) {
+                case ACKNOWLEDGE -> {}
+                case EXTEND, START -> defers = false;
+                case RELEASE, RETRY, REJECT, UNRECEIVED, UNRECEIVED_AFTER, CANCEL, RUN_NOW -> {
+                    return Need.OWN_ENTRY;
+                }
+            }
+        }
+        return defers ? Need.ANY_ENTRY : Need.NEXT_ENTRY;
+    }
+
+    /** Commits deferred acknowledgements without waiting for another entry. */
+    public void flush() {
+        pipeline.flush(true);
     }
 
     /** Removes the ready and waiting records that were written before the call, and responds with their number. Needs feature level 3. */
@@ -210,6 +259,16 @@ public final class QueueLeader {
         return () -> listeners.remove(listener);
     }
 
+    /** Like {@link #onAvailable(Runnable)}; until the listener is removed, entries that append records may also lease them against the credit. */
+    public Runnable onAvailable(Runnable listener, Credit credit) {
+        Runnable removeCredit = tailDelivery.add(credit);
+        Runnable removeListener = onAvailable(listener);
+        return () -> {
+            removeCredit.run();
+            removeListener.run();
+        };
+    }
+
     /** Notifies one listener if something is available, or all of them if it is not for every worker. */
     public void wake() {
         reportLoad();
@@ -235,6 +294,7 @@ public final class QueueLeader {
         }
         reportLoad();
         maintain(false);
+        pipeline.flush(false);
         if (!listeners.isEmpty() && available()) {
             listeners.forEach(Runnable::run);
         }
@@ -253,7 +313,11 @@ public final class QueueLeader {
             agesCheckedMs = nowMs;
             outside.reads().execute(this::refreshOldest);
         }
-        var unused = pipeline.submit(new MaintenanceTask(expiry, ages || continues))
+        Need need = context.read(queue -> MaintenanceTask.isLight(context, queue, nowMs))
+                        .orElse(false)
+                ? Need.NEXT_ENTRY
+                : Need.OWN_ENTRY;
+        var unused = pipeline.submit(new MaintenanceTask(expiry, ages || continues), need)
                 .whenComplete((more, failure) -> {
                     maintaining.set(false);
                     if (failure == null && more) {
@@ -381,11 +445,11 @@ public final class QueueLeader {
         return Math.min(LEASED_MAX - queue.leasedRecords(), throttle.permits(nowMs, queue.leasedRecords()));
     }
 
-    private EntryDraft newDraft() {
+    private EntryDraft newDraft(@Nullable Tail tail) {
         QueueContext context = context();
         long nowMs = logTimeMs();
         long permits = context.read(queue -> permits(context, queue, nowMs)).orElse(0L);
-        EntryDraft draft = new EntryDraft(context, nowMs, outside.agreedMs().get(), outside.random(), permits);
+        EntryDraft draft = new EntryDraft(context, nowMs, outside.agreedMs().get(), outside.random(), permits, tail);
         if (throttle instanceof SharedThrottle shared) {
             long reserved = Math.min(permits, shared.reserve());
             draft.permits = reserved;

@@ -113,6 +113,7 @@ final class SettleTask implements QueueTask<List<SettleTask.Rejected>> {
                 draft.view().leases().stream().anyMatch(lease -> lease.call() == token)
                         ? new QueueStep.ReleaseCall(token, draft.nowMs)
                         : null;
+            case UNRECEIVED_AFTER -> null; // an UnreceivedTask adds its steps
         };
     }
 }

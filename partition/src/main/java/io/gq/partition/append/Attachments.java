@@ -1,0 +1,92 @@
+package io.gq.partition.append;
+
+import io.gq.core.record.RecordBatch;
+import io.gq.core.record.RecordBatches;
+import io.gq.core.replication.Outcome;
+import io.gq.partition.PartitionCommand;
+import io.gq.partition.PartitionStateMachine;
+import io.gq.partition.append.AppendCompanion.Attachment;
+import io.gq.partition.queue.QueueCommand;
+import io.gq.partition.queue.QueueResult;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The steps that queues add to one entry of the appender. Used by one thread at a time. */
+final class Attachments {
+
+    /** Larger entries are bulk traffic, whose producers should not wait for a queue to read them. */
+    private static final int PAYLOAD_BYTES_MAX = 256 << 10;
+
+    private static final int COMMAND_BYTES_MAX = 64 << 10;
+
+    private final PartitionStateMachine machine;
+    private final List<AppendCompanion> companions;
+    private final List<Attachment> attached = new ArrayList<>();
+
+    Attachments(PartitionStateMachine machine, List<AppendCompanion> companions) {
+        this.machine = machine;
+        this.companions = companions;
+    }
+
+    /** Offers an append to the companions if they can tell its effect on their queues, and returns it with their steps. */
+    PartitionCommand.Append attach(PartitionCommand.Append append, ByteBuffer payload, int commandBytes) {
+        if (companions.isEmpty() || !followsStableLog(append) || !isPlain(append, payload)) {
+            return append;
+        }
+        List<QueueCommand> commands = new ArrayList<>();
+        int bytes = commandBytes;
+        for (AppendCompanion companion : companions) {
+            Attachment attachment = bytes > COMMAND_BYTES_MAX
+                    ? null
+                    : companion.attach(new AppendCompanion.Tail(
+                            append.baseOffset(), append.endOffset(), payload.asReadOnlyBuffer(), bytes));
+            if (attachment != null) {
+                attached.add(attachment);
+                bytes += attachment.bytes();
+                if (attachment.command() != null) {
+                    commands.add(attachment.command());
+                }
+            }
+        }
+        return append.withQueueCommands(commands);
+    }
+
+    /** Whether the partition is at feature level 3, no other append is in flight, and no transaction is open. */
+    private boolean followsStableLog(PartitionCommand.Append append) {
+        return machine.upgraded() && machine.lastStableOffset() == append.baseOffset();
+    }
+
+    /** Whether every offset holds a record that queues deliver as soon as it is committed. */
+    private static boolean isPlain(PartitionCommand.Append append, ByteBuffer payload) {
+        if (payload.remaining() > PAYLOAD_BYTES_MAX
+                || !append.ids().skipped().isEmpty()
+                || !append.contents().isEmpty()
+                || !append.delays().isEmpty()
+                || !append.delayChanges().isEmpty()
+                || !append.halfChanges().isEmpty()
+                || append.batches().stream().anyMatch(batch -> batch.transaction() != null)) {
+            return false;
+        }
+        for (RecordBatch batch : RecordBatches.in(payload)) {
+            if (batch.control()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** @param outcome null if the entry failed */
+    void complete(@Nullable Outcome outcome, @Nullable Throwable failure) {
+        Iterator<QueueResult> results = outcome == null || !outcome.reply().hasRemaining()
+                ? List.<QueueResult>of().iterator()
+                : QueueResult.decodeAll(outcome.reply()).iterator();
+        for (Attachment attachment : attached) {
+            attachment
+                    .onCompleted()
+                    .accept(attachment.command() != null && results.hasNext() ? results.next() : null, failure);
+        }
+    }
+}
