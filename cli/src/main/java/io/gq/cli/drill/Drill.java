@@ -150,11 +150,17 @@ public final class Drill {
             target.startBrokers();
         }
         awaitHealthy();
-        progress.println("trial " + trial + ": cluster healthy again after "
-                + TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - beginNs) + " s");
+        long healthyMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beginNs);
+        progress.println("trial " + trial + ": cluster healthy again after " + healthyMs / 1000 + " s");
         awaitAcknowledgements("the load to resume", allPartitions(), System.nanoTime());
         return new TrialResult(
-                trial, victim, gaps, TimeUnit.NANOSECONDS.toMillis(lastNs - beginNs), firstValue, journal.next());
+                trial,
+                victim,
+                gaps,
+                TimeUnit.NANOSECONDS.toMillis(lastNs - beginNs),
+                healthyMs,
+                firstValue,
+                journal.next());
     }
 
     /**

@@ -27,6 +27,12 @@ public final class DrillReport {
         return within(0, Long.MAX_VALUE);
     }
 
+    /** The median time from a fault until all replicas had caught up again. */
+    public long healthyMsP50() {
+        return TrialResult.p50(
+                trials.stream().map(TrialResult::healthyMs).sorted().toList());
+    }
+
     /** Rows that are none of ours (value -1) count where everything counts. */
     private DrillVerdict within(long firstValue, long endValue) {
         DrillVerdict sum = DrillVerdict.NOTHING;

@@ -10,11 +10,18 @@ import java.util.stream.Stream;
  * @param broker node id of the one that was killed, stopped or paused
  * @param gapMsByPartition longest time without an acknowledgement of each partition that broker led
  * @param backMs from the fault's begin until each of these partitions acknowledged something under its next leader
+ * @param healthyMs from the fault's begin until all replicas had caught up again
  * @param firstValue of the values sent from the trial's start on, inclusive
  * @param endValue exclusive
  */
 record TrialResult(
-        int trial, int broker, Map<Integer, Long> gapMsByPartition, long backMs, long firstValue, long endValue) {
+        int trial,
+        int broker,
+        Map<Integer, Long> gapMsByPartition,
+        long backMs,
+        long healthyMs,
+        long firstValue,
+        long endValue) {
 
     TrialResult {
         gapMsByPartition = Map.copyOf(gapMsByPartition);

@@ -18,8 +18,8 @@ class DrillReportTest {
     private final DrillJournal journal = new DrillJournal(2);
     private final Map<Integer, List<Row>> rows = new HashMap<>(Map.of(0, new ArrayList<>(), 1, new ArrayList<>()));
     private final List<TrialResult> trials = List.of(
-            new TrialResult(1, 3, Map.of(0, 700L), 650, 0, 10),
-            new TrialResult(2, 1, Map.of(0, 400L, 1, 900L), 820, 10, 20));
+            new TrialResult(1, 3, Map.of(0, 700L), 650, 9000, 0, 10),
+            new TrialResult(2, 1, Map.of(0, 400L, 1, 900L), 820, 9000, 10, 20));
 
     @BeforeEach
     void twentyRecords() {

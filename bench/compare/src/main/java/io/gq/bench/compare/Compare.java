@@ -56,7 +56,8 @@ public final class Compare implements Callable<Integer> {
     @Option(
             names = "--warm-up",
             paramLabel = "SECONDS",
-            description = "Load on a cluster just started, before anything is measured. Default: 120; with --quick 60.")
+            description =
+                    "Load on a cluster just started. Each workload is then repeated until it is steady. Default: 60; with --quick 30.")
     @Nullable
     Integer warmUpSeconds;
 
@@ -110,7 +111,7 @@ public final class Compare implements Callable<Integer> {
         Cluster gq = new GqCluster(home, dir.resolve("gq").toAbsolutePath(), portOffset, heap);
         Cluster kafka =
                 new KafkaCluster(kafkaVersion, kafkaJars, dir.resolve("kafka").toAbsolutePath(), portOffset, heap);
-        Duration clusterWarmUp = Duration.ofSeconds(warmUpSeconds == null ? quick ? 60 : 120 : warmUpSeconds);
+        Duration clusterWarmUp = Duration.ofSeconds(warmUpSeconds == null ? quick ? 30 : 60 : warmUpSeconds);
         Scale scale = new Scale(
                 Duration.ofSeconds(quick ? 5 : 10),
                 Duration.ofSeconds(seconds > 0 ? seconds : quick ? 20 : 30),

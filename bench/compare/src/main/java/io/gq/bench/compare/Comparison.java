@@ -125,6 +125,16 @@ final class Comparison {
     }
 
     private Attempt attempt(Cluster cluster, Driver driver, Trial trial) {
+        if (!scale.warmUp().isZero()) {
+            Scale round = new Scale(Duration.ZERO, scale.warmUp(), scale.consumeBytes());
+            boolean steady = Warming.untilSteady(() -> attempt(cluster, driver, trial, round, "warm-up")
+                    .measured
+                    .map(Measured::megabytesPerBrokerCpuSecond)
+                    .orElse(0.0));
+            if (!steady) {
+                say("  " + cluster.name() + " " + name(trial) + " is still getting faster");
+            }
+        }
         return attempt(cluster, driver, trial, scale, "measured");
     }
 

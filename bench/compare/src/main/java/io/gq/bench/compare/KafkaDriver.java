@@ -27,7 +27,7 @@ import org.apache.kafka.common.serialization.ByteBufferDeserializer;
 /** Kafka by its own Java client, with its defaults: acks=all, idempotent. */
 final class KafkaDriver implements Driver {
 
-    private static final long CALL_SECONDS = 30;
+    private static final long CALL_SECONDS = 120;
 
     private final String bootstrap;
     private final Admin admin;

@@ -29,6 +29,19 @@ final class ProcStat {
         return seconds;
     }
 
+    /** Returns a number from {@code /proc/PID/status}; sizes are in KiB. */
+    static long status(long pid, String field) {
+        try {
+            return Files.readAllLines(Path.of("/proc/" + pid + "/status")).stream()
+                    .filter(line -> line.startsWith(field + ":"))
+                    .mapToLong(line -> Long.parseLong(line.replaceAll("[^0-9]", "")))
+                    .findFirst()
+                    .orElseThrow();
+        } catch (IOException e) {
+            throw new CompareFailure("the broker with pid " + pid + " has exited", e);
+        }
+    }
+
     /** Of a line of {@code /proc/PID/stat}. The name of the process stands in parentheses and may hold blanks and parentheses. */
     static double cpuSeconds(String stat) {
         int afterName = stat.lastIndexOf(')') + 2;
