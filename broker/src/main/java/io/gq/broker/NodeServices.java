@@ -365,6 +365,7 @@ final class NodeServices {
                 state.images(),
                 proposals::configInForce,
                 new DiskRoom(runtime.node(), storage.guard()::refusal, state.peers()),
+                quotas.tenants(),
                 budgets.produce(),
                 stopping,
                 runtime.scheduler(),

@@ -45,6 +45,7 @@ public final class PartitionHalfMessageService implements HalfMessageService {
             Features features,
             Function<TopicImage, TopicConfig> configInForce,
             DiskRoom room,
+            TenantStorage tenants,
             ByteBudget produceBudget,
             BooleanSupplier stopping,
             Scheduler scheduler,
@@ -67,6 +68,7 @@ public final class PartitionHalfMessageService implements HalfMessageService {
         }
         HostedPartition replica = leader(target.topic(), target.partition());
         env.room().check(topic, target.partition());
+        env.tenants().checkRoom(topic.name());
         int bytes = batch.remaining();
         if (!env.produceBudget().tryCharge(bytes)) {
             throw new BrokerException(ErrorCode.THROTTLED, "The broker's memory for produce requests is full.");

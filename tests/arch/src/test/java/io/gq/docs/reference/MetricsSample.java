@@ -10,6 +10,7 @@ import io.gq.client.GqException;
 import io.gq.client.admin.Admin;
 import io.gq.client.admin.NewTopic;
 import io.gq.client.consumer.Consumer;
+import io.gq.client.half.Decision;
 import io.gq.client.producer.Producer;
 import io.gq.client.producer.ProducerRecord;
 import io.gq.client.queue.NewQueue;
@@ -74,6 +75,11 @@ final class MetricsSample {
             client.queues().create(NewQueue.over("sample", "sample"));
             producer.sendAndWait(ProducerRecord.ofText("sample", "now"));
             producer.sendAndWait(ProducerRecord.ofText("sample", "later").deliverAfter(Duration.ofDays(1)));
+            admin.createTopic(NewTopic.of("half", 1, 1));
+            client.halfMessages()
+                    .producer("half", "sample", message -> Decision.UNKNOWN)
+                    .build()
+                    .prepare(ProducerRecord.ofText("half", "undecided"));
             consumer.subscribe("sample", List.of("sample"));
             await().pollInSameThread()
                     .atMost(TIMEOUT)
