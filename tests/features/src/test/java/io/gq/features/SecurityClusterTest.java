@@ -58,7 +58,7 @@ class SecurityClusterTest {
     static void start() throws Exception {
         secure = SecureCluster.start(ClusterFixture.named("security")
                 .set("groups.shards", "1")
-                .set("raft.controller_snapshot_entries", "20")
+                .set("raft.controller_snapshot_entries", "100")
                 .set("raft.log_entries_kept", "10"));
         security = secure.admin().security();
         List.of("orders", "payroll").forEach(topic -> secure.admin().admin().createTopic(NewTopic.of(topic, 1, 3)));
@@ -183,7 +183,7 @@ class SecurityClusterTest {
     void shouldStayEnforcedAfterARestartASnapshotAndAReplacedBroker() throws IOException {
         secure.createUser("frank", topic("frank", READ, "payroll"));
         String token = security.createToken("frank", "", Duration.ZERO).text();
-        for (int i = 0; i < 50; i++) {
+        for (int i = 0; i < 250; i++) {
             security.createAcls(List.of(topic("filler", READ, "topic-" + i)));
         }
         ClusterFixture cluster = secure.cluster();
