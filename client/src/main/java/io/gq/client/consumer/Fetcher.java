@@ -366,7 +366,9 @@ final class Fetcher {
             if (!current || partitions.get(partition.topicPartition) != partition) {
                 continue;
             }
-            if (answer == null || i >= answer.getPartitionsCount()) {
+            if (failure != null && failure.code() == ErrorCode.UNAUTHENTICATED) {
+                failures.fail(partition, failure);
+            } else if (answer == null || i >= answer.getPartitionsCount()) {
                 failures.trouble(
                         partition,
                         failure == null

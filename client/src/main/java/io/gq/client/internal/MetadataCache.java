@@ -255,8 +255,11 @@ public final class MetadataCache {
             Waiter waiter = all.next();
             if (failure != null) {
                 waiter.last = failure;
+                if (failure.code() == ErrorCode.UNAUTHENTICATED) {
+                    waiter.topic.completeExceptionally(failure);
+                }
             }
-            if (waiter.settled(view, answer)) {
+            if (waiter.topic.isDone() || waiter.settled(view, answer)) {
                 all.remove();
             }
         }

@@ -114,6 +114,10 @@ final class PartitionSender {
 
     /** The link to the node could not be opened, or broke. */
     void unreachable(int unreachableNode, GqException reason) {
+        if (reason.code() == ErrorCode.UNAUTHENTICATED) {
+            host.fatal(reason);
+            return;
+        }
         if (unreachableNode == target.node()) {
             target.leaderTrouble(reason);
         }
@@ -126,6 +130,10 @@ final class PartitionSender {
         if (!batch.done && attempt.numbering() == batch.numbering) {
             batch.outstanding--;
             openOutcome(attempt, reason);
+            if (reason.code() == ErrorCode.UNAUTHENTICATED) {
+                host.fatal(reason);
+                return;
+            }
             advance();
         }
     }

@@ -279,7 +279,7 @@ final class Sender implements SenderHost {
             abort(reason);
             return;
         }
-        LOG.error("producer stopped code={} reason={}", ErrorCode.PRODUCER_FENCED, reason.getMessage());
+        LOG.error("producer stopped code={} reason={}", reason.code(), reason.getMessage());
         onFatal.accept(reason);
         abort(reason);
     }

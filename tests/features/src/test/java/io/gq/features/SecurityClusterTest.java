@@ -3,6 +3,7 @@ package io.gq.features;
 import static io.gq.core.security.Operation.READ;
 import static io.gq.core.security.Operation.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
@@ -16,6 +17,7 @@ import io.gq.client.admin.TopicDescription;
 import io.gq.client.consumer.Consumer;
 import io.gq.client.producer.Producer;
 import io.gq.client.producer.ProducerRecord;
+import io.gq.client.queue.QueueConsumer;
 import io.gq.core.ErrorCode;
 import io.gq.core.security.Acl;
 import io.gq.core.security.AclFilter;
@@ -33,6 +35,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
@@ -58,8 +61,7 @@ class SecurityClusterTest {
     static void start() throws Exception {
         secure = SecureCluster.start(ClusterFixture.named("security")
                 .set("groups.shards", "1")
-                .set("raft.controller_snapshot_entries", "100")
-                .set("raft.log_entries_kept", "10"));
+                .set("raft.controller_snapshot_entries", "100"));
         security = secure.admin().security();
         List.of("orders", "payroll").forEach(topic -> secure.admin().admin().createTopic(NewTopic.of(topic, 1, 3)));
     }
@@ -119,6 +121,31 @@ class SecurityClusterTest {
             secure.awaitPropagation();
             assertInterrupted(
                     bob, ErrorCode.UNAUTHENTICATED, () -> security.alterUser("bob", UserChange.disable(true)));
+        }
+    }
+
+    @Test
+    void shouldStopAProducerAndAWorkerWhoseUserIsDisabled() {
+        secure.admin().admin().createTopic(NewTopic.of("tasks", 1, 3));
+        ok(Tool.GQ_ADMIN, "admin", "create-queue tasks --topic tasks");
+        secure.createUser("gina", topic("gina", Operation.ALL, "tasks"), group("gina", "tasks"));
+        try (GqClient gina = secure.connect("gina");
+                Producer producer = gina.producer().build();
+                QueueConsumer worker = gina.queueConsumer("tasks").build()) {
+            producer.sendAndWait(ProducerRecord.ofText("tasks", "first"));
+            await().atMost(PATIENCE)
+                    .pollInSameThread()
+                    .until(() -> !worker.poll(POLL, 1).isEmpty());
+            security.alterUser("gina", UserChange.disable(true));
+            secure.awaitPropagation();
+
+            assertThatThrownBy(() -> producer.sendAndWait(ProducerRecord.ofText("tasks", "second")))
+                    .isInstanceOfSatisfying(
+                            GqException.class, e -> assertThat(e.deadlineOver()).isFalse());
+            assertFails(ErrorCode.UNAUTHENTICATED, () -> producer.sendAndWait(ProducerRecord.ofText("tasks", "third")));
+            await().atMost(PATIENCE)
+                    .pollInSameThread()
+                    .untilAsserted(() -> assertFails(ErrorCode.UNAUTHENTICATED, () -> worker.poll(POLL, 1)));
         }
     }
 
@@ -183,7 +210,14 @@ class SecurityClusterTest {
     void shouldStayEnforcedAfterARestartASnapshotAndAReplacedBroker() throws IOException {
         secure.createUser("frank", topic("frank", READ, "payroll"));
         String token = security.createToken("frank", "", Duration.ZERO).text();
-        for (int i = 0; i < 250; i++) {
+        // Enough bytes and entries for the controller to delete the start of its log.
+        List<Acl> large = IntStream.range(0, 1000)
+                .mapToObj(i -> topic("bulk", READ, i + "x".repeat(500)))
+                .toList();
+        for (int i = 0; i < 5; i++) {
+            security.createAcls(large);
+        }
+        for (int i = 0; i < 120; i++) {
             security.createAcls(List.of(topic("filler", READ, "topic-" + i)));
         }
         ClusterFixture cluster = secure.cluster();

@@ -1,0 +1,97 @@
+package io.gq.broker.security;
+
+import io.gq.broker.wire.ErrorMapping;
+import io.gq.controller.image.ClusterImage;
+import io.gq.controller.image.Decision;
+import io.gq.controller.security.SecurityControl;
+import io.gq.core.BrokerException;
+import io.gq.core.security.Acl;
+import io.gq.core.security.AuditEvent;
+import io.gq.core.security.Authorizer;
+import io.gq.core.security.SecurityMode;
+import io.gq.core.security.User;
+import io.gq.core.service.LoginMethod;
+import io.gq.core.service.Origin;
+import io.gq.core.service.Principal;
+import io.gq.testing.ManualScheduler;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** A broker's security services over the real controller logic, without Raft and with a manual clock. */
+final class LocalSecurity {
+
+    static final Origin LOCAL = new Origin("grpc", "127.0.0.1", false);
+    static final Origin REMOTE = new Origin("grpc", "192.0.2.1", false);
+    static final Principal BROKER = new Principal(Principal.BROKER, "broker");
+    static final String PASSWORD = "correct horse";
+
+    final ManualScheduler scheduler = new ManualScheduler();
+    final List<AuditEvent> audit = new ArrayList<>();
+    final Logins logins;
+    final Authorizer authorizer;
+    final SecurityAdmin admin;
+    boolean current = true;
+
+    private ClusterImage image = ClusterImage.EMPTY.change(1).featureLevel(3).build();
+
+    /** @param peers {@code peer_identities} */
+    LocalSecurity(String... peers) {
+        Random random = new Random(1);
+        SecurityState state = new SecurityState(() -> image, () -> current, SecurityMode.OPEN, peers.length > 0);
+        Logins.Environment env = new Logins.Environment(
+                scheduler.clock(), random, scheduler, new PasswordHasher(Runnable::run, random), audit::add);
+        SecurityChanges changes = new SecurityChanges(
+                random,
+                command -> {
+                    Decision decision = SecurityControl.decide(
+                            image, command, scheduler.clock().millis());
+                    image = decision.image();
+                    state.changed();
+                    return decision.error() == null
+                            ? CompletableFuture.completedFuture(image.security())
+                            : CompletableFuture.failedFuture(new BrokerException(decision.error(), decision.message()));
+                },
+                audit::add);
+        logins =
+                new Logins(env, state, new CertificateNames(Set.of(peers), Set.of("grpc"), Set.of("grpc", "partners")));
+        authorizer = new AclAuthorizer(state, peers.length > 0, audit::add);
+        Optional<String> missing = peers.length > 0 ? Optional.empty() : Optional.of("mutual TLS");
+        admin = new SecurityAdmin(
+                env, new SecurityAdmin.Settings(SecurityMode.OPEN, Set.of(peers), missing, List.of()), state, changes);
+    }
+
+    static LocalSecurity enforced() {
+        LocalSecurity security = new LocalSecurity("broker");
+        security.admin
+                .createUser(BROKER, new User("root", true, false, false, true, List.of()), null)
+                .join();
+        security.admin.setMode(BROKER, SecurityMode.ENFORCED).join();
+        return security;
+    }
+
+    /** Creates a user without a password, and returns its principal as after a login. */
+    Principal user(User user, Acl... acls) {
+        admin.createUser(BROKER, user, null).join();
+        admin.createAcls(BROKER, List.of(acls)).join();
+        return new Principal(Principal.USER, user.name(), LoginMethod.PASSWORD, "", LOCAL);
+    }
+
+    /** The error of a call, whether thrown or in its result, after any delay has passed. */
+    BrokerException failure(Supplier<?> call) {
+        try {
+            if (call.get() instanceof CompletableFuture<?> result) {
+                scheduler.advance(Duration.ofSeconds(1));
+                result.getNow(null);
+            }
+        } catch (RuntimeException e) {
+            return ErrorMapping.toBrokerException(e);
+        }
+        throw new AssertionError("the call succeeded");
+    }
+}
