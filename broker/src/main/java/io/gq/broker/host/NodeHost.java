@@ -7,7 +7,7 @@ import io.gq.broker.config.StorageConfig;
 import io.gq.broker.metadata.ImageHolder;
 import io.gq.broker.metadata.PeerTable;
 import io.gq.broker.peer.PeerSnapshots;
-import io.gq.broker.security.Authenticator;
+import io.gq.broker.security.CommonName;
 import io.gq.broker.tls.Certificates;
 import io.gq.controller.image.TopicImage;
 import io.gq.controller.topic.TopicConfig;
@@ -17,7 +17,6 @@ import io.gq.core.Features;
 import io.gq.core.GroupId;
 import io.gq.core.PeerId;
 import io.gq.core.io.StorageFiles;
-import io.gq.core.service.Principal;
 import io.gq.core.time.Scheduler;
 import io.gq.core.tls.TlsFiles;
 import io.gq.partition.CheckpointScheduler;
@@ -51,7 +50,6 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -369,7 +367,6 @@ public final class NodeHost implements AutoCloseable {
             RaftConfig raftConfig,
             RaftEnvironment environment)
             throws IOException {
-        Authenticator authenticator = new Authenticator(Set.copyOf(config.peerIdentities()));
         return RaftHost.start(
                 new RaftNode(
                         kind,
@@ -377,16 +374,17 @@ public final class NodeHost implements AutoCloseable {
                         directory,
                         listener.bind().host(),
                         listener.bind().port(),
-                        certificates.of(listener).map(files -> raftTls(files, authenticator))),
+                        certificates.of(listener).map(files -> raftTls(files, config.peerIdentities()))),
                 raftConfig,
                 environment);
     }
 
-    private static RaftTls raftTls(TlsFiles files, Authenticator authenticator) {
+    private static RaftTls raftTls(TlsFiles files, List<String> peerIdentities) {
         return new RaftTls(
                 files,
-                certificate ->
-                        authenticator.principal(Optional.of(certificate)).type().equals(Principal.BROKER));
+                certificate -> CommonName.of(certificate.getSubjectX500Principal())
+                        .filter(peerIdentities::contains)
+                        .isPresent());
     }
 
     private static RaftEnvironment raftEnvironment(
