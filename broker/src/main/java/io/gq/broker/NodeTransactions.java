@@ -34,7 +34,7 @@ final class NodeTransactions {
                 state.images(),
                 state.leaders(),
                 new LocalTransactionPeer(router, shards),
-                clients,
+                clients.separate(),
                 producerIds::take,
                 state.clock(),
                 new Deadline(runtime.scheduler(), runtime.config().cluster().requestTimeout()));

@@ -11,9 +11,11 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.stub.StreamObserver;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -32,6 +34,7 @@ public final class PeerClients implements AutoCloseable {
     private final Optional<SslContext> tls;
     private final ConcurrentHashMap<Endpoint, ManagedChannel> channels = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<Endpoint, Long> triedAtNanos = new ConcurrentHashMap<>();
+    private final List<PeerClients> siblings = new CopyOnWriteArrayList<>();
 
     /** @param tls shows this node's certificate; empty where the brokers' gRPC is plaintext */
     public PeerClients(PeerTable peers, LongSupplier nanoClock, Executor executor, Optional<SslContext> tls) {
@@ -39,6 +42,13 @@ public final class PeerClients implements AutoCloseable {
         this.nanoClock = nanoClock;
         this.executor = executor;
         this.tls = tls;
+    }
+
+    /** Returns clients with connections of their own, for calls so numerous that they could delay heartbeats. They close with these. */
+    public PeerClients separate() {
+        PeerClients sibling = new PeerClients(peers, nanoClock, executor, tls);
+        siblings.add(sibling);
+        return sibling;
     }
 
     /**
@@ -71,12 +81,14 @@ public final class PeerClients implements AutoCloseable {
     /** What is asked of the broker from now on goes over a new connection. */
     public void reconnect(NodeId node) {
         peers.endpoint(node, "grpc").map(channels::get).ifPresent(ManagedChannel::enterIdle);
+        siblings.forEach(sibling -> sibling.reconnect(node));
     }
 
     @Override
     public void close() {
         channels.values().forEach(ManagedChannel::shutdownNow);
         channels.clear();
+        siblings.forEach(PeerClients::close);
     }
 
     private Endpoint endpoint(NodeId node) {

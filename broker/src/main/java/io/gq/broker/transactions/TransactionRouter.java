@@ -16,6 +16,7 @@ import io.gq.core.NodeId;
 import io.gq.core.TopicId;
 import io.gq.core.service.TopicSpec;
 import io.gq.core.service.TransactionService.Producer;
+import io.gq.core.time.Scheduler;
 import io.gq.proto.v1.EnlistRequest;
 import io.gq.proto.v1.EnlistResponse;
 import io.gq.proto.v1.MarkedPartition;
@@ -29,6 +30,7 @@ import io.gq.proto.v1.TransactionPeerGrpc.TransactionPeerStub;
 import io.gq.proto.v1.WriteMarkerRequest;
 import io.gq.proto.v1.WriteMarkerResponse;
 import io.grpc.stub.StreamObserver;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -46,6 +48,8 @@ public record TransactionRouter(
         InstantSource clock,
         Deadline deadline)
         implements TransactionCluster {
+
+    private static final Duration LEADER_CHECK_INTERVAL = Duration.ofMillis(200);
 
     @Override
     public long wallTimeMs() {
@@ -66,7 +70,7 @@ public record TransactionRouter(
             }
             TopicImage found = local.router().topic(new TopicSpec(Optional.of(topic), ""));
             PartitionImage target = Router.partition(found, partition);
-            NodeId leader = leaders.leaderOf(target.group())
+            Supplier<NodeId> leader = () -> leaders.leaderOf(target.group())
                     .orElseThrow(() -> local.router().elsewhere(found, target))
                     .node();
             return writeMarker(
@@ -82,15 +86,15 @@ public record TransactionRouter(
     @Override
     public CompletableFuture<Void> mark(TransactionMarker marker, String group) {
         return deadline.run(() -> writeMarker(
-                local.shards().leaderOf(group),
+                () -> local.shards().leaderOf(group),
                 WriteMarkerRequest.newBuilder().setMarker(marker).setGroup(group)));
     }
 
-    private CompletableFuture<Void> writeMarker(NodeId node, WriteMarkerRequest.Builder builder) {
+    private CompletableFuture<Void> writeMarker(Supplier<NodeId> leader, WriteMarkerRequest.Builder builder) {
         WriteMarkerRequest request =
                 builder.setClusterId(images.ready().clusterId()).build();
         return this.<WriteMarkerResponse>call(
-                        node, () -> local.writeMarker(request), (stub, out) -> stub.writeMarker(request, out))
+                        leader, () -> local.writeMarker(request), (stub, out) -> stub.writeMarker(request, out))
                 .thenApply(response -> null);
     }
 
@@ -128,7 +132,7 @@ public record TransactionRouter(
 
     private <T> CompletableFuture<T> askCoordinator(
             String id, Supplier<CompletableFuture<T>> here, BiConsumer<TransactionPeerStub, StreamObserver<T>> there) {
-        return deadline.run(() -> call(local.shards().leaderOf(id), here, there))
+        return deadline.run(() -> call(() -> local.shards().leaderOf(id), here, there))
                 .exceptionally(failure -> {
                     throw forParticipant(id, ErrorMapping.toBrokerException(failure));
                 });
@@ -148,17 +152,35 @@ public record TransactionRouter(
     }
 
     private <T> CompletableFuture<T> call(
-            NodeId node,
+            Supplier<NodeId> leader,
             Supplier<CompletableFuture<T>> here,
             BiConsumer<TransactionPeerStub, StreamObserver<T>> there) {
-        return node.equals(self)
-                ? here.get()
-                : clients.call(
-                        node,
-                        deadline.timeout().toMillis(),
-                        (stub, out) -> there.accept(
-                                TransactionPeerGrpc.newStub(stub.getChannel())
-                                        .withDeadline(stub.getCallOptions().getDeadline()),
-                                out));
+        NodeId node = leader.get();
+        if (node.equals(self)) {
+            return here.get();
+        }
+        CompletableFuture<T> response = clients.call(
+                node,
+                deadline.timeout().toMillis(),
+                (stub, out) -> there.accept(
+                        TransactionPeerGrpc.newStub(stub.getChannel())
+                                .withDeadline(stub.getCallOptions().getDeadline()),
+                        out));
+        // A frozen broker sends no error, and the commit should not wait for the deadline once another one leads.
+        Scheduler.Cancellable watch = deadline.scheduler().every(LEADER_CHECK_INTERVAL, () -> {
+            if (!stillLeads(node, leader)) {
+                response.completeExceptionally(
+                        new BrokerException(ErrorCode.OUTCOME_UNKNOWN, "Broker " + node + " is no longer the leader."));
+            }
+        });
+        return response.whenComplete((result, failure) -> watch.cancel());
+    }
+
+    private static boolean stillLeads(NodeId node, Supplier<NodeId> leader) {
+        try {
+            return leader.get().equals(node);
+        } catch (BrokerException e) {
+            return false;
+        }
     }
 }

@@ -105,11 +105,13 @@ public final class RecordBatches {
         RecordBatch.at(buffer, start).writeCrc();
     }
 
-    /** Returns a batch without records or producer that takes one offset. */
-    public static ByteBuffer placeholder(long timestampMs) {
+    /** Returns a batch that takes one offset and has no record, producer or timestamp, so that lookups by time pass it. */
+    public static ByteBuffer placeholder() {
         RecordBatchBuilder builder = new RecordBatchBuilder(Compression.NONE, 2 * RecordBatch.HEADER_BYTES);
-        builder.append(timestampMs, null, null, List.of());
-        return emptied(builder.build());
+        builder.append(0, null, null, List.of());
+        ByteBuffer empty = emptied(builder.build());
+        RecordBatch.at(empty, 0).summarize(RecordBatch.NO_TIMESTAMP, false);
+        return empty;
     }
 
     /** The batch at the buffer's position without its records: it keeps their places, and the producer's numbers. */

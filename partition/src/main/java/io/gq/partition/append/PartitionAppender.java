@@ -168,8 +168,7 @@ public final class PartitionAppender implements AutoCloseable {
     /** Ends the producer's open transaction, unless that has a higher number. Safe to repeat, and never throttled. Needs feature level 3. */
     public CompletableFuture<Appended> appendMarker(long producerId, long number, boolean commit) {
         TransactionTag tag = TransactionTag.marker(producerId, number, commit);
-        return append(
-                WaitingBatch.marker(tag, clock.millis(), !machine.queues().ids().isEmpty()), this::checkLevel3);
+        return append(WaitingBatch.marker(tag, !machine.queues().ids().isEmpty()), this::checkLevel3);
     }
 
     /** See {@link SessionTransactions#admit}. */

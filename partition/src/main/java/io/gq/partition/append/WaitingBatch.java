@@ -119,8 +119,8 @@ final class WaitingBatch {
     }
 
     /** @param hasQueues whether to record its offset as skipped, which takes a row and keeps it out of the queues' depths */
-    static WaitingBatch marker(TransactionTag tag, long timestampMs, boolean hasQueues) {
-        WaitingBatch batch = inTransaction(RecordBatches.placeholder(timestampMs), tag);
+    static WaitingBatch marker(TransactionTag tag, boolean hasQueues) {
+        WaitingBatch batch = inTransaction(RecordBatches.placeholder(), tag);
         batch.skippedByQueues = hasQueues;
         return batch;
     }

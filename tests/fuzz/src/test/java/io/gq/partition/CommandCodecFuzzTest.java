@@ -28,6 +28,7 @@ import io.gq.partition.queue.OffsetRange;
 import io.gq.partition.queue.QueueCommand;
 import io.gq.partition.queue.QueueLayout;
 import io.gq.partition.queue.QueueStep;
+import io.gq.partition.transaction.TransactionTag;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -51,6 +52,13 @@ public final class CommandCodecFuzzTest {
         var append = new PartitionCommand.Append(9, 4, 1000, 1003, 161, 0x1234, 50, List.of(plain, idempotent));
         seeds.put("command/append", Input.array(CommandCodec.encode(append)));
         seeds.put("command/append-inline", Input.array(CommandCodec.encode(append.inline(ByteBuffer.allocate(161)))));
+        List<BatchDescriptor> tagged = List.of(
+                plain.in(TransactionTag.marker(42, 6, true)),
+                idempotent.in(new TransactionTag(TransactionTag.Kind.RECORDS, 42, 7, "id")));
+        seeds.put(
+                "command/append-transaction",
+                Input.array(
+                        CommandCodec.encode(new PartitionCommand.Append(9, 4, 1000, 1003, 161, 0x1234, 50, tagged))));
         var trim = new PartitionCommand.Trim(9, 500, 3);
         seeds.put("command/trim", Input.array(CommandCodec.encode(trim)));
         seeds.put("command/trim-padded", Input.array(CommandCodec.encodePadded(trim, 40)));

@@ -389,7 +389,7 @@ public final class QueueLeader {
             if (known == null || known.offset() != offset) {
                 ByteBuffer bytes = offset < machine.lastStableOffset() ? new BatchCache(machine).batch(offset) : null;
                 RecordBatch batch = bytes == null ? null : BatchCache.header(bytes);
-                oldest = batch == null
+                oldest = batch == null || (!batch.delayed() && batch.maxTimestamp() == RecordBatch.NO_TIMESTAMP)
                         ? null
                         : new Oldest(offset, batch.delayed() ? batch.baseTimestamp() : batch.maxTimestamp());
             }
