@@ -412,6 +412,11 @@ public final class RatisGroup implements ReplicatedGroup {
         });
     }
 
+    /** Purges the log up to the last checkpoint, as far as the other members allow by now. Does not wait. */
+    public void purgeLog() {
+        hosted.machine().purgeLog();
+    }
+
     /** How the group stands, as far as this replica knows. Not for every request: it walks over the members. */
     public GroupStatus status() {
         return view.status();

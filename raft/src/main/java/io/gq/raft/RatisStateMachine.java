@@ -370,6 +370,12 @@ final class RatisStateMachine extends BaseStateMachine {
         return position.index();
     }
 
+    void purgeLog() {
+        if (!broken && !copy.running()) {
+            purge.upTo(checkpointed.index(), division());
+        }
+    }
+
     /** Accepts a checkpoint that the machine took in the background, and returns its index; -1 if there is no new one. */
     private long adoptCheckpoint() {
         LogPosition position = machine.checkpointed();

@@ -112,7 +112,8 @@ public final class HostedPartition implements ScrubTarget, CompactionDuty.Target
 
     @Override
     public void purgeLog() {
-        var unused = group.checkpoint(CHECKPOINT_TIMEOUT);
+        // Without new entries, Raft takes no checkpoint and so would not notice that the other replicas have caught up.
+        var unused = group.checkpoint(CHECKPOINT_TIMEOUT).thenRun(group::purgeLog);
     }
 
     @Override

@@ -18,6 +18,9 @@ import java.util.function.LongConsumer;
 /** Decides on the leader when a compacted partition is cleaned, and up to which offset. Thread-safe. */
 public final class CompactionProposer {
 
+    /** More than a Raft log file has left after a padded command. */
+    private static final int FILLER_BYTES = 1 << 10;
+
     private final PartitionStateMachine machine;
     private final ReplicatedGroup group;
     private final InstantSource clock;
@@ -68,8 +71,12 @@ public final class CompactionProposer {
     /** Proposes to compact below the offset, whatever the policy. Replicas stop at the hold offset. */
     public CompletableFuture<Outcome> compactTo(long cleanTo) {
         long timestampMs = Math.max(machine.lastTimestampMs(), clock.millis());
-        return group.propose(
-                CommandCodec.encodePadded(new PartitionCommand.Compact(timestampMs, cleanTo), commandBytes), null);
+        PartitionCommand command = new PartitionCommand.Compact(timestampMs, cleanTo);
+        CompletableFuture<Outcome> logged = group.propose(CommandCodec.encodePadded(command, commandBytes), null);
+        // The command still fits into a file with very few records, which then stays open and cannot be purged.
+        return commandBytes == 0
+                ? logged
+                : logged.thenCompose(outcome -> group.propose(CommandCodec.encodePadded(command, FILLER_BYTES), null));
     }
 
     private boolean isDue(CompactionPolicy policy, boolean overdue, long dirtyFrom, long cleanTo) {
