@@ -75,7 +75,7 @@ import picocli.CommandLine.Command;
         name = "gq-admin",
         mixinStandardHelpOptions = true,
         version = "gq-admin " + Version.NUMBER,
-        description = "Manage topics, queues, consumer groups, users and the cluster.")
+        description = "Manage topics, queues, groups, users and the cluster.")
 @CommandHelp(
         examples = {"gq-admin create-topic logs --partitions 3", "gq-admin describe-cluster --bootstrap broker1:9092"})
 public final class GqAdmin {
