@@ -28,6 +28,9 @@ final class GroupOwner implements MachineOwner {
     private static final Distrust DISMISSED =
             new Distrust(true, "the leader reports that this replica was removed from the group");
 
+    private static final long GROUPS_WITH_FULL_LOGS = 200;
+    private static final long GROUPS_WITH_SHORTEST_LOGS = 1600;
+
     private final OpenGroups groups;
     private final DistrustedGroups distrusted;
     private final RaftEnvironment environment;
@@ -63,6 +66,12 @@ final class GroupOwner implements MachineOwner {
                 vote,
                 cause -> failed(
                         new GroupFailure(GroupFailure.Kind.STORAGE, "write of the Raft log or the vote", cause)));
+    }
+
+    @Override
+    public long shareOfEntries(int configured) {
+        long groupsCounted = Math.max(GROUPS_WITH_FULL_LOGS, Math.min(groups.count(), GROUPS_WITH_SHORTEST_LOGS));
+        return (configured * GROUPS_WITH_FULL_LOGS + groupsCounted - 1) / groupsCounted;
     }
 
     @Override

@@ -14,6 +14,9 @@ interface MachineOwner {
     /** Returns the files to which the group writes its log and votes. The caller closes them. */
     GroupLogFiles openLogFiles(RaftStorageMetadata vote);
 
+    /** Returns how many of the configured log entries this group may keep, given the other groups that share the heap. */
+    long shareOfEntries(int configured);
+
     void leadershipChanged();
 
     /** Whoever waits to hear that this replica still leads waits in vain. */

@@ -114,6 +114,10 @@ final class OpenGroups {
         return files.registry().find(group).map(GroupRegistry.Entry::dismissal).orElse(LogPosition.NONE);
     }
 
+    int count() {
+        return groups.size();
+    }
+
     Set<GroupId> ids() {
         return Set.copyOf(groups.keySet());
     }

@@ -95,7 +95,7 @@ final class PayloadData extends LogData {
         return truncated;
     }
 
-    /** Never throws: an error would end the log's thread, and nobody would hear of it. */
+    /** Never throws: the failure is reported first. */
     @Override
     public CompletableFuture<Void> flush(long index) {
         try {
@@ -107,7 +107,7 @@ final class PayloadData extends LogData {
     }
 
     /**
-     * A payload on its way to the disk. Ratis' log thread waits for it before it lets the entry's header into its buffer: no header without
+     * A payload on its way to the disk. The log's writer waits for it before it lets the entry's header into its buffer: no header without
      * its payload, whatever fails. Who waits does the writing, for all that is to be written by then, so that no other thread need be woken.
      */
     private final class Stored extends CompletableFuture<Void> {

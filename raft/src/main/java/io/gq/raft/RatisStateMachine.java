@@ -61,7 +61,7 @@ final class RatisStateMachine extends BaseStateMachine {
     private final StateMachine machine;
     private final MachineOwner owner;
     private final RaftEnvironment environment;
-    private final boolean syncedLog;
+    private final RaftConfig config;
     private final LogPurge purge;
     private final SnapshotCopy copy;
     private final LogData data;
@@ -86,7 +86,7 @@ final class RatisStateMachine extends BaseStateMachine {
         this.machine = machine;
         this.owner = owner;
         this.environment = environment;
-        this.syncedLog = config.syncedLog();
+        this.config = config;
         PayloadStore payloads = machine.payloads();
         this.data = payloads == null
                 ? new LogData(this::beforeTruncate)
@@ -95,7 +95,8 @@ final class RatisStateMachine extends BaseStateMachine {
                 ? null
                 : new PayloadRecheck(
                         payloads, this::inLog, owner::damaged, environment.scheduler(), environment.background());
-        this.purge = new LogPurge(config.laggingEntriesMax(), environment.background(), payloads);
+        this.purge = new LogPurge(
+                () -> owner.shareOfEntries(config.laggingEntriesMax()), environment.background(), payloads);
         this.members = new MemberConfiguration(group, this::currentDirectory, this::cannotKeep);
         this.copy = new SnapshotCopy(group, machine, lock, environment, owner, members::beforeInstall);
         this.checkpointed = machine.checkpointed();
@@ -145,6 +146,7 @@ final class RatisStateMachine extends BaseStateMachine {
         PooledDivision.install(
                 initialized,
                 members::isKept,
+                () -> owner.shareOfEntries(config.checkpointEntries()),
                 this::adoptCheckpoint,
                 owner.dismissal(),
                 environment.io().groups(),
@@ -152,7 +154,7 @@ final class RatisStateMachine extends BaseStateMachine {
         logWriter = PooledLog.install(
                 initialized,
                 owner.openLogFiles(storage.getMetadataFile().getMetadata()),
-                syncedLog,
+                config.syncedLog(),
                 environment.io(),
                 environment.scheduler());
         division = initialized;

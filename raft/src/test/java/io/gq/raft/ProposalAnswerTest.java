@@ -2,6 +2,7 @@ package io.gq.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -37,7 +38,9 @@ class ProposalAnswerTest {
     @TempDir
     Path directory;
 
-    private final Logger logger = (Logger) LoggerFactory.getLogger(RATIS);
+    private final Logger logger = (Logger)
+            await() // SLF4J returns a substitute while another test initializes it
+                    .until(() -> LoggerFactory.getLogger(RATIS), Logger.class::isInstance);
     private final Window window = new Window();
 
     /** Holds the applying thread from where it has taken out the request until the leader has ended. */

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
@@ -24,11 +25,11 @@ public final class LogPurge {
     private static final Logger LOG = LoggerFactory.getLogger(LogPurge.class);
     private static final Pattern CLOSED = Pattern.compile("log_([0-9]+)-([0-9]+)");
 
-    private final long laggingEntriesMax;
+    private final LongSupplier laggingEntriesMax;
     private final Executor background;
     private final @Nullable PayloadStore payloads;
 
-    public LogPurge(long laggingEntriesMax, Executor background, @Nullable PayloadStore payloads) {
+    public LogPurge(LongSupplier laggingEntriesMax, Executor background, @Nullable PayloadStore payloads) {
         this.laggingEntriesMax = laggingEntriesMax;
         this.background = background;
         this.payloads = payloads;
@@ -40,7 +41,7 @@ public final class LogPurge {
                 .mapToLong(CommitInfoProto::getCommitIndex)
                 .min()
                 .orElse(checkpointIndex);
-        long index = Math.min(checkpointIndex, Math.max(slowest, checkpointIndex - laggingEntriesMax));
+        long index = Math.min(checkpointIndex, Math.max(slowest, checkpointIndex - laggingEntriesMax.getAsLong()));
         Path directory =
                 division.getRaftStorage().getStorageDir().getCurrentDir().toPath();
         RaftLog log = division.getRaftLog();

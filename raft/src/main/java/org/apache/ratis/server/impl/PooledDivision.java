@@ -26,6 +26,7 @@ public final class PooledDivision {
      * To be called when the group's machine is initialized: nothing of the group runs before that.
      *
      * @param kept whether members are stored already
+     * @param checkpointEntries how many entries are applied between two checkpoints
      * @param backgroundCheckpoint returns the index of a new checkpoint that the machine took on its own, or -1
      * @param dismissal see {@link VotingRights#isSuspended}
      * @param pool grows with need
@@ -33,14 +34,15 @@ public final class PooledDivision {
     public static void install(
             RaftServer.Division division,
             Predicate<RaftConfigurationProto> kept,
+            LongSupplier checkpointEntries,
             LongSupplier backgroundCheckpoint,
             LogPosition dismissal,
             Executor pool,
             Scheduler scheduler) {
         RaftServerImpl server = (RaftServerImpl) division;
         GroupRuntime runtime = new GroupRuntime(pool, scheduler);
-        MemoizedSupplier<StateMachineUpdater> updater =
-                JavaUtils.memoize(() -> new PooledUpdater(server, kept, backgroundCheckpoint, runtime));
+        MemoizedSupplier<StateMachineUpdater> updater = JavaUtils.memoize(
+                () -> new PooledUpdater(server, kept, checkpointEntries, backgroundCheckpoint, runtime));
         try {
             ((ExecutorService) RatisInternals.value(server, "serverExecutor")).shutdown();
             RatisInternals.set(server, "serverExecutor", new GroupTasks(runtime));

@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
-import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.StateMachine;
@@ -39,7 +39,7 @@ final class PooledUpdater extends StateMachineUpdater {
     private final Predicate<RaftConfigurationProto> kept;
     private final LongSupplier backgroundCheckpoint;
     private final RaftLog log;
-    private final long checkpointEntries;
+    private final LongSupplier checkpointEntries;
     private final Turn turn;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final AtomicBoolean stopping = new AtomicBoolean();
@@ -53,6 +53,7 @@ final class PooledUpdater extends StateMachineUpdater {
     PooledUpdater(
             RaftServerImpl server,
             Predicate<RaftConfigurationProto> kept,
+            LongSupplier checkpointEntries,
             LongSupplier backgroundCheckpoint,
             GroupRuntime runtime) {
         super(
@@ -67,8 +68,7 @@ final class PooledUpdater extends StateMachineUpdater {
         this.kept = kept;
         this.backgroundCheckpoint = backgroundCheckpoint;
         this.log = server.getState().getLog();
-        this.checkpointEntries = RaftServerConfigKeys.Snapshot.autoTriggerThreshold(
-                server.getRaftServer().getProperties());
+        this.checkpointEntries = checkpointEntries;
         this.applied = log.getSnapshotIndex();
         this.checkpointed = applied;
         this.turn = new Turn(runtime, this::step);
@@ -152,6 +152,9 @@ final class PooledUpdater extends StateMachineUpdater {
             }
             if (entry.hasConfigurationEntry() && kept.test(entry.getConfigurationEntry())) {
                 confirm(entry);
+            } else if (entry.hasStateMachineLogEntry()
+                    && server.getRole().getLeaderState().isEmpty()) {
+                applyAsFollower(entry);
             } else {
                 // a machine that breaks sees to itself
                 CompletableFuture<?> unused = server.applyLogToStateMachine(entry);
@@ -159,6 +162,12 @@ final class PooledUpdater extends StateMachineUpdater {
             applied++;
             server.getState().getReadRequests().getAppliedIndexConsumer().accept(applied);
         }
+    }
+
+    /** Ratis would also build a client's response and keep it in its retry cache, although nobody waits for one here. */
+    private void applyAsFollower(LogEntryProto entry) {
+        CompletableFuture<?> unused = machine.applyTransaction(server.getTransactionContext(entry, true));
+        server.getTransactionManager().remove(TermIndex.valueOf(entry));
     }
 
     /** As Ratis does with a configuration, but without a file that is written and synced for each new leader. */
@@ -181,7 +190,7 @@ final class PooledUpdater extends StateMachineUpdater {
     private boolean isCheckpointDue() {
         return state == State.RUNNING
                 && (server.getSnapshotRequestHandler().shouldTriggerTakingSnapshot()
-                        || (!stopping.get() && applied - checkpointed >= checkpointEntries));
+                        || (!stopping.get() && applied - checkpointed >= checkpointEntries.getAsLong()));
     }
 
     private void checkpoint() {
