@@ -113,9 +113,11 @@ case $main in
       if [ "${memory:-2048}" -lt 2048 ]; then heap=$((memory / 2))m; fi # the other half is for buffers, tables and the JVM itself
     fi
     # ThreadPriorityPolicy: a broker that starts compiles for a minute, not before what its cluster waits for, beacons and elections least of all.
-    collector=-XX:+UseG1GC
+    # G1HeapRegionSize: G1 starts a collection for arrays of half a region or more, and a fetch reads 1 MB per partition.
+    collector="-XX:+UseG1GC -XX:G1HeapRegionSize=4m"
     if [ "${0##*/}" = gq ]; then collector=-XX:+UseSerialGC; fi # gq dev: quick to start
-    set -- "-Xms${heap%%..*}" "-Xmx${heap##*..}" "$collector" -XX:+ExitOnOutOfMemoryError \
+    # shellcheck disable=SC2086 # the collector's options are split at blanks
+    set -- "-Xms${heap%%..*}" "-Xmx${heap##*..}" $collector -XX:+ExitOnOutOfMemoryError \
       -XX:ThreadPriorityPolicy=1 -XX:CompilerThreadPriority=10 \
       -Djava.net.preferIPv4Stack=false "$@"
     ;;

@@ -20,6 +20,8 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallExecutorSupplier;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
+import io.grpc.netty.shaded.io.netty.channel.WriteBufferWaterMark;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import java.io.IOException;
@@ -52,6 +54,9 @@ public final class GrpcFrontDoor implements FrontDoor {
     private static final int MESSAGE_MARGIN_BYTES = 1 << 20;
 
     private static final Duration STOP_LOOK = Duration.ofMillis(20);
+
+    /** With Netty's default of 64 KB, a fetch response takes a system call and a round of flow control for each 64 KB. */
+    private static final WriteBufferWaterMark WRITE_BUFFER = new WriteBufferWaterMark(256 << 10, 1 << 20);
 
     private static final int FLOW_CONTROL_WINDOW_BYTES = 4 << 20;
     /** Streams a client may reset in so many seconds; more is an attack. */
@@ -218,6 +223,7 @@ public final class GrpcFrontDoor implements FrontDoor {
                 .handshakeTimeout(limits.handshakeTimeout().toMillis(), TimeUnit.MILLISECONDS)
                 .maxRstFramesPerWindow(RESETS_MAX, RESETS_SECONDS)
                 .initialFlowControlWindow(FLOW_CONTROL_WINDOW_BYTES)
+                .withChildOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITE_BUFFER)
                 .addService(health.getHealthService())
                 .addService(ProtoReflectionServiceV1.newInstance());
         certificates

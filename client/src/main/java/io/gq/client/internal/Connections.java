@@ -160,7 +160,7 @@ public final class Connections implements AutoCloseable {
                 .keepAliveTime(config.keepAlive().toNanos(), TimeUnit.NANOSECONDS)
                 .keepAliveTimeout(config.requestTimeout().toNanos(), TimeUnit.NANOSECONDS)
                 .maxInboundMessageSize(ANSWER_BYTES_MAX)
-                .flowControlWindow(1 << 20);
+                .flowControlWindow(4 << 20);
         tls.ifPresentOrElse(builder::sslContext, builder::usePlaintext);
         return builder.build();
     }

@@ -10,6 +10,7 @@ import io.gq.core.service.FetchService.PartitionQuery;
 import io.gq.core.service.ReadLevel;
 import io.gq.core.service.TopicSpec;
 import io.gq.kafka.api.ApiRegistry;
+import io.gq.kafka.api.BatchRanges;
 import io.gq.kafka.api.Futures;
 import io.gq.kafka.api.KafkaConfig;
 import io.gq.kafka.api.KafkaEnvironment;
@@ -154,7 +155,7 @@ public final class FetchApi {
             // large.
             int size = fetched.batches().remaining();
             if (!throttled && size > 0 && (bytes == 0 || size <= bytesMax - bytes)) {
-                MemoryRecords records = ReadFilter.apply(fetched.batches());
+                BatchRanges records = ReadFilter.apply(fetched.batches());
                 read.result().setRecords(records);
                 bytes += records.sizeInBytes();
             }

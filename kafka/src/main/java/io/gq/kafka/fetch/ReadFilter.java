@@ -2,6 +2,7 @@ package io.gq.kafka.fetch;
 
 import io.gq.core.record.RecordBatch;
 import io.gq.core.record.RecordBatches;
+import io.gq.kafka.api.BatchRanges;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,8 +23,8 @@ public final class ReadFilter {
 
     private ReadFilter() {}
 
-    /** Filters complete batches by their headers. Copies nothing unless a batch is omitted. */
-    public static MemoryRecords apply(ByteBuffer stored) {
+    /** Filters complete batches by their headers, without copying them. */
+    public static BatchRanges apply(ByteBuffer stored) {
         List<ByteBuffer> kept = new ArrayList<>();
         RecordBatch omittedLast = null;
         boolean anyOmitted = false;
@@ -39,15 +40,12 @@ public final class ReadFilter {
             position += batch.sizeInBytes();
         }
         if (!anyOmitted) {
-            return MemoryRecords.readableRecords(stored.slice());
+            return new BatchRanges(List.of(stored.slice()));
         }
         if (omittedLast != null) {
             kept.add(marker(omittedLast));
         }
-        ByteBuffer filtered = ByteBuffer.allocate(
-                kept.stream().mapToInt(ByteBuffer::remaining).sum());
-        kept.forEach(filtered::put);
-        return MemoryRecords.readableRecords(filtered.flip());
+        return new BatchRanges(kept);
     }
 
     private static ByteBuffer marker(RecordBatch omitted) {

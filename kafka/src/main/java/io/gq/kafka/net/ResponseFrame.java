@@ -1,5 +1,6 @@
 package io.gq.kafka.net;
 
+import io.gq.kafka.api.BatchRanges;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -11,6 +12,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.MessageSizeAccumulator;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
+import org.apache.kafka.common.record.internal.BaseRecords;
 
 /** An encoded response with its size prefix. Record batches are copied only once, into the socket's buffers. */
 final class ResponseFrame extends ByteBufferAccessor {
@@ -45,6 +47,15 @@ final class ResponseFrame extends ByteBufferAccessor {
     public void writeByteBuffer(ByteBuffer records) {
         endPart();
         parts.add(records.duplicate());
+    }
+
+    @Override
+    public void writeRecords(BaseRecords records) {
+        if (records instanceof BatchRanges batches) {
+            batches.ranges().forEach(this::writeByteBuffer);
+        } else {
+            super.writeRecords(records);
+        }
     }
 
     private void endPart() {

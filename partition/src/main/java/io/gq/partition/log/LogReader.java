@@ -155,7 +155,7 @@ final class LogReader {
             at += batch.sizeInBytes();
             next = batch.nextOffset();
         }
-        return new Slice(bytes.limit(at).asReadOnlyBuffer(), next, highWatermark, log.startOffset());
+        return new Slice(bytes.limit(at), next, highWatermark, log.startOffset());
     }
 
     /** The first committed record at or after the log start whose timestamp is at least {@code timestampMs}. */

@@ -57,6 +57,6 @@ public final class CommittedReader {
         ByteBuffer joined = ByteBuffer.allocate(
                 parts.stream().mapToInt(ByteBuffer::remaining).sum());
         parts.forEach(joined::put);
-        return joined.flip().asReadOnlyBuffer();
+        return joined.flip();
     }
 }
