@@ -2,6 +2,7 @@ package io.gq.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gq.partition.append.CompactionProposer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.OptionalLong;
@@ -57,6 +58,21 @@ class CompactionPolicyTest {
 
         assertThat(lookAfter(299)).isZero();
         assertThat(lookAfter(2)).isEqualTo(20);
+    }
+
+    @Test
+    void shouldApplyTheMaximumLagButNotPassTheMinimumWithoutAnAgreedTime() {
+        CompactionProposer proposer = log.proposer();
+        log.policy(policy(1, 10_000, 0.5));
+        log.fill(2);
+        proposer.run(OptionalLong.empty(), offset -> {});
+        log.clock.advance(Duration.ofSeconds(11));
+        proposer.run(OptionalLong.empty(), offset -> {});
+        assertThat(log.machine().cleanTo()).isZero();
+
+        log.policy(policy(0, 10_000, 0.5));
+        proposer.run(OptionalLong.empty(), offset -> {});
+        assertThat(log.machine().cleanTo()).isEqualTo(2);
     }
 
     @Test

@@ -26,6 +26,8 @@ public final class CompactionProposer {
     private final InstantSource clock;
     private final int commandBytes;
     private final AtomicBoolean inFlight = new AtomicBoolean();
+    private final Waiting dirty = new Waiting();
+    private final Waiting active = new Waiting();
 
     /** @param commandBytes the command is padded to this size, for the reason given at {@link RetentionProposer} */
     public CompactionProposer(
@@ -39,7 +41,7 @@ public final class CompactionProposer {
     /**
      * Proposes a compaction if this replica leads, has finished the previous one, and the policy calls for another.
      *
-     * @param nowMs the agreed time; no record has an age without it
+     * @param nowMs the agreed time; without it, no record is past the minimum lag
      * @param relocate receives the offset up to which the log could be compacted but for delayed records
      */
     public Optional<CompletableFuture<Outcome>> run(OptionalLong nowMs, LongConsumer relocate) {
@@ -51,7 +53,7 @@ public final class CompactionProposer {
             return Optional.empty();
         }
         long dirtyFrom = Math.max(machine.cleanTo(), machine.logStartOffset());
-        boolean overdue = endOfOlder(policy.lagMsMax(), nowMs) > dirtyFrom;
+        boolean overdue = dirty.exceeds(dirtyFrom, policy.lagMsMax(), nowMs);
         long wanted = Math.min(
                 Math.min(overdue ? machine.highWatermark() : closedEnd(nowMs), oldEnough(policy, nowMs)),
                 machine.queues().firstUnsettled().orElse(Long.MAX_VALUE));
@@ -95,7 +97,7 @@ public final class CompactionProposer {
             return highWatermark;
         }
         long activeFrom = Math.max(segments.get(segments.size() - 1).baseOffset(), machine.cleanTo());
-        boolean aged = endOfOlder(machine.config().log().segmentMs(), nowMs) > activeFrom;
+        boolean aged = active.exceeds(activeFrom, machine.config().log().segmentMs(), nowMs);
         return aged ? highWatermark : Math.min(activeFrom, highWatermark);
     }
 
@@ -105,5 +107,25 @@ public final class CompactionProposer {
 
     private long endOfOlder(long ageMs, OptionalLong nowMs) {
         return nowMs.isPresent() ? machine.appendTimes().endOfOlder(ageMs, nowMs.getAsLong()) : 0;
+    }
+
+    /**
+     * How long the record at an offset has waited. Compacting early does no harm, so this broker's own clock also counts: a lone broker
+     * has no agreed time for its first minutes.
+     */
+    private final class Waiting {
+        private long offset = -1;
+        private long sinceMs;
+
+        synchronized boolean exceeds(long first, long ageMs, OptionalLong nowMs) {
+            if (first >= machine.highWatermark()) {
+                return false;
+            }
+            if (first != offset) {
+                offset = first;
+                sinceMs = clock.millis();
+            }
+            return clock.millis() - sinceMs > ageMs || endOfOlder(ageMs, nowMs) > first;
+        }
     }
 }

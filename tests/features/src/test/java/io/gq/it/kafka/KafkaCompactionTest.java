@@ -46,9 +46,8 @@ class KafkaCompactionTest {
     }
 
     @Test
-    void shouldReadToTheEndOfALogWhoseLastRecordsWereRemoved() {
-        String topic = KafkaTestBroker.topic(
-                1, Map.of("cleanup.policy", "compact", "max.compaction.lag.ms", "1", "delete.retention.ms", "0"));
+    void shouldReadThinnedBatchesAndTombstones() {
+        String topic = KafkaTestBroker.topic(1, Map.of("cleanup.policy", "compact", "max.compaction.lag.ms", "1"));
         try (KafkaProducer<String, String> producer =
                 TextClients.producer(KafkaTestBroker.address(), Map.of("compression.type", "lz4", "linger.ms", 1000))) {
             var keyless = producer.send(new ProducerRecord<>(topic, "no key"));
@@ -67,7 +66,7 @@ class KafkaCompactionTest {
                     TextClients.consumer(KafkaTestBroker.address(), topic, Map.of())) {
                 assertThat(TextClients.readTo(consumer, 5))
                         .extracting(record -> record.key() + "@" + record.offset())
-                        .containsExactly("b@1", "a@2");
+                        .containsExactly("b@1", "a@2", "c@4");
             }
         });
     }

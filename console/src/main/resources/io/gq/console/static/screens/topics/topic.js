@@ -22,6 +22,13 @@ function readable(name, value = '') {
   return /_(bytes|size)$/.test(name) ? bytes(Number(value)) : '';
 }
 
+/** @param {Record<string, string>} config */
+function retention(config) {
+  if (config.cleanup_policy === 'compact') return 'Compacted';
+  const time = readable('retention_ms', config.retention_ms);
+  return config.cleanup_policy === 'compact,delete' ? `${time}, compacted` : time;
+}
+
 /** @param {Api['Topic']} topic */
 const topicSettings = (topic) =>
   panel(
@@ -76,7 +83,7 @@ export function topicScreen(name) {
         ['Records', count(topic.records)],
         ['Size', bytes(topic.bytes)],
         ['Replicas', topic.replicas],
-        ['Retention', readable('retention_ms', topic.config?.retention_ms)],
+        ['Retention', retention(topic.config ?? {})],
       ]),
       tabs('tab', [
         ['', 'Messages'],
