@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import java.util.stream.Stream;
+import io.gq.cli.Tool;
 import io.gq.client.GqClient;
 import io.gq.client.GqException;
 import io.gq.client.admin.Admin;
@@ -20,12 +20,12 @@ import io.gq.core.security.Operation;
 import io.gq.core.security.Resource;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.SecureCluster;
-import io.gq.cli.Tool;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -82,7 +82,8 @@ class QuotasTest {
         assertThat(total("gq_quota_used_total", "producer_byte_rate", "slow"))
                 .as("bytes, without a resent batch")
                 .isBetween(550 * 1024.0, 560 * 1024.0);
-        assertThat(total("gq_quota_throttled_total", "consumer_byte_rate", "slow")).isPositive();
+        assertThat(total("gq_quota_throttled_total", "consumer_byte_rate", "slow"))
+                .isPositive();
     }
 
     @Test
@@ -94,15 +95,19 @@ class QuotasTest {
                         () -> {
                             try (GqClient client = secure.connect("chatty")) {
                                 for (int call = 0; call < 6; call++) {
-                                    assertThat(client.admin().within(PATIENCE).listTopics()).hasSize(1);
+                                    assertThat(client.admin().within(PATIENCE).listTopics())
+                                            .hasSize(1);
                                 }
                             }
                         },
                         task -> new Thread(task).start()))
                 .toList();
         clients.forEach(CompletableFuture::join);
-        assertThat(Duration.ofNanos(System.nanoTime() - start)).as("30 calls on three brokers").isGreaterThan(Duration.ofMillis(700));
-        assertThat(total("gq_quota_used_total", "connection_creation_rate", "chatty")).isBetween(5.0, 29.0);
+        assertThat(Duration.ofNanos(System.nanoTime() - start))
+                .as("30 calls on three brokers")
+                .isGreaterThan(Duration.ofMillis(700));
+        assertThat(total("gq_quota_used_total", "connection_creation_rate", "chatty"))
+                .isBetween(5.0, 29.0);
         assertThat(total("gq_quota_used_total", "request_rate", "chatty")).isGreaterThanOrEqualTo(30);
     }
 
@@ -113,7 +118,9 @@ class QuotasTest {
         assertThat(run("list-quotas")).containsPattern("user=eve client-id=app +1MB +2KB +- +-");
         run("delete-quota", "--user", "eve", "--client-id", "app");
         assertThat(run("list-quotas", "-o", "json")).doesNotContain("eve");
-        assertThat(secure.run(Tool.GQ_ADMIN, ADMIN, "set-quota", "--default-ip", "--request-rate", "1").err()).contains("can only have");
+        assertThat(secure.run(Tool.GQ_ADMIN, ADMIN, "set-quota", "--default-ip", "--request-rate", "1")
+                        .err())
+                .contains("can only have");
     }
 
     @Test
@@ -140,18 +147,28 @@ class QuotasTest {
         admin.createTopic(NewTopic.of("full.small", 3, 3));
         try (Producer producer = secure.admin().producer().build()) {
             producer.sendAndWait(ProducerRecord.ofText("full.large", KILOBYTE.repeat(200)));
-            List<ProducerRecord> records = IntStream.range(0, 3).mapToObj(i -> ProducerRecord.ofText("full.small", "x").toPartition(i)).toList();
-            records.forEach(record -> await().atMost(PATIENCE).untilAsserted(() -> assertOverLimit(() -> producer.sendAndWait(record))));
+            List<ProducerRecord> records = IntStream.range(0, 3)
+                    .mapToObj(i -> ProducerRecord.ofText("full.small", "x").toPartition(i))
+                    .toList();
+            records.forEach(record ->
+                    await().atMost(PATIENCE).untilAsserted(() -> assertOverLimit(() -> producer.sendAndWait(record))));
             assertThat(total("gq_tenant_limit", "bytes", "full")).isEqualTo(3 * 100 * 1024.0);
 
             admin.deleteTopic("full.large");
-            records.forEach(record -> await().atMost(PATIENCE).ignoreException(GqException.class).untilAsserted(() -> producer.sendAndWait(record)));
+            records.forEach(record -> await().atMost(PATIENCE)
+                    .ignoreException(GqException.class)
+                    .untilAsserted(() -> producer.sendAndWait(record)));
         }
     }
 
     private static Producer impatientProducer(GqClient client) {
         Duration timeout = Duration.ofSeconds(3);
-        return client.producer().batchBytes(8 << 10).bufferBytes(32 << 10).deliveryTimeout(timeout).blockMax(timeout).build();
+        return client.producer()
+                .batchBytes(8 << 10)
+                .bufferBytes(32 << 10)
+                .deliveryTimeout(timeout)
+                .blockMax(timeout)
+                .build();
     }
 
     private static void user(String name, String... rates) {
@@ -175,12 +192,15 @@ class QuotasTest {
     private static double total(String metric, String... labelValues) {
         return secure.cluster().brokers().stream()
                 .flatMap(broker -> broker.get("/metrics").orElseThrow().body().lines())
-                .filter(line -> line.startsWith(metric + "{") && Stream.of(labelValues).allMatch(value -> line.contains('"' + value + '"')))
+                .filter(line -> line.startsWith(metric + "{")
+                        && Stream.of(labelValues).allMatch(value -> line.contains('"' + value + '"')))
                 .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
                 .sum();
     }
 
     private static void assertOverLimit(ThrowingCallable call) {
-        assertThatThrownBy(call).isInstanceOfSatisfying(GqException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.TENANT_LIMIT_EXCEEDED));
+        assertThatThrownBy(call)
+                .isInstanceOfSatisfying(
+                        GqException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.TENANT_LIMIT_EXCEEDED));
     }
 }
