@@ -43,8 +43,14 @@ clean_up() {
   for cluster in open secure; do
     "$GQ_ROOT/scripts/stop-cluster.sh" --dir "$WORK/$cluster" --timeout 0 > /dev/null 2>&1 || true
   done
-  if [ "$status" -eq 0 ]; then rm -rf "$WORK"; else say "FAILED; logs and data are left in $WORK"; fi
+  if [ "$status" -eq 0 ]; then
+    rm -rf "$WORK"
+  else
+    { echo FAILED; tail -n 20 "$WORK/check-$number.log"; echo "Logs and data are left in $WORK"; } >&4
+  fi
 }
+number=0
+exec 4>&2 # a check that fails still has its output redirected
 trap clean_up EXIT
 trap 'exit 130' INT TERM HUP
 cd "$WORK"
@@ -153,9 +159,10 @@ check_filtered_metadata() {
 }
 
 # failed_login <user>: prints the shortest time in ms that a rejection took, and its text.
+# What kcat prints after its own error comes from a login that its exit has cut short.
 failed_login() {
   { kcat_as "$1" "$WRONG_PASSWORD" -L -m 2 -X reconnect.backoff.max.ms=100 2>&1 || true; } |
-    sed -n 's/.*SASL authentication error: \(.*\) (after \([0-9]*\)ms in state.*/\2 \1/p' | sort -n | sed -n 1p
+    sed -n '/^% ERROR/,$d; s/.*SASL authentication error: \(.*\) (after \([0-9]*\)ms in state.*/\2 \1/p' | sort -n | sed -n 1p
 }
 
 check_uniform_failures() {
@@ -220,7 +227,7 @@ check_quota() {
   if $short; then
     as admin gq-admin set-quota --user alice --producer-byte-rate $quota
   else
-    kafka_tool kafka.admin.ConfigCommand --alter --entity-type users --entity-name alice --add-config producer_byte_rate=$quota
+    kafka_tool org.apache.kafka.tools.ConfigCommand --alter --entity-type users --entity-name alice --add-config producer_byte_rate=$quota
   fi
   # The benchmark exits with an error if any record fails.
   as alice gq bench produce --topic acme.quota --in-flight 128 --warm-up 3s --time 5s -o json > bench.json
@@ -265,13 +272,12 @@ check_secrets_and_host() {
   ! grep -rlF -f secrets secure >&2 || fail "these files contain a password or token"
 }
 
-number=0
 # run <check> <description>
 run() {
   local begin=$SECONDS
   NOTE="" number=$((number + 1))
   printf '%2d. %s ... ' "$number" "$2"
-  "check_$1" > "check-$number.log"
+  "check_$1" > "check-$number.log" 2>&1
   echo "ok (${NOTE:+$NOTE; }$((SECONDS - begin)) s)"
 }
 
