@@ -1,7 +1,9 @@
 package io.gq.broker;
 
 import io.gq.broker.groups.ShardedGroupService;
+import io.gq.broker.grpc.TransactionPeerEndpoint;
 import io.gq.broker.peer.PeerClients;
+import io.gq.broker.peer.TransactionPeerClient;
 import io.gq.broker.service.PartitionProduceService;
 import io.gq.broker.service.ProducerIds;
 import io.gq.broker.service.Router;
@@ -9,7 +11,6 @@ import io.gq.broker.transactions.Deadline;
 import io.gq.broker.transactions.LocalTransactionPeer;
 import io.gq.broker.transactions.OrphanedTransactions;
 import io.gq.broker.transactions.ShardedTransactions;
-import io.gq.broker.transactions.TransactionPeerEndpoint;
 import io.gq.broker.transactions.TransactionRouter;
 import io.gq.controller.ControllerProposals;
 import io.gq.coordinator.TransactionCluster;
@@ -34,7 +35,8 @@ final class NodeTransactions {
                 state.images(),
                 state.leaders(),
                 new LocalTransactionPeer(router, shards),
-                clients.separate(),
+                new TransactionPeerClient(
+                        clients.separate(), runtime.config().cluster().requestTimeout()),
                 producerIds::take,
                 state.clock(),
                 new Deadline(runtime.scheduler(), runtime.config().cluster().requestTimeout()));

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 /** Serves the calls of {@code transaction_peer.proto} from this broker's replicas. A method throws if another broker is responsible. */
 public record LocalTransactionPeer(Router router, ShardedGroupService shards) {
 
-    CompletableFuture<EnlistResponse> enlist(EnlistRequest request) {
+    public CompletableFuture<EnlistResponse> enlist(EnlistRequest request) {
         Producer producer = new Producer(
                 request.getTransactionalId(),
                 request.getProducer().getProducerId(),
@@ -30,7 +30,7 @@ public record LocalTransactionPeer(Router router, ShardedGroupService shards) {
                         number -> EnlistResponse.newBuilder().setNumber(number).build());
     }
 
-    CompletableFuture<WriteMarkerResponse> writeMarker(WriteMarkerRequest request) {
+    public CompletableFuture<WriteMarkerResponse> writeMarker(WriteMarkerRequest request) {
         TransactionMarker marker = request.getMarker();
         CompletableFuture<?> written = request.hasPartition()
                 ? router.leader(
@@ -45,7 +45,7 @@ public record LocalTransactionPeer(Router router, ShardedGroupService shards) {
         return written.thenApply(done -> WriteMarkerResponse.getDefaultInstance());
     }
 
-    CompletableFuture<ResolveResponse> resolve(ResolveRequest request) {
+    public CompletableFuture<ResolveResponse> resolve(ResolveRequest request) {
         return shards.coordinator(request.getTransactionalId())
                 .transactions()
                 .resolve(request.getTransactionalId(), request.getProducerId(), request.getNumber(), request.getAbort())

@@ -2,7 +2,7 @@ package io.gq.broker.transactions;
 
 import io.gq.broker.metadata.ImageHolder;
 import io.gq.broker.metadata.LeaderTable;
-import io.gq.broker.peer.PeerClients;
+import io.gq.broker.peer.TransactionPeerClient;
 import io.gq.broker.service.Router;
 import io.gq.broker.wire.ErrorMapping;
 import io.gq.controller.image.ClusterImage;
@@ -22,19 +22,14 @@ import io.gq.proto.v1.EnlistResponse;
 import io.gq.proto.v1.MarkedPartition;
 import io.gq.proto.v1.ProducerEpoch;
 import io.gq.proto.v1.ResolveRequest;
-import io.gq.proto.v1.ResolveResponse;
 import io.gq.proto.v1.TransactionMarker;
 import io.gq.proto.v1.TransactionParticipants;
-import io.gq.proto.v1.TransactionPeerGrpc;
-import io.gq.proto.v1.TransactionPeerGrpc.TransactionPeerStub;
 import io.gq.proto.v1.WriteMarkerRequest;
-import io.gq.proto.v1.WriteMarkerResponse;
-import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Sends each call about a transaction to the broker that is responsible, which may be this one. Thread-safe. */
@@ -43,7 +38,7 @@ public record TransactionRouter(
         ImageHolder images,
         LeaderTable leaders,
         LocalTransactionPeer local,
-        PeerClients clients,
+        TransactionPeerClient remote,
         Supplier<CompletableFuture<Long>> producerIds,
         InstantSource clock,
         Deadline deadline)
@@ -93,8 +88,7 @@ public record TransactionRouter(
     private CompletableFuture<Void> writeMarker(Supplier<NodeId> leader, WriteMarkerRequest.Builder builder) {
         WriteMarkerRequest request =
                 builder.setClusterId(images.ready().clusterId()).build();
-        return this.<WriteMarkerResponse>call(
-                        leader, () -> local.writeMarker(request), (stub, out) -> stub.writeMarker(request, out))
+        return call(leader, () -> local.writeMarker(request), node -> remote.writeMarker(node, request))
                 .thenApply(response -> null);
     }
 
@@ -109,10 +103,8 @@ public record TransactionRouter(
                 .setParticipants(participants)
                 .setAdd(add)
                 .build();
-        return this.<EnlistResponse>askCoordinator(
-                        producer.transactionalId(),
-                        () -> local.enlist(request),
-                        (stub, out) -> stub.enlist(request, out))
+        return askCoordinator(
+                        producer.transactionalId(), () -> local.enlist(request), node -> remote.enlist(node, request))
                 .thenApply(EnlistResponse::getNumber);
     }
 
@@ -125,13 +117,12 @@ public record TransactionRouter(
                 .setNumber(number)
                 .setAbort(abort)
                 .build();
-        return this.<ResolveResponse>askCoordinator(
-                        id, () -> local.resolve(request), (stub, out) -> stub.resolve(request, out))
+        return askCoordinator(id, () -> local.resolve(request), node -> remote.resolve(node, request))
                 .thenApply(response -> response.hasMarker() ? Optional.of(response.getMarker()) : Optional.empty());
     }
 
     private <T> CompletableFuture<T> askCoordinator(
-            String id, Supplier<CompletableFuture<T>> here, BiConsumer<TransactionPeerStub, StreamObserver<T>> there) {
+            String id, Supplier<CompletableFuture<T>> here, Function<NodeId, CompletableFuture<T>> there) {
         return deadline.run(() -> call(() -> local.shards().leaderOf(id), here, there))
                 .exceptionally(failure -> {
                     throw forParticipant(id, ErrorMapping.toBrokerException(failure));
@@ -154,18 +145,12 @@ public record TransactionRouter(
     private <T> CompletableFuture<T> call(
             Supplier<NodeId> leader,
             Supplier<CompletableFuture<T>> here,
-            BiConsumer<TransactionPeerStub, StreamObserver<T>> there) {
+            Function<NodeId, CompletableFuture<T>> there) {
         NodeId node = leader.get();
         if (node.equals(self)) {
             return here.get();
         }
-        CompletableFuture<T> response = clients.call(
-                node,
-                deadline.timeout().toMillis(),
-                (stub, out) -> there.accept(
-                        TransactionPeerGrpc.newStub(stub.getChannel())
-                                .withDeadline(stub.getCallOptions().getDeadline()),
-                        out));
+        CompletableFuture<T> response = there.apply(node);
         // A frozen broker sends no error, and the commit should not wait for the deadline once another one leads.
         Scheduler.Cancellable watch = deadline.scheduler().every(LEADER_CHECK_INTERVAL, () -> {
             if (!stillLeads(node, leader)) {

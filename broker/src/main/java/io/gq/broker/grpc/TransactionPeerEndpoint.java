@@ -1,6 +1,7 @@
-package io.gq.broker.transactions;
+package io.gq.broker.grpc;
 
 import io.gq.broker.metadata.ImageHolder;
+import io.gq.broker.transactions.LocalTransactionPeer;
 import io.gq.broker.wire.ErrorMapping;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
