@@ -52,12 +52,14 @@ final class JoinRounds {
 
     private static final class Open {
         final JoinRound round;
+        final boolean first; // the group had no members, so the round waits for its timer
         Scheduler.Cancellable timer;
         boolean late; // who has not joined by now is removed
         boolean beginning; // its generation is being written; who joins now is looked at afterwards
 
-        Open(JoinRound round, Scheduler.Cancellable timer) {
-            this.round = round;
+        Open(JoinRound round, boolean first, Scheduler.Cancellable timer) {
+ this.round = round;
+ this.first = first;
             this.timer = timer;
         }
     }
@@ -169,7 +171,7 @@ final class JoinRounds {
                 .max()
                 .orElse(0);
         Duration timeout = group.classic() ? Duration.ofMillis(rebalanceMs) : FIRST;
-        Open open = new Open(round, scheduler.after(timeout, () -> timeIsUp(name, round)));
+        Open open = new Open(round, !group.classic(), scheduler.after(timeout, () -> timeIsUp(name, round)));
         rounds.put(name, open);
         scheduler.after(Duration.ZERO, () -> opened.accept(name));
         return open;
@@ -231,7 +233,8 @@ final class JoinRounds {
         if (open.round.settled(group)) {
             return new Verdict(end(name), null);
         }
-        if (!open.round.complete(group, open.late)) {
+        boolean allGone = !open.first && group.members().isEmpty();
+        if (!open.round.complete(group, open.late || allGone)) {
             return Verdict.WAIT;
         }
         open.beginning = true;

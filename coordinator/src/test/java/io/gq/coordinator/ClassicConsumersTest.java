@@ -44,6 +44,19 @@ class ClassicConsumersTest {
     }
 
     @Test
+    void shouldReplaceTheOnlyMemberAfterItsSessionInsteadOfItsRebalanceTimeout() {
+        Join usual = request("", "", "logs", -1);
+        Join patient = new Join("g", "", "", CLIENT, usual.session(), Duration.ofMinutes(5), "consumer", usual.protocols());
+        Membership crashed = join(patient);
+
+        CompletableFuture<ClassicGroupService.Joined> restarted = shard.leader().join(patient);
+        shard.scheduler.advance(usual.session().plusSeconds(2));
+
+        assertThat(restarted).isCompleted();
+        assertThat(restarted.join().generation()).isGreaterThan(crashed.generation());
+    }
+
+    @Test
     void shouldAcceptOnlyCurrentAndReservedMemberIds() {
         Join anonymous = request("", "", "logs", -1);
         String evicted = shard.leader().reserveMemberId(anonymous);
