@@ -12,7 +12,7 @@ import io.gq.proto.v1.EndTransactionRequest;
 import io.gq.proto.v1.Error;
 import io.gq.proto.v1.InitTransactionalProducerRequest;
 import io.gq.proto.v1.TransactionalIdentity;
-import io.gq.proto.v1.TransactionsGrpc;
+import io.gq.client.internal.TransactionMethods;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -42,7 +42,7 @@ final class TransactionCoordinator {
     private TransactionalIdentity init(InitTransactionalProducerRequest.Builder request) {
         request.setTransactionalId(id).setTimeoutMs((int) transactionTimeout.toMillis());
         return Futures.join(
-                calls.call(TransactionsGrpc.getInitProducerMethod(), request.build(), callTimeout),
+                calls.call(TransactionMethods.INIT_PRODUCER, request.build(), callTimeout),
                 "initialize transactional id " + id);
     }
 
@@ -58,7 +58,7 @@ final class TransactionCoordinator {
                 .build();
         CoordinatorCalls group = new CoordinatorCalls(runtime, "group", offsets.getGroup());
         for (Error error : Futures.join(
-                        group.call(TransactionsGrpc.getCommitOffsetsMethod(), request, callTimeout), "send offsets")
+                        group.call(TransactionMethods.COMMIT_OFFSETS, request, callTimeout), "send offsets")
                 .getErrorsList()) {
             if (!error.getName().isEmpty()) {
                 throw Errors.fromWire(error);
@@ -104,7 +104,7 @@ final class TransactionCoordinator {
                 .setCommit(commit)
                 .build();
         return calls.call(
-                TransactionsGrpc.getEndMethod(),
+                TransactionMethods.END,
                 request,
                 callTimeout,
                 runtime.config().requestTimeout(),

@@ -15,7 +15,7 @@ import io.gq.proto.v1.ListPartitionTransactionsRequest;
 import io.gq.proto.v1.ListTransactionsRequest;
 import io.gq.proto.v1.TopicRef;
 import io.gq.proto.v1.TransactionInfo;
-import io.gq.proto.v1.TransactionsGrpc;
+import io.gq.client.internal.TransactionMethods;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -65,7 +65,7 @@ public final class Transactions {
         Map<String, TransactionDescription> byId = new TreeMap<>();
         try {
             new LeaderCalls(runtime, CoordinatorTopic.NAME, timeout)
-                    .everyLeader(TransactionsGrpc.getListMethod(), request).stream()
+                    .everyLeader(TransactionMethods.LIST, request).stream()
                             .flatMap(response -> response.getTransactionsList().stream())
                             .forEach(info -> byId.put(info.getTransactionalId(), description(info)));
         } catch (GqException e) {
@@ -97,7 +97,7 @@ public final class Transactions {
                 .setPartition(partition.partition())
                 .build();
         return new LeaderCalls(runtime, partition.topic(), timeout)
-                        .one(partition.partition(), TransactionsGrpc.getListInPartitionMethod(), request)
+                        .one(partition.partition(), TransactionMethods.LIST_IN_PARTITION, request)
                         .getTransactionsList()
                         .stream()
                         .map(open -> new PartitionTransaction(
@@ -119,7 +119,7 @@ public final class Transactions {
         // One attempt may use the entire timeout: a repeated call could abort the producer's next transaction.
         return Futures.join(
                         new CoordinatorCalls(runtime, "transactional id", transactionalId)
-                                .call(TransactionsGrpc.getAbortMethod(), request, timeout, timeout),
+                                .call(TransactionMethods.ABORT, request, timeout, timeout),
                         "abort transaction " + transactionalId)
                 .getAborted();
     }
@@ -137,7 +137,7 @@ public final class Transactions {
                 .setProducerId(producerId)
                 .build();
         var unused = new LeaderCalls(runtime, partition.topic(), timeout)
-                .slow(partition.partition(), TransactionsGrpc.getAbortInPartitionMethod(), request);
+                .slow(partition.partition(), TransactionMethods.ABORT_IN_PARTITION, request);
     }
 
     private static TopicRef topic(TopicPartition partition) {

@@ -53,8 +53,6 @@ public final class KafkaErrors {
         if (cause(failure) instanceof BrokerException e && e.code().retriable()) {
             return switch (e.code()) {
                 case DISK_FULL, STORAGE_ERROR, REPLICA_DAMAGED -> Errors.KAFKA_STORAGE_ERROR;
-                // Producers retry this code without refreshing their metadata.
-                case TRANSACTION_COMPLETING -> Errors.NOT_ENOUGH_REPLICAS;
                 default -> Errors.NOT_LEADER_OR_FOLLOWER;
             };
         }

@@ -41,13 +41,13 @@ class RestTransactionsTest {
                         .as("uncommitted records")
                         .isEmpty();
 
-                assertThat(api.post(200, "/transactions/shop%2F1/abort", "{}")
+                assertThat(api.post(200, "/transactions/shop%2F1/abort", "")
                                 .get("aborted")
                                 .asBoolean())
                         .isTrue();
                 api.awaitValue("/transactions?q=shop", "/total", 0);
                 assertThatThrownBy(producer::commit).hasFieldOrPropertyWithValue("code", ErrorCode.TRANSACTION_ABORTED);
-                api.post(404, "/transactions/nobody/abort", "{}");
+                api.post(404, "/transactions/nobody/abort", "");
             }
         }
     }
