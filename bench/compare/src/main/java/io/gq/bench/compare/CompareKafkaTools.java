@@ -31,7 +31,8 @@ import picocli.CommandLine.Option;
         sortOptions = false,
         description = {
             "Runs kafka-producer-perf-test and kafka-consumer-perf-test against three gq brokers (with fsync) and then three Kafka "
-                    + "brokers (without): 1 KB records, 64 KB batches, acks=all, 6 partitions, 3 replicas. It then kills leaders "
+                    + "brokers (without): 1 KB records, 64 KB batches, acks=all, 6 partitions, 3 replicas. It repeats the writes "
+ + "with a commit every 100 ms, and times transactions over three partitions. It then kills leaders "
                     + "under a Java producer with default settings and measures the gap between acknowledgements.",
             "Results go to standard output, progress to standard error."
         },
@@ -46,6 +47,9 @@ public final class CompareKafkaTools implements Callable<Integer> {
     private static final List<Map.Entry<String, String>> ROWS = List.of(
             Map.entry("Produce, MB/s", "/produce_mb_s"),
             Map.entry("Consume, MB/s", "/consume_mb_s"),
+ Map.entry("Produce with a commit every 100 ms, MB/s", "/transactions/produce_mb_s"),
+ Map.entry("Commit over 3 partitions, p50, ms", "/transactions/commit_ms_p50"),
+ Map.entry("Entire transaction over 3 partitions, p50, ms", "/transactions/transaction_ms_p50"),
             Map.entry("Gap after kill -9, p50, ms", "/failover/gap_ms_p50"),
             Map.entry("Gap after kill -9, max, ms", "/failover/gap_ms_max"));
 
@@ -57,6 +61,9 @@ public final class CompareKafkaTools implements Callable<Integer> {
             paramLabel = "N",
             description = "Runs after one warm-up run; the median is reported. Default: ${DEFAULT-VALUE}.")
     int runs = 3;
+
+    @Option(names = "--commits", paramLabel = "N", description = "Transactions that are timed; 0 skips all transaction rows. Default: ${DEFAULT-VALUE}.")
+    int commits = 1000;
 
     @Option(names = "--kills", paramLabel = "N", description = "Kills per system; may be 0. Default: ${DEFAULT-VALUE}.")
     int kills = 2;
@@ -73,7 +80,7 @@ public final class CompareKafkaTools implements Callable<Integer> {
     @Option(
             names = {"-o", "--output"},
             paramLabel = "table|json",
-            description = "json prints a line per system: {cluster, produce_mb_s, consume_mb_s, failover}.")
+            description = "json prints a line per system: {cluster, produce_mb_s, consume_mb_s, transactions, failover}.")
     Output output = Output.TABLE;
 
     @Option(names = "--home", required = true, hidden = true)
@@ -94,9 +101,9 @@ public final class CompareKafkaTools implements Callable<Integer> {
 
     @Override
     public Integer call() throws JsonProcessingException {
-        if (records < 1 || runs < 1 || kills < 0) {
+        if (records < 1 || runs < 1 || kills < 0 || commits < 0) {
             System.err.printf(
-                    "--records: %d, --runs: %d, --kills: %d (expected: at least 1, 1 and 0)%n", records, runs, kills);
+                    "--records: %d, --runs: %d, --kills: %d, --commits: %d (expected: at least 1, 1, 0 and 0)%n", records, runs, kills, commits);
             return CommandLine.ExitCode.USAGE;
         }
         var gq = new GqCluster(home, dir.resolve("gq").toAbsolutePath(), portOffset, heap);
@@ -123,7 +130,11 @@ public final class CompareKafkaTools implements Callable<Integer> {
             cluster.start();
             try (DrillTarget target = new KafkaProducerTarget(connect.get(), bootstrap)) {
                 ObjectNode result = JSON.createObjectNode().put("cluster", cluster.name());
-                result.setAll(throughput(target, new PerfTools(kafkaJars, bootstrap, records, logs)));
+                PerfTools tools = new PerfTools(kafkaJars, bootstrap, records, logs);
+ result.setAll(throughput(target, tools));
+ if (commits > 0) {
+ result.set("transactions", transactions(target, tools));
+ }
                 if (kills > 0) {
                     result.set("failover", JSON.readTree(failover(target).json()));
                 }
@@ -154,6 +165,27 @@ public final class CompareKafkaTools implements Callable<Integer> {
         return JSON.createObjectNode()
                 .put("produce_mb_s", RowResult.median(produced).orElseThrow())
                 .put("consume_mb_s", RowResult.median(consumed).orElseThrow());
+    }
+
+    private ObjectNode transactions(DrillTarget target, PerfTools tools) {
+        List<Double> rates = new ArrayList<>();
+        for (int run = 0; run <= runs; run++) {
+            String topic = run == 0 ? "transactions-warm-up" : "transactions-" + run;
+            target.createTopic(topic, PARTITIONS, Servers.COUNT);
+            double rate = tools.produceInTransactions(topic);
+            target.deleteTopic(topic);
+            System.err.printf(Locale.ROOT, "%s: produce %.1f MB/s%n", topic, rate);
+            if (run > 0) {
+                rates.add(rate);
+            }
+        }
+        target.createTopic("commits", CommitLatency.PARTITIONS, Servers.COUNT);
+        CommitLatency latency = CommitLatency.measure(tools.bootstrap(), "commits", commits);
+        target.deleteTopic("commits");
+        return JSON.createObjectNode()
+                .put("produce_mb_s", RowResult.median(rates).orElseThrow())
+                .put("commit_ms_p50", latency.commitMs())
+                .put("transaction_ms_p50", latency.transactionMs());
     }
 
     private DrillReport failover(DrillTarget target) throws DrillFailure {

@@ -12,8 +12,15 @@ import java.util.regex.Pattern;
  */
 record PerfTools(Path jars, String bootstrap, int records, Path logs) {
 
+    private static final String PRODUCE = "--record-size 1024 --throughput -1 --command-property acks=all batch.size=65536 linger.ms=5";
+
     double produce(String topic) {
-        String options = "--record-size 1024 --throughput -1 --command-property acks=all batch.size=65536 linger.ms=5";
+        return produceRate(run("ProducerPerformance", topic, PRODUCE), records);
+    }
+
+    /** Commits every 100 ms. */
+    double produceInTransactions(String topic) {
+        String options = "--transactional-id " + topic + " --transaction-duration-ms 100 " + PRODUCE;
         return produceRate(run("ProducerPerformance", topic, options), records);
     }
 
