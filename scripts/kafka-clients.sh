@@ -4,14 +4,15 @@ set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 . "$(dirname "${BASH_SOURCE[0]}")/../tests/kafka/harness.sh"
 
-ALL=java,java-2.1,spring,kcat,confluent-kafka,kafka-python,aiokafka,kafkajs,tools,examples
+ALL=java,java-2.1,spring,kcat,confluent-kafka,kafka-python,aiokafka,kafkajs,tools,examples,streams,connect,flink
 SHORT=kcat,confluent-kafka,kafka-python,aiokafka,kafkajs,examples
 
 usage() {
   cat <<U
 usage: kafka-clients.sh [--short | --only NAME,...] [--port-offset P]
 
-Runs Kafka clients and Kafka's command-line tools against a temporary cluster of three brokers, and prints a table of the results.
+Runs Kafka clients, Kafka's command-line tools, Kafka Streams, Kafka Connect and Flink against a temporary cluster of three brokers,
+and prints a table of the results.
 
   --only NAME,...   Run only some of: ${ALL//,/, }.
   --short           Leave out the Java programs, which are slow to start; mvn verify tests the current Java client.
@@ -40,23 +41,32 @@ for name in "${names[@]}"; do
   [[ ,$ALL, == *,"$name",* ]] || usage_error "--only: $name (expected: one of ${ALL//,/, })"
 done
 
-# compile_driver <name> <class> <folder of jars>: leaves the classes in $WORK/<name>, and the jars in its lib/.
-compile_driver() {
-  "${JAVA}c" -J-XX:TieredStopAtLevel=1 -proc:none -Xlint:all,-path,-classfile -Werror -cp "$3/*" -d "$WORK/$1" \
-    "$SOURCES/java/Driver.java" "$SOURCES/java/$2.java"
-  ln -sfn "$3" "$WORK/$1/lib"
+# install_java <name> <folder of jars> [source ...]: leaves the classes in $WORK/<name>, and the jars in its lib/.
+install_java() {
+  mkdir -p "$WORK/$1"
+  [ $# -eq 2 ] || "${JAVA}c" -J-XX:TieredStopAtLevel=1 -proc:none -Xlint:all,-path,-classfile -Werror -cp "$2/*" -d "$WORK/$1" "${@:3}"
+  ln -sfn "$2" "$WORK/$1/lib"
 }
+
+# compile_driver <name> <class> <folder of jars>
+compile_driver() { install_java "$1" "$3" "$SOURCES/java/Driver.java" "$SOURCES/java/$2.java"; }
 
 prepare
 for name in "${names[@]}"; do
   case $name in
     java-2.1 | spring) jars=$(cached "$name" "$SOURCES/java/clients.xml" from_maven "-P$name") ;;
+    streams | connect | flink)
+      jars=$(cached "$name" "$SOURCES/java/engines.xml" from_maven "-P$name" "-Dkafka.version=$(kafka_version)")
+      ;;
     kcat | examples) require kcat ;;
   esac
   case $name in
     java) compile_driver java ClientDriver "$KAFKA_JARS" ;;
     java-2.1) compile_driver java-2.1 ClientDriver "$jars" ;;
     spring) compile_driver spring SpringDriver "$jars" ;;
+    streams) install_java streams "$jars" "$GQ_ROOT/examples/kafka/WordCount.java" ;;
+    connect) install_java connect "$jars" ;;
+    flink) install_java flink "$jars" "$SOURCES/java/FlinkCounts.java" ;;
     aiokafka)
       environment=$(cached aiokafka "$SOURCES/python/aiokafka-packages.txt" from_conda)
       ln -sfn "$environment" "$WORK/aiokafka"

@@ -14,6 +14,7 @@ describe('console', async () => {
     'topics',
     'records',
     'groups',
+    'transactions',
     'queues',
     'jobs',
     'schedules',

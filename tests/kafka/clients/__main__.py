@@ -9,7 +9,7 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from functools import partial
 from pathlib import Path
 
-from clients import examples, libraries, tools
+from clients import engines, examples, libraries, tools
 from clients.cluster import Cluster, Command
 from clients.driver import Config, Driver
 from clients.kcat import Kcat
@@ -99,6 +99,9 @@ def main() -> int:
         rows: list[Row] = [[title, pool.submit(attempt, title, partial(run, cluster))] for title, run in others.items()]
         report = table(["Client", "Version", "Codecs", "Records", "Gaps", *PROTOCOLS], library_rows)
         report += table(["Program", "Result"], rows)
+        # The other checks have finished, so these can kill brokers.
+        chosen = [engines.CHECKS[name] for name in args.names if name in engines.CHECKS]
+        report += table(["Engine", "Result"], [[title, attempt(title, partial(run, cluster))] for title, run in chosen])
     finally:
         pool.shutdown(cancel_futures=True)
     print(report, end="")

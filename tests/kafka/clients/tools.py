@@ -3,6 +3,8 @@
 import json
 import re
 
+from confluent_kafka import KafkaException, Producer
+
 from clients.cluster import Cluster, expect, run
 
 PACKAGE = "org.apache.kafka.tools."
@@ -14,6 +16,7 @@ CLASSES = {
     "console-share-consumer": PACKAGE + "consumer.ConsoleShareConsumer",
     "consumer-groups": PACKAGE + "consumer.group.ConsumerGroupCommand",
     "share-groups": PACKAGE + "consumer.group.ShareGroupCommand",
+    "transactions": PACKAGE + "TransactionsCommand",
     "get-offsets": PACKAGE + "GetOffsetShell",
     "delete-records": PACKAGE + "DeleteRecordsCommand",
     "producer-perf-test": PACKAGE + "ProducerPerformance",
@@ -93,6 +96,29 @@ def offsets(cluster: Cluster) -> None:
     _tool(cluster, "get-offsets --topic tool-offsets --time earliest", prints="^tool-offsets:0:3$")
 
 
+def transactions(cluster: Cluster) -> None:
+    cluster.create("tool-txn")
+    config = {"bootstrap.servers": cluster.bootstrap, "transactional.id": "tool-writer", "log_level": 0}
+    producer = Producer({**config, "transaction.timeout.ms": 600_000})
+    producer.init_transactions()
+    for value in ("committed", "open"):
+        producer.begin_transaction()
+        producer.produce("tool-txn", value)
+        producer.flush()
+        if value == "committed":
+            producer.commit_transaction()
+    _tool(cluster, "transactions list", prints=r"^tool-writer\s.*Ongoing")
+    _tool(cluster, "transactions describe --transactional-id tool-writer", prints="Ongoing.*tool-txn-0")
+    _tool(cluster, "transactions describe-producers --topic tool-txn --partition 0", prints=r"\s2\s*$")
+    _tool(cluster, "transactions abort --topic tool-txn --partition 0 --start-offset 2")
+    try:
+        producer.commit_transaction()
+    except KafkaException:
+        expect("records", cluster.gq("consume", "tool-txn", "--from-beginning", "--exit-at-end"), "committed\n")
+    else:
+        raise AssertionError("The aborted transaction was committed.")
+
+
 def perf(cluster: Cluster) -> None:
     cluster.create("tool-perf", 3)
     load = "--topic tool-perf --num-records 5000"
@@ -107,5 +133,6 @@ CHECKS = {
     "kafka-consumer-groups": consumer_groups,
     "kafka-console-share-consumer, kafka-share-groups": share_groups,
     "kafka-delete-records, kafka-get-offsets": offsets,
+    "kafka-transactions": transactions,
     "kafka-producer-perf-test, kafka-consumer-perf-test": perf,
 }

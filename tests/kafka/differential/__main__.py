@@ -12,7 +12,7 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
-from differential import admin, groups, log, share
+from differential import admin, groups, log, share, transactions
 from differential.accepted import Accepted
 from differential.comparison import differences, normalize
 from differential.session import Plan, Session
@@ -20,7 +20,12 @@ from protocol.connection import Connection
 from protocol.schema import Struct, load_schemas
 
 SCENARIOS: dict[str, Callable[[Session], None]] = {
-    scenario.__name__: scenario for module in (admin, log, groups, share) for scenario in module.SCENARIOS
+    scenario.__name__: scenario for module in (admin, log, groups, share, transactions) for scenario in module.SCENARIOS
+}
+# The compared Kafka has neither SASL nor an authorizer. ApiVersionsRoundTripTest covers every version of these.
+NEED_SECURITY = {
+    *("SaslHandshake", "SaslAuthenticate", "DescribeAcls", "CreateAcls", "DeleteAcls"),
+    *("DescribeClientQuotas", "AlterClientQuotas", "DescribeUserScramCredentials", "AlterUserScramCredentials"),
 }
 
 
@@ -29,6 +34,7 @@ def advertised(address: str, schemas: dict[str, Struct]) -> dict[str, range]:
     with closing(Connection(address, schemas)) as connection:
         keys = connection.call("ApiVersions", 0, {})["ApiKeys"]
     versions = {names[key["ApiKey"]]: range(key["MinVersion"], key["MaxVersion"] + 1) for key in keys}
+    versions = {api: each for api, each in versions.items() if api not in NEED_SECURITY}
     # Both brokers advertise Produce 0 to 2 only because librdkafka does not compress otherwise.
     return versions | {"Produce": range(3, versions["Produce"].stop)}
 
@@ -86,7 +92,8 @@ def main() -> int:
     run = Run(args.kafka, args.gq)
     for address in run.addresses.values():
         with closing(Session(plan, address)) as session:
-            session.prepare("FindCoordinator", CoordinatorKeys=["start"])  # creates the internal topic
+            session.prepare("FindCoordinator", CoordinatorKeys=["start"])  # creates the internal topics
+            session.prepare("FindCoordinator", KeyType=1, CoordinatorKeys=["start"])
     for name in names:
         run.scenario(replace(plan, scenario=name))
 

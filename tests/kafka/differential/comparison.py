@@ -15,6 +15,7 @@ IGNORED = {"ErrorMessage", "AcknowledgeErrorMessage", "Documentation", "Synonyms
 # Only their sign or presence matters.
 OPAQUE = {
     *("ClusterId", "ProducerId", "LogAppendTimeMs", "HeartbeatIntervalMs", "ClientHost"),
+    *("TransactionStartTimeMs", "LastTimestamp", "CoordinatorEpoch"),
     *("LogDir", "TotalBytes", "UsableBytes", "PartitionSize"),
     *("LeaderEpoch", "GenerationId", "MemberEpoch", "GroupEpoch", "AssignmentEpoch"),
 }

@@ -58,8 +58,8 @@ final class JoinRounds {
         boolean beginning; // its generation is being written; who joins now is looked at afterwards
 
         Open(JoinRound round, boolean first, Scheduler.Cancellable timer) {
- this.round = round;
- this.first = first;
+            this.round = round;
+            this.first = first;
             this.timer = timer;
         }
     }

@@ -46,7 +46,8 @@ class ClassicConsumersTest {
     @Test
     void shouldReplaceTheOnlyMemberAfterItsSessionInsteadOfItsRebalanceTimeout() {
         Join usual = request("", "", "logs", -1);
-        Join patient = new Join("g", "", "", CLIENT, usual.session(), Duration.ofMinutes(5), "consumer", usual.protocols());
+        Join patient =
+                new Join("g", "", "", CLIENT, usual.session(), Duration.ofMinutes(5), "consumer", usual.protocols());
         Membership crashed = join(patient);
 
         CompletableFuture<ClassicGroupService.Joined> restarted = shard.leader().join(patient);

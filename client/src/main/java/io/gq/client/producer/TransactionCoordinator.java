@@ -5,6 +5,7 @@ import io.gq.client.internal.ClientRuntime;
 import io.gq.client.internal.CoordinatorCalls;
 import io.gq.client.internal.Errors;
 import io.gq.client.internal.Futures;
+import io.gq.client.internal.TransactionMethods;
 import io.gq.core.ErrorCode;
 import io.gq.proto.v1.CommitGroupOffsetsRequest;
 import io.gq.proto.v1.CommitTransactionOffsetsRequest;
@@ -12,7 +13,6 @@ import io.gq.proto.v1.EndTransactionRequest;
 import io.gq.proto.v1.Error;
 import io.gq.proto.v1.InitTransactionalProducerRequest;
 import io.gq.proto.v1.TransactionalIdentity;
-import io.gq.client.internal.TransactionMethods;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -104,11 +104,7 @@ final class TransactionCoordinator {
                 .setCommit(commit)
                 .build();
         return calls.call(
-                TransactionMethods.END,
-                request,
-                callTimeout,
-                runtime.config().requestTimeout(),
-                retried -> {
+                TransactionMethods.END, request, callTimeout, runtime.config().requestTimeout(), retried -> {
                     if (commit) {
                         commitInDoubt = true;
                     }

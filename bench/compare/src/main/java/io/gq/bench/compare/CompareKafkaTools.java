@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
         description = {
             "Runs kafka-producer-perf-test and kafka-consumer-perf-test against three gq brokers (with fsync) and then three Kafka "
                     + "brokers (without): 1 KB records, 64 KB batches, acks=all, 6 partitions, 3 replicas. It repeats the writes "
- + "with a commit every 100 ms, and times transactions over three partitions. It then kills leaders "
+                    + "with a commit every 100 ms, and times transactions over three partitions. It then kills leaders "
                     + "under a Java producer with default settings and measures the gap between acknowledgements.",
             "Results go to standard output, progress to standard error."
         },
@@ -47,9 +47,9 @@ public final class CompareKafkaTools implements Callable<Integer> {
     private static final List<Map.Entry<String, String>> ROWS = List.of(
             Map.entry("Produce, MB/s", "/produce_mb_s"),
             Map.entry("Consume, MB/s", "/consume_mb_s"),
- Map.entry("Produce with a commit every 100 ms, MB/s", "/transactions/produce_mb_s"),
- Map.entry("Commit over 3 partitions, p50, ms", "/transactions/commit_ms_p50"),
- Map.entry("Entire transaction over 3 partitions, p50, ms", "/transactions/transaction_ms_p50"),
+            Map.entry("Produce with a commit every 100 ms, MB/s", "/transactions/produce_mb_s"),
+            Map.entry("Commit over 3 partitions, p50, ms", "/transactions/commit_ms_p50"),
+            Map.entry("Entire transaction over 3 partitions, p50, ms", "/transactions/transaction_ms_p50"),
             Map.entry("Gap after kill -9, p50, ms", "/failover/gap_ms_p50"),
             Map.entry("Gap after kill -9, max, ms", "/failover/gap_ms_max"));
 
@@ -62,7 +62,10 @@ public final class CompareKafkaTools implements Callable<Integer> {
             description = "Runs after one warm-up run; the median is reported. Default: ${DEFAULT-VALUE}.")
     int runs = 3;
 
-    @Option(names = "--commits", paramLabel = "N", description = "Transactions that are timed; 0 skips all transaction rows. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--commits",
+            paramLabel = "N",
+            description = "Transactions that are timed; 0 skips all transaction rows. Default: ${DEFAULT-VALUE}.")
     int commits = 1000;
 
     @Option(names = "--kills", paramLabel = "N", description = "Kills per system; may be 0. Default: ${DEFAULT-VALUE}.")
@@ -80,7 +83,8 @@ public final class CompareKafkaTools implements Callable<Integer> {
     @Option(
             names = {"-o", "--output"},
             paramLabel = "table|json",
-            description = "json prints a line per system: {cluster, produce_mb_s, consume_mb_s, transactions, failover}.")
+            description =
+                    "json prints a line per system: {cluster, produce_mb_s, consume_mb_s, transactions, failover}.")
     Output output = Output.TABLE;
 
     @Option(names = "--home", required = true, hidden = true)
@@ -103,7 +107,8 @@ public final class CompareKafkaTools implements Callable<Integer> {
     public Integer call() throws JsonProcessingException {
         if (records < 1 || runs < 1 || kills < 0 || commits < 0) {
             System.err.printf(
-                    "--records: %d, --runs: %d, --kills: %d, --commits: %d (expected: at least 1, 1, 0 and 0)%n", records, runs, kills, commits);
+                    "--records: %d, --runs: %d, --kills: %d, --commits: %d (expected: at least 1, 1, 0 and 0)%n",
+                    records, runs, kills, commits);
             return CommandLine.ExitCode.USAGE;
         }
         var gq = new GqCluster(home, dir.resolve("gq").toAbsolutePath(), portOffset, heap);
@@ -131,10 +136,10 @@ public final class CompareKafkaTools implements Callable<Integer> {
             try (DrillTarget target = new KafkaProducerTarget(connect.get(), bootstrap)) {
                 ObjectNode result = JSON.createObjectNode().put("cluster", cluster.name());
                 PerfTools tools = new PerfTools(kafkaJars, bootstrap, records, logs);
- result.setAll(throughput(target, tools));
- if (commits > 0) {
- result.set("transactions", transactions(target, tools));
- }
+                result.setAll(throughput(target, tools));
+                if (commits > 0) {
+                    result.set("transactions", transactions(target, tools));
+                }
                 if (kills > 0) {
                     result.set("failover", JSON.readTree(failover(target).json()));
                 }

@@ -12,7 +12,8 @@ import java.util.regex.Pattern;
  */
 record PerfTools(Path jars, String bootstrap, int records, Path logs) {
 
-    private static final String PRODUCE = "--record-size 1024 --throughput -1 --command-property acks=all batch.size=65536 linger.ms=5";
+    private static final String PRODUCE =
+            "--record-size 1024 --throughput -1 --command-property acks=all batch.size=65536 linger.ms=5";
 
     double produce(String topic) {
         return produceRate(run("ProducerPerformance", topic, PRODUCE), records);
