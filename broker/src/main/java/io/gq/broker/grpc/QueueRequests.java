@@ -14,7 +14,6 @@ import io.gq.proto.v1.AlterQueueRequest;
 import io.gq.proto.v1.CreateQueueRequest;
 import io.gq.proto.v1.DeadLetterScan;
 import io.gq.proto.v1.JobsRequest;
-import io.gq.proto.v1.SettleRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -95,8 +94,8 @@ final class QueueRequests {
                 request.getConfirmsStart());
     }
 
-    static List<Settlement> settlements(SettleRequest request) {
-        return request.getSettlementsList().stream()
+    static List<Settlement> settlements(List<io.gq.proto.v1.Settlement> settlements) {
+        return settlements.stream()
                 .map(one -> new Settlement(
                         kind(one),
                         one.getPartition(),
@@ -116,6 +115,7 @@ final class QueueRequests {
             case SETTLEMENT_KIND_EXTEND -> Settlement.Kind.EXTEND;
             case SETTLEMENT_KIND_REJECT -> Settlement.Kind.REJECT;
             case SETTLEMENT_KIND_UNRECEIVED -> Settlement.Kind.UNRECEIVED;
+            case SETTLEMENT_KIND_UNRECEIVED_AFTER -> Settlement.Kind.UNRECEIVED_AFTER;
             case SETTLEMENT_KIND_CANCEL -> Settlement.Kind.CANCEL;
             case SETTLEMENT_KIND_START -> Settlement.Kind.START;
             case SETTLEMENT_KIND_RUN_NOW -> Settlement.Kind.RUN_NOW;

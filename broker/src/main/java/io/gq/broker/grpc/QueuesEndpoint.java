@@ -28,6 +28,9 @@ import io.gq.proto.v1.ResolveDeadLettersRequest;
 import io.gq.proto.v1.ResolveDeadLettersResponse;
 import io.gq.proto.v1.SettleRequest;
 import io.gq.proto.v1.SettleResponse;
+import io.gq.proto.v1.WorkRequest;
+import io.gq.proto.v1.WorkResponse;
+import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -101,8 +104,15 @@ public final class QueuesEndpoint extends QueuesGrpc.QueuesImplBase {
     public void settle(SettleRequest request, StreamObserver<SettleResponse> out) {
         respond(
                 out,
-                caller -> queues.settle(caller, request.getQueue(), QueueRequests.settlements(request)),
+                caller -> queues.settle(
+                        caller, request.getQueue(), QueueRequests.settlements(request.getSettlementsList())),
                 QueueResponses::settled);
+    }
+
+    @Override
+    public StreamObserver<WorkRequest> work(StreamObserver<WorkResponse> out) {
+        return new WorkCall(queues, Connection.currentPrincipal(), (ServerCallStreamObserver<WorkResponse>) out)
+                .start();
     }
 
     @Override

@@ -1,6 +1,8 @@
 package io.gq.broker.grpc;
 
 import io.gq.broker.wire.ErrorMapping;
+import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
 import io.gq.core.quota.Delay;
 import io.gq.core.quota.QuotaKey;
 import io.gq.core.quota.Quotas;
@@ -18,6 +20,7 @@ import io.gq.proto.v1.PeerGrpc;
 import io.gq.proto.v1.QueuesGrpc;
 import io.gq.proto.v1.SecurityGrpc;
 import io.grpc.Attributes;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -92,6 +95,15 @@ public final class QuotaInterceptor extends ServerTransportFilter implements Ser
             limiter(QuotaKey.REQUEST_RATE, principal).charge(1);
             return next.startCall(call, headers);
         }
+        boolean work = method.equals(QueuesGrpc.getWorkMethod().getFullMethodName());
+        if (work && limitsWorker(principal)) {
+            SessionCall.fail(
+                    call,
+                    new BrokerException(
+                            ErrorCode.UNSUPPORTED_VERSION,
+                            "A user with a request or consumer quota cannot open a Work stream; use Lease and Settle."));
+            return new ServerCall.Listener<>() {};
+        }
         Delay delay;
         try {
             delay = admit(call, principal, method);
@@ -101,7 +113,39 @@ public final class QuotaInterceptor extends ServerTransportFilter implements Ser
             call.close(status.getStatus(), Objects.requireNonNull(status.getTrailers()));
             return new ServerCall.Listener<>() {};
         }
-        return new ThrottledCall<>(call, key -> limiter(key, principal), scheduler, delay).start(next, headers);
+        ServerCall.Listener<Q> listener =
+                new ThrottledCall<>(call, key -> limiter(key, principal), scheduler, delay).start(next, headers);
+        return work ? untilLimited(listener, principal) : listener;
+    }
+
+    /** Delaying a worker's stream would delay its settlements too, so a worker with a quota uses separate calls. */
+    private boolean limitsWorker(Principal principal) {
+        return limiter(QuotaKey.REQUEST_RATE, principal).isLimited()
+                || limiter(QuotaKey.CONSUMER_BYTE_RATE, principal).isLimited();
+    }
+
+    /** Finishes a worker's stream at its first request after a quota was set. */
+    private <Q> ServerCall.Listener<Q> untilLimited(ServerCall.Listener<Q> stream, Principal principal) {
+        return new SimpleForwardingServerCallListener<>(stream) {
+            private boolean finished;
+
+            @Override
+            public void onMessage(Q request) {
+                if (finished || limitsWorker(principal)) {
+                    onHalfClose();
+                } else {
+                    super.onMessage(request);
+                }
+            }
+
+            @Override
+            public void onHalfClose() {
+                if (!finished) {
+                    finished = true;
+                    super.onHalfClose();
+                }
+            }
+        };
     }
 
     /** Charges the call unless it is rejected. */

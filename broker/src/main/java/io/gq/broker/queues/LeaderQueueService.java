@@ -4,6 +4,7 @@ import io.gq.broker.metadata.ImageHolder;
 import io.gq.broker.service.DiskRoom;
 import io.gq.broker.service.Router;
 import io.gq.controller.image.ClusterImage;
+import io.gq.controller.image.QueueImage;
 import io.gq.core.BrokerException;
 import io.gq.core.Feature;
 import io.gq.core.QueueId;
@@ -14,6 +15,7 @@ import io.gq.core.queue.QueuePolicy;
 import io.gq.core.queue.Settlement;
 import io.gq.core.service.Principal;
 import io.gq.core.service.QueueService;
+import io.gq.core.service.WorkStream;
 import io.gq.core.time.Scheduler;
 import java.time.Duration;
 import java.util.Collection;
@@ -102,6 +104,68 @@ public final class LeaderQueueService implements QueueService {
         return response;
     }
 
+    @Override
+    public WorkStream subscribe(
+            Principal principal, String queue, LeaseRequest request, Duration creditMax, WorkStream.Receiver receiver) {
+        QueueChecks.stream(request, creditMax);
+        QueueImage image = queues.require(queue).queue();
+        // After a leader change, an older broker would reject the settlement that cleans up after a stream.
+        QueueChecks.feature(env.images(), Feature.STORED_TABLES, "a worker's stream");
+        if (queues.serving(image.id()).isEmpty()) {
+            throw LeaseCall.noPartition();
+        }
+        return new WorkerStream(
+                request,
+                creditMax,
+                new StreamSource(image, request),
+                receiver,
+                env.scheduler(),
+                env.nanoTime(),
+                env.metrics());
+    }
+
+    private final class StreamSource implements WorkerStream.Source {
+        private final QueueImage queue;
+        private final LeaseRequest request;
+
+        StreamSource(QueueImage queue, LeaseRequest request) {
+            this.queue = queue;
+            this.request = request;
+        }
+
+        @Override
+        public List<LeaseCall.Candidate> partitions() {
+            return candidates(queue.id());
+        }
+
+        @Override
+        public int nextTurn() {
+            return queues.nextTurn(queue.id());
+        }
+
+        @Override
+        public boolean hasPriorities() {
+            return queues.serving(queue.id()).stream()
+                    .anyMatch(led -> led.queue().policy().priorities());
+        }
+
+        @Override
+        public Runnable waiting() {
+            return workers.polling(queue.id(), request);
+        }
+
+        @Override
+        public Runnable onOpened(Runnable listener) {
+            return queues.onOpened(queue.id(), listener);
+        }
+
+        @Override
+        public CompletableFuture<List<@Nullable BrokerException>> settle(
+                List<Settlement> settlements, boolean deferrable) {
+            return new SettleCall(queues, queue, settlements, deferrable).start();
+        }
+    }
+
     private List<LeaseCall.Candidate> candidates(QueueId queue) {
         return queues.serving(queue).stream()
                 .map(led -> new LeaseCall.Candidate(
@@ -112,7 +176,7 @@ public final class LeaderQueueService implements QueueService {
     @Override
     public CompletableFuture<List<@Nullable BrokerException>> settle(
             Principal principal, String queue, List<Settlement> settlements) {
-        return new SettleCall(queues, queues.require(queue).queue(), settlements).start();
+        return new SettleCall(queues, queues.require(queue).queue(), settlements, false).start();
     }
 
     @Override

@@ -96,11 +96,14 @@ final class LeaseCall {
         int seen = wakeUps.get();
         List<Candidate> all = partitions.get();
         if (all.isEmpty()) {
-            response.completeExceptionally(new BrokerException(
-                    ErrorCode.LEADER_NOT_AVAILABLE, "This broker leads no partition of the queue."));
+            response.completeExceptionally(noPartition());
             return;
         }
         tryNext(ranked(all, turn).iterator(), seen);
+    }
+
+    static BrokerException noPartition() {
+        return new BrokerException(ErrorCode.LEADER_NOT_AVAILABLE, "This broker leads no partition of the queue.");
     }
 
     /** Returns the partitions that have records now, by priority and otherwise in turn. */

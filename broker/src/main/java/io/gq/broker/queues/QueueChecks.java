@@ -10,11 +10,13 @@ import io.gq.core.queue.LetterScan;
 import io.gq.core.queue.QueuePolicy;
 import io.gq.core.queue.Settlement;
 import io.gq.core.service.QueueService;
+import java.time.Duration;
 
 /** Validates queue requests; each check throws a {@link BrokerException}. */
 final class QueueChecks {
 
     static final int RECORDS_MAX = 10_000;
+    private static final int CREDIT_MS_MAX = 60_000;
     private static final int NAME_MAX = 255;
     private static final int RANGE_MAX = 100_000;
 
@@ -40,6 +42,14 @@ final class QueueChecks {
             String unused = Tags.text(request.tags());
         } catch (IllegalArgumentException e) {
             throw new BrokerException(ErrorCode.INVALID_REQUEST, String.valueOf(e.getMessage()));
+        }
+    }
+
+    static void stream(LeaseRequest request, Duration creditMax) {
+        lease(request);
+        range("wait_ms", creditMax.toMillis(), 1, CREDIT_MS_MAX);
+        if (request.call() == 0) {
+            throw invalid("call", "0", "a number that identifies the stream");
         }
     }
 

@@ -20,12 +20,14 @@ final class SettleCall {
     private final LedQueues queues;
     private final QueueImage queue;
     private final List<Settlement> settlements;
+    private final boolean deferrable;
     private final @Nullable BrokerException[] failures;
 
-    SettleCall(LedQueues queues, QueueImage queue, List<Settlement> settlements) {
+    SettleCall(LedQueues queues, QueueImage queue, List<Settlement> settlements, boolean deferrable) {
         this.queues = queues;
         this.queue = queue;
         this.settlements = settlements;
+        this.deferrable = deferrable;
         this.failures = new BrokerException[settlements.size()];
     }
 
@@ -52,7 +54,7 @@ final class SettleCall {
         try {
             call = queues.serving(queue, partition)
                     .leader()
-                    .settle(indexes.stream().map(settlements::get).toList());
+                    .settle(indexes.stream().map(settlements::get).toList(), deferrable);
         } catch (BrokerException e) {
             call = CompletableFuture.failedFuture(e);
         }

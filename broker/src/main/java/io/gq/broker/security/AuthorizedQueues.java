@@ -11,6 +11,7 @@ import io.gq.core.security.Resource;
 import io.gq.core.service.Principal;
 import io.gq.core.service.QueueService;
 import io.gq.core.service.TopicSpec;
+import io.gq.core.service.WorkStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -67,6 +68,16 @@ record AuthorizedQueues(Permissions permissions, QueueService service) implement
                         && topics(queue)
                                 .allMatch(topics -> permissions.allows(principal, Operation.READ, topics.topic())),
                 () -> lease(principal, queue, request, Duration.ZERO));
+    }
+
+    @Override
+    public WorkStream subscribe(
+            Principal principal, String queue, LeaseRequest request, Duration creditMax, WorkStream.Receiver receiver) {
+        return AuthorizedWorkStream.open(
+                permissions.authorizer(),
+                () -> checkRead(principal, queue),
+                receiver,
+                watched -> service.subscribe(principal, queue, request, creditMax, watched));
     }
 
     @Override

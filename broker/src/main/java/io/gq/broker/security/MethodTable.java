@@ -83,6 +83,7 @@ public final class MethodTable {
             "gq.v1.Queues/List",
             "gq.v1.Queues/Lease",
             "gq.v1.Queues/Settle",
+            "gq.v1.Queues/Work",
             "gq.v1.Queues/Depth",
             "gq.v1.Queues/Jobs",
             "gq.v1.Queues/Alter",

@@ -11,6 +11,7 @@ import io.gq.core.queue.QueuePolicy;
 import io.gq.core.queue.Settlement;
 import io.gq.core.service.Principal;
 import io.gq.core.service.QueueService;
+import io.gq.core.service.WorkStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,6 +44,12 @@ public final class FakeQueues implements QueueService {
     public CompletableFuture<Lease> lease(Principal principal, String queue, LeaseRequest request, Duration waitMax) {
         Leased leased = new Leased(3, 10, 12, 77, 1, Leased.Isolation.SUSPECT, ByteBuffer.wrap(new byte[] {1, 2}));
         return CompletableFuture.completedFuture(new Lease(List.of(leased), Duration.ofSeconds(9)));
+    }
+
+    @Override
+    public WorkStream subscribe(
+            Principal principal, String queue, LeaseRequest request, Duration creditMax, WorkStream.Receiver receiver) {
+        throw new BrokerException(ErrorCode.UNKNOWN_QUEUE, "queue: " + queue);
     }
 
     @Override

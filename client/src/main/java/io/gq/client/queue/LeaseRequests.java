@@ -17,13 +17,20 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
 
-/** Keeps at most one lease request in flight to each partition leader, with backoff after failures. Thread-safe. */
-final class LeaseRequests {
+/**
+ * Requests records from each partition leader, with backoff after failures: as credit on a stream, or with one lease call at a time if the
+ * broker rejects streams. Thread-safe.
+ */
+final class LeaseRequests implements CreditStream.Listener {
 
     private static final Duration WAIT = Duration.ofSeconds(10);
     /** How long UNKNOWN_QUEUE is tolerated, because a broker that has just started may have stale metadata. */
     private static final Duration UNKNOWN_MAX = Duration.ofSeconds(10);
+
+    /** How long lease calls are used before a stream is tried again, because the cluster may have been upgraded. */
+    private static final Duration CALLS_FOR = Duration.ofMinutes(1);
 
     private static final int RECORDS_MAX = 10_000;
     private static final int BYTES_MAX = 4 << 20;
@@ -46,6 +53,8 @@ final class LeaseRequests {
     private final LeaseDecoder decoder;
     private final Listener listener;
     private final Map<Integer, Request> inFlight = new HashMap<>();
+    private final Map<Integer, CreditStream> streams = new HashMap<>();
+    private final Map<Integer, Long> streamRejectedAt = new HashMap<>();
     private final Map<Integer, Retry> retries = new HashMap<>();
     /** For each broker, the priority of the last record that it returned, unless that was 0. */
     private final Map<Integer, Integer> lastPriority = new HashMap<>();
@@ -82,15 +91,68 @@ final class LeaseRequests {
         int each = Math.min(RECORDS_MAX, Math.max(1, records / leaders.size()));
         leaders.forEach((node, address) -> {
             if (!inFlight.containsKey(node) && !retry(node).waiting() && nodes.test(node)) {
-                send(node, address, each);
+                Long rejectedAt = streamRejectedAt.get(node);
+                if (rejectedAt != null && source.now() - rejectedAt < CALLS_FOR.toNanos()) {
+                    send(node, address, each);
+                } else {
+                    streams.computeIfAbsent(node, n -> open(node, address)).grant(each);
+                }
             }
         });
     }
 
-    private void send(int node, BrokerAddress address, int records) {
-        long number = source.runtime().outside().random().nextLong(1, Long.MAX_VALUE);
-        LeaseRequest message = LeaseRequest.newBuilder()
-                .setCall(number)
+    private CreditStream open(int node, BrokerAddress address) {
+        CreditStream stream = new CreditStream(source, node, address, message(RECORDS_MAX), this);
+        settlements.opened(stream);
+        stream.start();
+        return stream;
+    }
+
+    @Override
+    public void delivered(CreditStream stream, LeaseResponse lease, long leasedAt) {
+        List<QueueRecord> records = decoder.records(lease, leasedAt);
+        succeeded(stream.node, records);
+        listener.received(records);
+        stream.review();
+    }
+
+    @Override
+    public void lapsing(CreditStream stream) {
+        listener.received(List.of());
+        stream.review();
+    }
+
+    @Override
+    public void ended(CreditStream stream, @Nullable GqException failure) {
+        boolean rejected = failure != null && !stream.confirmed() && failure.code() == ErrorCode.UNSUPPORTED_VERSION;
+        if (failure != null && (stream.confirmed() || isUncertain(failure))) {
+            stream.lastTokens().forEach((partition, token) -> disclaim(stream.number(), partition, token));
+        }
+        settlements.closed(stream);
+        synchronized (this) {
+            if (!streams.remove(stream.node, stream) || failure == null) {
+                return;
+            }
+            if (rejected) {
+                streamRejectedAt.put(stream.node, source.now());
+            } else if (stream.confirmed() || isTransient(failure)) { // a permanent failure rejects the next stream too
+                if (stream.confirmed()) {
+                    unknownSince = 0;
+                }
+                backOff(stream.node);
+                return;
+            }
+        }
+        if (rejected) {
+            listener.received(List.of());
+        } else {
+            listener.failed(failure);
+        }
+    }
+
+    private LeaseRequest message(int records) {
+        return LeaseRequest.newBuilder()
+                .setCall(source.runtime().outside().random().nextLong(1, Long.MAX_VALUE))
                 .setQueue(source.queue())
                 .setWorker(source.worker())
                 .setRecordsMax(records)
@@ -100,9 +162,13 @@ final class LeaseRequests {
                 .addAllTypes(source.types())
                 .setConfirmsStart(true)
                 .build();
+    }
+
+    private void send(int node, BrokerAddress address, int records) {
+        LeaseRequest message = message(records);
         Duration timeout = WAIT.plus(source.runtime().config().requestTimeout());
-        Request request =
-                new Request(node, number, source.ledBy(node), source.now(), calls.lease(address, message, timeout));
+        Request request = new Request(
+                node, message.getCall(), source.ledBy(node), source.now(), calls.lease(address, message, timeout));
         inFlight.put(node, request);
         Futures.whenDone(
                 request.call(),
@@ -121,13 +187,16 @@ final class LeaseRequests {
             if (!inFlight.remove(request.node(), request)) {
                 return;
             }
-            unknownSince = 0;
-            retry(request.node()).succeeded();
-            int priority =
-                    records.isEmpty() ? 0 : records.get(records.size() - 1).priority();
-            lastPriority.compute(request.node(), (node, before) -> priority == 0 ? null : priority);
+            succeeded(request.node(), records);
         }
         listener.received(records);
+    }
+
+    private synchronized void succeeded(int node, List<QueueRecord> records) {
+        unknownSince = 0;
+        retry(node).succeeded();
+        int priority = records.isEmpty() ? 0 : records.get(records.size() - 1).priority();
+        lastPriority.compute(node, (same, before) -> priority == 0 ? null : priority);
     }
 
     private void failed(Request request, GqException failure) {
@@ -135,11 +204,10 @@ final class LeaseRequests {
             if (!inFlight.remove(request.node(), request)) {
                 return;
             }
-            boolean uncertain = failure.outcomeUnknown() || failure.code() == ErrorCode.BROKER_UNAVAILABLE;
-            if (uncertain) {
+            if (isUncertain(failure)) {
                 disclaim(request);
             }
-            if (uncertain || failure.retriable() || (failure.code() == ErrorCode.UNKNOWN_QUEUE && mayBeKnownSoon())) {
+            if (isTransient(failure)) {
                 backOff(request.node());
                 return;
             }
@@ -147,7 +215,20 @@ final class LeaseRequests {
         listener.failed(failure);
     }
 
+    private static boolean isUncertain(GqException failure) {
+        return failure.outcomeUnknown() || failure.code() == ErrorCode.BROKER_UNAVAILABLE;
+    }
+
+    private boolean isTransient(GqException failure) {
+        return isUncertain(failure)
+                || failure.retriable()
+                || (failure.code() == ErrorCode.UNKNOWN_QUEUE && mayBeKnownSoon());
+    }
+
+    /** Records that are on their way on a stream still reach the listener. */
     synchronized void cancelAll() {
+        streams.values().forEach(CreditStream::finish);
+        streams.clear();
         for (Request request : inFlight.values()) {
             request.call().cancel(false);
             disclaim(request);
@@ -158,8 +239,16 @@ final class LeaseRequests {
     /** Releases whatever the request was granted, so that other workers need not wait for the leases to expire. */
     private void disclaim(Request request) {
         for (int partition : request.partitions()) {
-            settlements.submitQuietly(SettlementKind.SETTLEMENT_KIND_UNRECEIVED, partition, 0, request.number(), "");
+            disclaim(request.number(), partition, 0);
         }
+    }
+
+    /** @param lastToken of the last lease that was received from the partition, or 0 */
+    private void disclaim(long call, int partition, long lastToken) {
+        SettlementKind kind = lastToken == 0
+                ? SettlementKind.SETTLEMENT_KIND_UNRECEIVED
+                : SettlementKind.SETTLEMENT_KIND_UNRECEIVED_AFTER;
+        settlements.submitQuietly(kind, partition, lastToken, call, "");
     }
 
     private boolean mayBeKnownSoon() {

@@ -334,7 +334,16 @@ final class Leases implements LeaseRequests.Listener {
     /** Reports a record's outcome and stops renewing its lease. */
     CompletableFuture<Void> settle(SettlementKind kind, QueueRecord record, Duration delay, String text) {
         record.settle();
-        CompletableFuture<Void> settled = settlements.submit(kind, record, delay, text);
+        return watched(record, settlements.submit(kind, record, delay, text));
+    }
+
+    /** Like {@link #settle}, for the acknowledgement of a handler's record, whose failure is only logged. */
+    void acknowledge(QueueRecord record) {
+        record.settle();
+        var unused = watched(record, settlements.acknowledgeLogged(record));
+    }
+
+    private CompletableFuture<Void> watched(QueueRecord record, CompletableFuture<Void> settled) {
         if (record.lease().suspect()) {
             Futures.whenDone(settled, (done, reason) -> suspectSettled(record));
         }

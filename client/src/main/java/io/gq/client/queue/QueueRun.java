@@ -92,7 +92,7 @@ final class QueueRun {
         try {
             handler.handle(record);
             if (record.open()) {
-                logFailure(record, consumer.acknowledge(record));
+                leases.acknowledge(record);
             }
         } catch (InterruptedException e) {
             failed(record, e, leases.stopped());
@@ -116,7 +116,7 @@ final class QueueRun {
     private static void logFailure(QueueRecord record, CompletableFuture<Void> settled) {
         Futures.whenDone(settled, (done, failure) -> {
             if (failure != null) {
-                LOG.warn("settlement failed, record may be redelivered record={} cause={}", record, failure.toString());
+                Settlements.logFailure(record, failure);
             }
         });
     }

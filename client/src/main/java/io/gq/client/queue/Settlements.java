@@ -24,11 +24,18 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Sends settlements to the partition leaders. One request is in flight to each broker, and settlements submitted
- * meanwhile share the next one. Transient failures are retried for the duration of the lease. Thread-safe.
+ * Sends settlements to the partition leaders, on the worker's stream if it has one. One request is in flight to each
+ * broker, and settlements submitted meanwhile share the next one. Transient failures are retried for the duration of
+ * the lease. Thread-safe.
+ *
+ * <p>If the application ignores the results of its acknowledgements, they are sent as deferrable: the broker commits
+ * them with its next append. Such requests take longer, so several may be in flight.
  */
 final class Settlements {
 
@@ -41,6 +48,12 @@ final class Settlements {
 
     private static final int RESULT_MAX = 4_000;
 
+    private static final int DEFERRED_MAX = 8;
+    /** After this many responses whose acknowledgements had no observer, the application is assumed to ignore them. */
+    private static final int UNOBSERVED_MIN = 4;
+
+    private static final Logger LOG = LoggerFactory.getLogger(Settlements.class);
+
     private final QueueSource source;
     private final QueueCalls calls;
     private final Retry retry;
@@ -51,10 +64,21 @@ final class Settlements {
     @GuardedBy("this")
     private final Set<BrokerAddress> busy = new HashSet<>();
 
+    /** The number of deferrable requests in flight to each broker. */
+    @GuardedBy("this")
+    private final Map<BrokerAddress, Integer> deferred = new HashMap<>();
+
+    @GuardedBy("this")
+    private final Map<BrokerAddress, CreditStream> streams = new HashMap<>();
+
+    // Used only on the client's loop.
+    private int unobserved;
+    private boolean observed;
+
     @GuardedBy("this")
     private boolean sending;
 
-    /** The number of settlements without a final response. */
+    /** The number of settlements without a final response, and of streams that may still deliver records to release. */
     @GuardedBy("this")
     private int open;
 
@@ -71,6 +95,8 @@ final class Settlements {
         final List<CompletableFuture<Void>> done = new ArrayList<>();
         /** Whether it failed and waits for the next retry. */
         boolean backingOff;
+        /** Whether the worker itself waits for the response. */
+        boolean awaited;
 
         Pending(
                 SettlementKind kind,
@@ -93,12 +119,22 @@ final class Settlements {
         boolean continuedBy(Pending next) {
             return !backingOff
                     && next.kind == kind
+                    && next.awaited == awaited
                     && next.partition == partition
                     && next.from == to
                     && to - from < RANGE_MAX
                     && next.token == token
                     && next.delayMs == delayMs
                     && next.cause.equals(cause);
+        }
+
+        boolean isPlainAcknowledgement() {
+            return kind == SettlementKind.SETTLEMENT_KIND_ACKNOWLEDGE && !awaited;
+        }
+
+        /** Whether a thread or a callback waits for a result, beside the one callback of this class. */
+        boolean isObserved() {
+            return done.stream().anyMatch(future -> future.getNumberOfDependents() > 1);
         }
 
         Settlement toProto() {
@@ -136,6 +172,25 @@ final class Settlements {
 
     /** Returns a future that fails with LEASE_LOST if the worker no longer holds the record. */
     CompletableFuture<Void> submit(SettlementKind kind, QueueRecord record, Duration delay, String cause) {
+        return submit(kind, record, delay, cause, failure -> {});
+    }
+
+    /** Acknowledges a record and only logs a failure. Unlike a callback on the result, that lets the broker defer it. */
+    CompletableFuture<Void> acknowledgeLogged(QueueRecord record) {
+        return submit(
+                SettlementKind.SETTLEMENT_KIND_ACKNOWLEDGE,
+                record,
+                Duration.ZERO,
+                "",
+                failure -> logFailure(record, failure));
+    }
+
+    static void logFailure(QueueRecord record, Throwable failure) {
+        LOG.warn("settlement failed, record may be redelivered record={} cause={}", record, failure.toString());
+    }
+
+    private CompletableFuture<Void> submit(
+            SettlementKind kind, QueueRecord record, Duration delay, String cause, Consumer<Throwable> onFailure) {
         return submit(
                 kind,
                 record.record().partition(),
@@ -143,22 +198,33 @@ final class Settlements {
                 record.token(),
                 delay,
                 cause,
-                record.lease().duration);
+                record.lease().duration,
+                record.lease().suspect(),
+                onFailure);
     }
 
     /** Submits a settlement whose failure is harmless, because the expiry of the lease redelivers the record. */
     void submitQuietly(SettlementKind kind, int partition, long offset, long token, String cause) {
-        var unused = submit(kind, partition, offset, token, Duration.ZERO, cause, source.lease());
+        var unused = submit(kind, partition, offset, token, Duration.ZERO, cause, source.lease(), false, failure -> {});
     }
 
     private CompletableFuture<Void> submit(
-            SettlementKind kind, int partition, long offset, long token, Duration delay, String cause, Duration lease) {
+            SettlementKind kind,
+            int partition,
+            long offset,
+            long token,
+            Duration delay,
+            String cause,
+            Duration lease,
+            boolean awaited,
+            Consumer<Throwable> onFailure) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         long deadline = source.now() + lease.toNanos();
         String text = kind == SettlementKind.SETTLEMENT_KIND_ACKNOWLEDGE
                 ? Causes.truncate(cause, RESULT_MAX)
                 : Causes.abbreviate(cause, CAUSE_MAX);
         Pending pending = new Pending(kind, partition, offset, token, delay.toMillis(), text, deadline);
+        pending.awaited = awaited;
         synchronized (this) {
             open++;
             Pending last = waiting.isEmpty() ? null : waiting.get(waiting.size() - 1);
@@ -170,9 +236,25 @@ final class Settlements {
                 waiting.add(pending);
             }
         }
-        Futures.whenDone(done, (responded, failure) -> responded());
+        Futures.whenDone(done, (responded, failure) -> {
+            responded();
+            if (failure != null) {
+                onFailure.accept(failure);
+            }
+        });
         sendSoon();
         return done;
+    }
+
+    /** Uses the stream for its broker's settlements, and makes {@link #await} wait until it is {@link #closed}. */
+    synchronized void opened(CreditStream stream) {
+        streams.put(stream.address, stream);
+        open++;
+    }
+
+    synchronized void closed(CreditStream stream) {
+        streams.remove(stream.address, stream);
+        responded();
     }
 
     /** Defers sending to the loop, so that settlements submitted meanwhile share the request. */
@@ -187,8 +269,9 @@ final class Settlements {
     }
 
     private synchronized void responded() {
-        open--;
-        notifyAll();
+        if (--open == 0) {
+            notifyAll();
+        }
     }
 
     /** Waits until every settlement has a response or the timeout expires. */
@@ -214,6 +297,7 @@ final class Settlements {
         synchronized (this) {
             sending = false;
             List<Pending> left = new ArrayList<>();
+            boolean deferrable = waiting.stream().allMatch(this::isDeferrable);
             for (Pending pending : waiting) {
                 BrokerAddress leader = source.leader(pending.partition).orElse(null);
                 if (leader == null && pending.deadline - source.now() <= 0) {
@@ -221,6 +305,7 @@ final class Settlements {
                 } else if (leader == null
                         || pending.backingOff
                         || busy.contains(leader)
+                        || (deferrable && deferred.getOrDefault(leader, 0) >= DEFERRED_MAX)
                         || texts.getOrDefault(leader, 0) >= TEXTS_MAX) {
                     leaderless |= leader == null;
                     left.add(pending);
@@ -231,7 +316,6 @@ final class Settlements {
             }
             waiting.clear();
             waiting.addAll(left);
-            busy.addAll(byBroker.keySet());
         }
         byBroker.forEach(this::send);
         late.forEach(pending -> pending.complete(
@@ -244,18 +328,43 @@ final class Settlements {
         }
     }
 
+    private boolean isDeferrable(Pending pending) {
+        return !observed && unobserved >= UNOBSERVED_MIN && pending.isPlainAcknowledgement();
+    }
+
     private void backOff() {
         source.runtime().metadata().requestRefresh();
         retry.later();
     }
 
     private void send(BrokerAddress leader, List<Pending> pending) {
-        SettleRequest.Builder request = SettleRequest.newBuilder().setQueue(source.queue());
-        pending.forEach(one -> request.addSettlements(one.toProto()));
+        List<Settlement> settlements = pending.stream().map(Pending::toProto).toList();
+        CreditStream stream;
+        synchronized (this) {
+            stream = streams.get(leader);
+        }
+        boolean deferrable = pending.stream().allMatch(this::isDeferrable);
+        CompletableFuture<SettleResponse> streamed = stream == null ? null : stream.settle(settlements, deferrable);
+        boolean defers = deferrable && streamed != null;
+        synchronized (this) {
+            if (defers) {
+                deferred.merge(leader, 1, Integer::sum);
+            } else {
+                busy.add(leader);
+            }
+        }
+        if (streamed != null) {
+            Futures.whenDone(streamed, (response, failure) -> responded(leader, pending, defers, response, failure));
+            return;
+        }
+        SettleRequest request = SettleRequest.newBuilder()
+                .setQueue(source.queue())
+                .addAllSettlements(settlements)
+                .build();
         Futures.whenDone(
-                calls.settle(leader, request.build(), source.runtime().config().requestTimeout()),
+                calls.settle(leader, request, source.runtime().config().requestTimeout()),
                 (response, failure) ->
-                        source.runtime().loop().execute(() -> responded(leader, pending, response, failure)));
+                        source.runtime().loop().execute(() -> responded(leader, pending, false, response, failure)));
     }
 
     private static List<LostRecords> lost(SettleResponse response, int settlement) {
@@ -267,8 +376,13 @@ final class Settlements {
     private void responded(
             BrokerAddress leader,
             List<Pending> pending,
+            boolean wasDeferred,
             @Nullable SettleResponse response,
             @Nullable Throwable failure) {
+        if (!observed && pending.stream().anyMatch(Pending::isPlainAcknowledgement)) {
+            observed = pending.stream().anyMatch(one -> one.isPlainAcknowledgement() && one.isObserved());
+            unobserved = Math.min(UNOBSERVED_MIN, unobserved + 1);
+        }
         List<Pending> repeated = new ArrayList<>();
         for (int i = 0; i < pending.size(); i++) {
             Pending one = pending.get(i);
@@ -291,7 +405,11 @@ final class Settlements {
             }
         }
         synchronized (this) {
-            busy.remove(leader);
+            if (wasDeferred) {
+                deferred.merge(leader, -1, Integer::sum);
+            } else {
+                busy.remove(leader);
+            }
             waiting.addAll(0, repeated);
         }
         if (repeated.isEmpty()) {

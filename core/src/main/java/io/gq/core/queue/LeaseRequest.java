@@ -26,4 +26,8 @@ public record LeaseRequest(
         tags = Set.copyOf(tags);
         types = Set.copyOf(types);
     }
+
+    public LeaseRequest withRecordsMax(int records) {
+        return new LeaseRequest(worker, call, records, bytesMax, tags, types, confirmsStart);
+    }
 }

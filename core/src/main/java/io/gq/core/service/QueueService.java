@@ -73,6 +73,16 @@ public interface QueueService {
     /** Waits up to {@code waitMax} for records. Cancelling the result releases any records that were leased for it. */
     CompletableFuture<Lease> lease(Principal principal, String queue, LeaseRequest request, Duration waitMax);
 
+    /**
+     * Opens a stream that leases records against a worker's credit. Needs feature level 3.
+     *
+     * @param request its limits apply to each delivery
+     * @param creditMax how long credit lasts unless it is set again
+     * @throws BrokerException if the stream is rejected, in which case the receiver is not called
+     */
+    WorkStream subscribe(
+            Principal principal, String queue, LeaseRequest request, Duration creditMax, WorkStream.Receiver receiver);
+
     /** @return for each settlement null on success, or its failure, such as LEASE_LOST or NOT_LEADER */
     CompletableFuture<List<@Nullable BrokerException>> settle(
             Principal principal, String queue, List<Settlement> settlements);
