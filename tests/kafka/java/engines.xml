@@ -19,7 +19,8 @@
     <profile>
       <id>connect</id>
       <dependencies>
-        <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-runtime</artifactId><version>${kafka.version}</version>
+        <!-- The file connectors work only with the runtime of their own version. -->
+        <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-runtime</artifactId><version>4.3.1</version>
           <exclusions>
             <exclusion><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-slf4j-impl</artifactId></exclusion>
           </exclusions>
