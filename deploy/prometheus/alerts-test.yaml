@@ -400,6 +400,24 @@ tests:
       - {series: 'gq_group_lag_records{job="gq", group="billing", partition="1"}', values: '50000x60'}
     alert_rule_test: [{alertname: GqConsumerLag, eval_time: 1h, exp_alerts: []}]
 
+  - name: GqTransactionStuck fires
+    interval: 1m
+    input_series:
+      - {series: 'gq_transaction_oldest_age_seconds{job="gq", node="1"}', values: '0+60x60'}
+    alert_rule_test:
+      - alertname: GqTransactionStuck
+        eval_time: 1h
+        exp_alerts:
+          - exp_labels: {severity: warning, job: "gq", node: "1"}
+            exp_annotations:
+              summary: "Broker 1 coordinates a transaction that has been in progress for 15 minutes."
+              runbook: docs/recovery.md#a-transaction-is-stuck
+  - name: GqTransactionStuck does not fire
+    interval: 1m
+    input_series:
+      - {series: 'gq_transaction_oldest_age_seconds{job="gq", node="1"}', values: '600x60'}
+    alert_rule_test: [{alertname: GqTransactionStuck, eval_time: 1h, exp_alerts: []}]
+
   - name: GqQueueStalled fires
     interval: 1m
     input_series:

@@ -168,6 +168,14 @@ groups:
           summary: "Group {{ $labels.group }} is more than 100,000 records behind."
           runbook: docs/recovery.md#a-consumer-group-is-lagging
 
+      - alert: GqTransactionStuck
+        expr: gq_transaction_oldest_age_seconds > 600
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Broker {{ $labels.node }} coordinates a transaction that has been in progress for 15 minutes."
+          runbook: docs/recovery.md#a-transaction-is-stuck
+
       - alert: GqQueueStalled
         expr: max by (job, cluster, queue) (gq_queue_oldest_seconds) > 3600
         for: 10m

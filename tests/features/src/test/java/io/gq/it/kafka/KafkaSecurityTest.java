@@ -9,7 +9,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.gq.client.GqClient;
+import io.gq.core.ErrorCode;
 import io.gq.core.security.Acl;
+import io.gq.core.security.Operation;
 import io.gq.core.security.QuotaEntity;
 import io.gq.core.security.Resource;
 import io.gq.core.security.Tenant;
@@ -29,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.DescribeConsumerGroupsOptions;
@@ -39,6 +43,9 @@ import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
@@ -47,6 +54,7 @@ import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
@@ -56,6 +64,7 @@ import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.message.SaslHandshakeResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -109,6 +118,55 @@ class KafkaSecurityTest {
         assertThat(failedLogin(mechanism, user))
                 .isInstanceOf(SaslAuthenticationException.class)
                 .hasMessage(failedLogin(mechanism, "nobody").getMessage());
+    }
+
+    @Test
+    void shouldCheckTheTransactionalIdTheTopicsAndTheGroupOfATransaction() {
+        String user = writer(
+                "teller",
+                Acl.allow("teller", Operation.WRITE, Resource.transactionalId("teller")),
+                Acl.allow("teller", Operation.DESCRIBE, Resource.transactionalId("watched")),
+                Acl.allow("teller", Operation.DESCRIBE, Resource.topic("vault")),
+                Acl.allow("teller", Operation.DESCRIBE, Resource.group("vault")));
+        topic("vault");
+        for (String id : List.of("foreign", "watched")) {
+            try (var producer = transactional(user, id)) {
+                assertThatThrownBy(producer::initTransactions)
+                        .isInstanceOf(TransactionalIdAuthorizationException.class);
+            }
+        }
+        try (var producer = transactional(user, "teller");
+                GqClient outsider = secure.connect(writer("outsider"))) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            assertThatThrownBy(() -> get(producer.send(TextClients.record("vault", "denied"))))
+                    .isInstanceOf(TopicAuthorizationException.class);
+            producer.abortTransaction();
+            producer.beginTransaction();
+            var offsets = Map.of(new TopicPartition("vault", 0), new OffsetAndMetadata(0));
+            Map<String, Object> member = login(user);
+            member.put("group.id", "vault");
+            try (var consumer = TextClients.consumer(plaintext, "vault", member)) {
+                assertThatThrownBy(() -> producer.sendOffsetsToTransaction(offsets, consumer.groupMetadata()))
+                        .isInstanceOf(GroupAuthorizationException.class);
+            }
+            producer.abortTransaction();
+
+            producer.beginTransaction();
+            get(producer.send(TextClients.record(user, "allowed")));
+            var partition = new io.gq.core.TopicPartition(user, 0);
+            long producerId =
+                    secure.admin().transactions().list(partition).get(0).producerId();
+            assertThat(outsider.transactions().listAll()).isEmpty();
+            List<ThrowingCallable> denied = List.of(
+                    () -> outsider.producer().buildTransactional("teller"),
+                    () -> outsider.transactions().abort("teller"),
+                    () -> outsider.transactions().list(new io.gq.core.TopicPartition("outsider", 0)),
+                    () -> outsider.transactions().abort(new io.gq.core.TopicPartition("outsider", 0), producerId));
+            denied.forEach(
+                    call -> assertThatThrownBy(call).hasFieldOrPropertyWithValue("code", ErrorCode.UNAUTHORIZED));
+            producer.commitTransaction();
+        }
     }
 
     @Test
@@ -307,6 +365,22 @@ class KafkaSecurityTest {
         var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
         consumer.subscribe(List.of(user));
         return consumer;
+    }
+
+    /** Returns a user with these ACLs, and with Write on the topic of the same name. */
+    private static String writer(String user, Acl... acls) {
+        topic(user);
+        secure.createUser(
+                user,
+                Stream.concat(Stream.of(Acl.allow(user, Operation.WRITE, Resource.topic(user))), Stream.of(acls))
+                        .toArray(Acl[]::new));
+        return user;
+    }
+
+    private static KafkaProducer<String, String> transactional(String user, String transactionalId) {
+        Map<String, Object> settings = login(user);
+        settings.put("transactional.id", transactionalId);
+        return TextClients.producer(plaintext, settings);
     }
 
     private static Map<String, Object> login(String user) {
