@@ -2,10 +2,12 @@ package io.gq.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.gq.controller.image.ClusterImage;
 import io.gq.controller.image.ClusterImageCodec;
 import io.gq.controller.image.Decision;
+import io.gq.controller.image.SecurityWire;
 import io.gq.controller.image.TopicImage;
 import io.gq.controller.image.Wire;
 import io.gq.controller.membership.RosterChanges;
@@ -14,6 +16,9 @@ import io.gq.core.GroupId;
 import io.gq.core.NodeId;
 import io.gq.core.TopicId;
 import io.gq.core.replication.LogPosition;
+import io.gq.core.security.Acl;
+import io.gq.core.security.Operation;
+import io.gq.core.security.Resource;
 import io.gq.proto.v1.AddPartitionsCommand;
 import io.gq.proto.v1.AllocateProducerIds;
 import io.gq.proto.v1.AlterGroupSettingsCommand;
@@ -33,6 +38,7 @@ import io.gq.proto.v1.PutQueueCommand;
 import io.gq.proto.v1.QueueRecord;
 import io.gq.proto.v1.RaiseFeatureLevel;
 import io.gq.proto.v1.RegisterBroker;
+import io.gq.proto.v1.SecurityCommand;
 import io.gq.proto.v1.SetBrokerState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -273,6 +279,18 @@ class ControllerGoldenTest {
                         .setNeedsFeatureLevel(3)
                         .setChangeRoster(
                                 RosterChanges.setVoters(TestCluster.nodes(1, 2, 3), TestCluster.nodes(2, 3, 4)))
+                        .build());
+        commands.put(
+                "CHANGE_SECURITY",
+                at(31_000)
+                        .setNeedsFeatureLevel(3)
+                        .setChangeSecurity(SecurityCommand.newBuilder()
+                                .setActor("user:admin")
+                                .setPrivileged(true)
+                                .setRequestId(7)
+                                .setSecret(ByteString.copyFromUtf8("secret"))
+                                .setCreateAcls(SecurityWire.acls(
+                                        List.of(Acl.allow("ann", Operation.READ, Resource.topic("logs"))))))
                         .build());
         return commands;
     }

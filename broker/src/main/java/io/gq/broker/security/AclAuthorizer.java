@@ -75,7 +75,7 @@ public final class AclAuthorizer implements Authorizer {
                 if (enforced) {
                     throw grants.authenticated()
                             ? new AccessDeniedException(principal, operation, resource)
-                            : loginRequired();
+                            : loginRequired(principal);
                 }
             } else if (ADMINISTRATIVE.contains(operation)) {
                 reason = grants.reason(operation, resource);
@@ -91,7 +91,7 @@ public final class AclAuthorizer implements Authorizer {
         if (!principal.isBroker()
                 && state.mode() == SecurityMode.ENFORCED
                 && !new Grants(state.readyImage(), principal).authenticated()) {
-            throw loginRequired();
+            throw loginRequired(principal);
         }
     }
 
@@ -100,10 +100,12 @@ public final class AclAuthorizer implements Authorizer {
         return state.onChange(listener);
     }
 
-    static BrokerException loginRequired() {
+    static BrokerException loginRequired(Principal caller) {
         return new BrokerException(
                 ErrorCode.UNAUTHENTICATED,
-                "This cluster requires a login with a password, token or client certificate.");
+                caller.isAnonymous()
+                        ? "This cluster requires a login with a password, token or client certificate."
+                        : "The login of " + caller + " is no longer valid.");
     }
 
     private void checkPeer(Principal principal, Resource resource) {

@@ -91,7 +91,7 @@ public final class Logins implements AuthenticationService {
         Optional<String> objection = connectionObjection(principal);
         if (objection.isPresent()) {
             audit(Outcome.FAILURE, principal, method, objection.get());
-            throw principal.isAnonymous() ? AclAuthorizer.loginRequired() : wrongCredentials();
+            throw principal.isAnonymous() ? AclAuthorizer.loginRequired(principal) : wrongCredentials();
         }
         if (mode == SecurityMode.OBSERVE && !new Grants(state.image(), principal).authenticated()) {
             audit(Outcome.OBSERVED, principal, method, "not logged in");
