@@ -62,6 +62,8 @@ public final class OrphanedTransactions {
     static CompletableFuture<Boolean> resolve(
             TransactionRouter router, HostedPartition replica, OpenTransaction open, boolean abort) {
         return router.resolve(open.transactionalId(), open.producerId(), open.number(), abort)
+                // The coordinator's own marker may have arrived meanwhile, and a second one would take another offset.
+                .thenApply(marker -> marker.filter(own -> replica.transactions().open(own.getProducerId()) != null))
                 .thenCompose(marker -> marker.map(own -> replica.appender()
                                 .appendMarker(own.getProducerId(), own.getNumber(), own.getCommit())
                                 .thenApply(appended -> true))

@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 /** The Produce requests of one connection, which calls it for one request at a time. Every {@code acks} value waits for the commit. */
 final class ProduceSession {
     private static final int LEADER_HINT_VERSION_MIN = 10;
+    private static final int ABORTABLE_VERSION_MIN = 11;
     private static final int IMPLICIT_TRANSACTION_VERSION_MIN = 12;
     private static final int TOPIC_ID_VERSION_MIN = 13;
 
@@ -190,6 +191,9 @@ final class ProduceSession {
             env.metrics().failed(e);
             // The service rejects an invalid broker header as an invalid request.
             error = KafkaErrors.is(e, ErrorCode.INVALID_REQUEST) ? Errors.INVALID_RECORD : KafkaErrors.ofPartition(e);
+            if (error == Errors.INVALID_TXN_STATE && context.version() >= ABORTABLE_VERSION_MIN) {
+                error = Errors.TRANSACTION_ABORTABLE; // the older code is fatal for the producer
+            }
             result.setBaseOffset(-1).setErrorMessage(KafkaErrors.message(e));
         }
         if (append.batch() != null) {

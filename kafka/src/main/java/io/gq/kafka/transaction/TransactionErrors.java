@@ -7,6 +7,9 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** The error codes of the requests that a transactional producer sends to coordinators. */
 final class TransactionErrors {
+    static final int MEMBER_EPOCH_VERSION_MIN = 6;
+    private static final int ABORTABLE_OFFSETS_VERSION_MIN = 4;
+
     private TransactionErrors() {}
 
     static Errors of(Throwable failure) {
@@ -21,13 +24,17 @@ final class TransactionErrors {
         return knowsFenced && error == Errors.INVALID_PRODUCER_EPOCH ? Errors.PRODUCER_FENCED : error;
     }
 
-    /** Before version 6, a stale member of a KIP-848 group gets the error of a classic one. */
-    static Errors ofOffsets(Throwable failure, boolean knowsMemberEpochs) {
+    /** For TxnOffsetCommit. Before version 6, a stale member of a KIP-848 group gets the error of a classic one. */
+    static Errors ofOffsets(Throwable failure, int version) {
+        if (KafkaErrors.is(failure, ErrorCode.INVALID_TRANSACTION_STATE) && version >= ABORTABLE_OFFSETS_VERSION_MIN) {
+            return Errors.TRANSACTION_ABORTABLE;
+        }
         if (KafkaErrors.is(failure, ErrorCode.TRANSACTION_COMPLETING)) {
             return Errors.COORDINATOR_LOAD_IN_PROGRESS;
         }
         Errors error = GroupErrors.ofCommit(failure);
-        return !knowsMemberEpochs && (error == Errors.STALE_MEMBER_EPOCH || error == Errors.GROUP_ID_NOT_FOUND)
+        return version < MEMBER_EPOCH_VERSION_MIN
+                        && (error == Errors.STALE_MEMBER_EPOCH || error == Errors.GROUP_ID_NOT_FOUND)
                 ? Errors.ILLEGAL_GENERATION
                 : error;
     }

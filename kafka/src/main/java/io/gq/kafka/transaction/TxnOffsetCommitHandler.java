@@ -80,8 +80,9 @@ record TxnOffsetCommitHandler(TransactionService transactions, TopicLookup topic
                 request.memberId(),
                 orEmpty(request.groupInstanceId()),
                 request.generationIdOrMemberEpoch());
-        boolean memberEpochs = context.version() >= TOPIC_ID_VERSION_MIN;
-        Errors notOwned = memberEpochs ? Errors.STALE_MEMBER_EPOCH : Errors.ILLEGAL_GENERATION;
+        Errors notOwned = context.version() >= TransactionErrors.MEMBER_EPOCH_VERSION_MIN
+                ? Errors.STALE_MEMBER_EPOCH
+                : Errors.ILLEGAL_GENERATION;
         return Futures.attempt(
                         () -> transactions.commitOffsets(context.principal(), producer, protocol, member, offsets))
                 .thenApply(rejections -> rejections.stream()
@@ -91,10 +92,10 @@ record TxnOffsetCommitHandler(TransactionService transactions, TopicLookup topic
                             }
                             return rejection.code() == ErrorCode.MEMBER_FENCED
                                     ? notOwned
-                                    : TransactionErrors.ofOffsets(rejection, memberEpochs);
+                                    : TransactionErrors.ofOffsets(rejection, context.version());
                         })
                         .toList())
                 .exceptionally(failure ->
-                        Collections.nCopies(offsets.size(), TransactionErrors.ofOffsets(failure, memberEpochs)));
+                        Collections.nCopies(offsets.size(), TransactionErrors.ofOffsets(failure, context.version())));
     }
 }
