@@ -141,6 +141,20 @@ class Level3CommandsTest {
         assertEncoding(append.inline(ByteBuffer.allocate(100)), "0109" + body + "00".repeat(100));
     }
 
+    @Test
+    void shouldKeepTheBytesOfAnAppendWithQueueSteps() throws Exception {
+        Golden grant = golden(QueueStep.Kind.GRANT);
+        var append = new PartitionCommand.Append(
+                        1, 2, 3, 9, 100, 4, 5, List.of(new BatchDescriptor(100, 6, 7, -1, (short) -1, -1)))
+                .withQueueCommands(List.of(new QueueCommand(QUEUE, 7, List.of(grant.step()))));
+        String body = "0000000000000001 0000000000000002 0000000000000003 0000000000000009"
+                + "00000064 00000004 00000005 00000001 00000064 00000006 0000000000000007 00" + "00000000".repeat(6)
+                + "00000001" + QUEUE_HEX + "0000000000000007 00000001" + grant.hex();
+
+        assertEncoding(append, "0114" + body);
+        assertEncoding(append.inline(ByteBuffer.allocate(100)), "0115" + body + "00".repeat(100));
+    }
+
     private static void assertEncoding(Golden golden) throws Exception {
         assertEncoding(
                 new PartitionCommand.Queue(5, new QueueCommand(QUEUE, 7, List.of(golden.step())), true),

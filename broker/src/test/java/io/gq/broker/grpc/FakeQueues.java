@@ -49,7 +49,22 @@ public final class FakeQueues implements QueueService {
     @Override
     public WorkStream subscribe(
             Principal principal, String queue, LeaseRequest request, Duration creditMax, WorkStream.Receiver receiver) {
-        throw new BrokerException(ErrorCode.UNKNOWN_QUEUE, "queue: " + queue);
+        receiver.send(null, List.of());
+        return new WorkStream() {
+            @Override
+            public void credit(long limit, long clockMs) {}
+
+            @Override
+            public void settle(long id, List<Settlement> settlements, boolean deferrable) {}
+
+            @Override
+            public void resume() {}
+
+            @Override
+            public void finish(@Nullable BrokerException cause) {
+                receiver.ended(cause);
+            }
+        };
     }
 
     @Override

@@ -3,6 +3,13 @@ package io.gq.broker.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gq.proto.v1.WorkRequest;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import io.gq.core.quota.QuotaKey;
+import io.gq.core.security.Quota;
+import io.gq.core.security.QuotaEntity;
 import io.gq.proto.v1.DeleteQueueRequest;
 import io.gq.proto.v1.Error;
 import io.gq.proto.v1.Isolation;
@@ -17,6 +24,23 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class QueuesEndpointTest {
+
+    @Test
+    void shouldMoveAWorkerFromItsStreamToCallsOnceItHasAQuota() throws Exception {
+        try (FrontDoorFixture fixture = new FrontDoorFixture()) {
+            var stub = QueuesGrpc.newBlockingV2Stub(fixture.channel()).withDeadlineAfter(30, TimeUnit.SECONDS);
+            var stream = stub.work();
+            stream.write(WorkRequest.newBuilder().setOpen(LeaseRequest.getDefaultInstance()).build());
+            assertThat(stream.read()).isNotNull();
+
+            fixture.quotas.update(List.of(new Quota(
+                    QuotaEntity.ofUser(QuotaEntity.DEFAULT), Map.of(QuotaKey.CONSUMER_BYTE_RATE.label(), 1_000.0))));
+            stream.write(WorkRequest.getDefaultInstance());
+
+            assertThat(stream.read()).isNull();
+            assertThatThrownBy(() -> stub.work().read()).hasMessageContaining("use Lease and Settle");
+        }
+    }
 
     @Test
     void shouldCarryQueuesOverTheWire() throws Exception {

@@ -103,9 +103,18 @@ public final class LocalPartition implements ReplicatedGroup {
 
     /** Appends one batch, in which each text is the key and the value of a record. */
     public void append(List<String> texts, RecordHeader... headers) {
+        startAppend(texts, headers).join();
+    }
+
+    public long entries() {
+        return index;
+    }
+
+    /** Like {@link #append}, without waiting for the commit. */
+    public CompletableFuture<?> startAppend(List<String> texts, RecordHeader... headers) {
         RecordBatchBuilder batch = new RecordBatchBuilder(Compression.NONE, 256);
         texts.forEach(text -> batch.append(clock.millis(), UTF_8.encode(text), UTF_8.encode(text), List.of(headers)));
-        appender.append(batch.build()).join();
+        return appender.append(batch.build());
     }
 
     public void holdCommits() {

@@ -1,5 +1,11 @@
 package io.gq.client.fake;
 
+import java.util.Objects;
+import io.grpc.stub.ServerCalls;
+import io.gq.proto.v1.QueuesGrpc;
+import io.gq.proto.v1.WorkRequest;
+import io.gq.proto.v1.WorkResponse;
+import io.gq.proto.v1.WorkSettled;
 import com.google.protobuf.ByteString;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
@@ -40,6 +46,9 @@ public final class FakeLeases {
     private final Set<SettlementKind> unanswered = EnumSet.noneOf(SettlementKind.class);
     private @Nullable StreamObserver<LeaseResponse> waiting;
     private boolean loseLease;
+    private boolean streams;
+    private final List<WorkRequest> streamed = new ArrayList<>();
+    private @Nullable StreamObserver<WorkResponse> stream;
 
     /** Returns a record with a one-hour lease. */
     public static LeasedRecords.Builder record(long offset, Map<String, String> headers) {
@@ -102,6 +111,59 @@ public final class FakeLeases {
                 .toList();
     }
 
+    /** Without this, streams are rejected as by a broker before 0.3.0. */
+    public synchronized void acceptStreams() {
+        streams = true;
+    }
+
+    /** The requests of all streams. */
+    public synchronized List<WorkRequest> streamed() {
+        return List.copyOf(streamed);
+    }
+
+    public synchronized void breakStream() {
+        Objects.requireNonNull(stream).onError(Status.UNAVAILABLE.asRuntimeException());
+        stream = null;
+    }
+
+    synchronized StreamObserver<WorkRequest> work(StreamObserver<WorkResponse> out) {
+        if (!streams) {
+            return ServerCalls.asyncUnimplementedStreamingCall(QueuesGrpc.getWorkMethod(), out);
+        }
+        stream = out;
+        out.onNext(WorkResponse.getDefaultInstance());
+        return new StreamObserver<>() {
+            @Override
+            public void onNext(WorkRequest request) {
+                received(request, out);
+            }
+
+            @Override
+            public void onError(Throwable failure) {}
+
+            @Override
+            public void onCompleted() {
+                synchronized (FakeLeases.this) {
+                    stream = null;
+                    out.onCompleted();
+                }
+            }
+        };
+    }
+
+    private synchronized void received(WorkRequest request, StreamObserver<WorkResponse> out) {
+        streamed.add(request);
+        if (request.getSettleId() != 0 && out.equals(stream)) {
+            settlements.addAll(request.getSettlementsList());
+            out.onNext(WorkResponse.newBuilder()
+                    .addSettled(WorkSettled.newBuilder()
+                            .setSettleId(request.getSettleId())
+                            .setResult(result(request.getSettlementsList())))
+                    .build());
+        }
+        respond();
+    }
+
     synchronized void lease(LeaseRequest request, StreamObserver<LeaseResponse> out) {
         requests.add(request);
         waiting = out;
@@ -109,6 +171,12 @@ public final class FakeLeases {
     }
 
     private void respond() {
+        if (stream != null && !offered.isEmpty()) {
+            stream.onNext(WorkResponse.newBuilder()
+                    .setLease(LeaseResponse.newBuilder().addAllRecords(offered))
+                    .build());
+            offered.clear();
+        }
         if (waiting == null || offered.isEmpty()) {
             return;
         }
@@ -129,8 +197,13 @@ public final class FakeLeases {
             out.onError(Status.UNAVAILABLE.asRuntimeException());
             return;
         }
+        out.onNext(result(request.getSettlementsList()));
+        out.onCompleted();
+    }
+
+    private SettleResponse result(List<Settlement> request) {
         SettleResponse.Builder response = SettleResponse.newBuilder();
-        for (Settlement one : request.getSettlementsList()) {
+        for (Settlement one : request) {
             int index = response.getErrorsCount();
             var error = response.addErrorsBuilder();
             LongStream.range(one.getFromOffset(), one.getToOffset())
@@ -143,7 +216,6 @@ public final class FakeLeases {
                                 .setToOffset(offset + 1);
                     });
         }
-        out.onNext(response.build());
-        out.onCompleted();
+        return response.build();
     }
 }

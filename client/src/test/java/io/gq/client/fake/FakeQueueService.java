@@ -1,5 +1,7 @@
 package io.gq.client.fake;
 
+import io.gq.proto.v1.WorkRequest;
+import io.gq.proto.v1.WorkResponse;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.proto.v1.CreateQueueRequest;
@@ -86,6 +88,11 @@ final class FakeQueueService extends QueuesGrpc.QueuesImplBase {
     @Override
     public void lease(LeaseRequest q, StreamObserver<LeaseResponse> out) {
         cluster.leases().lease(q, out);
+    }
+
+    @Override
+    public StreamObserver<WorkRequest> work(StreamObserver<WorkResponse> out) {
+        return cluster.leases().work(out);
     }
 
     @Override

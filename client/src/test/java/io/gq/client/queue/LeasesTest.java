@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.gq.proto.v1.WorkRequest;
 import io.gq.client.BrokerAddress;
 import io.gq.client.ClientConfig;
 import io.gq.client.GqException;
@@ -125,6 +126,64 @@ class LeasesTest {
 
         broker.offer(record(1));
         assertThat(started.take()).isEqualTo(1);
+    }
+
+    @Test
+    void shouldDisclaimWhatABrokenStreamDidNotDeliverAndGrantItsCreditAgain() throws Exception {
+        broker.acceptStreams();
+        broker.offer(record(0).setToken(7));
+        run(2);
+        assertThat(started.take()).isZero();
+
+        broker.breakStream();
+
+        awaitSettled(SettlementKind.SETTLEMENT_KIND_UNRECEIVED_AFTER, 7L);
+        assertThat(broker.settlements(SettlementKind.SETTLEMENT_KIND_UNRECEIVED_AFTER).get(0).getToken())
+                .isEqualTo(broker.streamed().get(0).getOpen().getCall());
+        await().atMost(LONG)
+                .untilAsserted(() -> assertThat(broker.streamed())
+                        .filteredOn(request -> request.hasOpen() && request.getCredit().getLimit() > 0)
+                        .hasSize(2));
+        assertThat(broker.requests()).as("lease calls").isEmpty();
+    }
+
+    @Test
+    void shouldWithdrawItsCreditWhenTheBufferIsFull() {
+        broker.acceptStreams();
+        broker.offer(LongStream.range(0, 8).mapToObj(FakeLeases::record).toArray(LeasedRecords.Builder[]::new));
+        builder.prefetch(10);
+        run(1);
+
+        await().atMost(LONG)
+                .untilAsserted(() -> assertThat(broker.streamed())
+                        .filteredOn(WorkRequest::hasCredit)
+                        .extracting(request -> request.getCredit().getLimit())
+                        .containsExactly(10L, 8L));
+    }
+
+    @Test
+    void shouldDeferAcknowledgementsOnlyWhileTheApplicationIgnoresTheirResults() {
+        broker.acceptStreams();
+        QueueConsumer worker = builder.build();
+        for (int i = 0; i < 6; i++) {
+            broker.offer(record(i));
+            CompletableFuture<Void> ignored = worker.acknowledge(worker.poll(LONG, 1).get(0));
+            await().pollInterval(Duration.ofMillis(5)).atMost(LONG).until(ignored::isDone);
+        }
+        for (int i = 6; i < 8; i++) {
+            broker.offer(record(i));
+            QueueRecord record = worker.poll(LONG, 1).get(0);
+            CompletableFuture<Void> observer;
+            synchronized (broker) { // the response waits until the observer is attached
+                observer = worker.acknowledge(record).thenRun(() -> {});
+            }
+            observer.join();
+        }
+
+        assertThat(broker.streamed())
+                .filteredOn(request -> request.getSettlementsCount() > 0)
+                .extracting(WorkRequest::getDeferrable)
+                .containsExactly(false, false, false, false, true, true, true, false);
     }
 
     @Test

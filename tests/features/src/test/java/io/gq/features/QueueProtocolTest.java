@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.stub.BlockingClientCall;
+import io.gq.proto.v1.WorkCredit;
+import io.gq.proto.v1.WorkRequest;
+import io.gq.proto.v1.WorkResponse;
 import io.gq.core.record.BrokerHeaders;
 import io.gq.core.record.Compression;
 import io.gq.core.record.RecordBatchBuilder;
@@ -103,6 +107,55 @@ class QueueProtocolTest {
                         .build());
         assertThat(page.getQueuesList()).extracting(QueueInfo::getName).containsExactly("prompt-2", "prompt-3");
         assertThat(page.getMore()).isTrue();
+    }
+
+    @Test
+    void shouldLeaseWithinTheCreditOfAStreamAndSettleOnIt() throws Exception {
+        topics.create("streamed", 1, 3);
+        int leader = topics.leader("streamed", 0).node();
+        queues(leader).create(queue("streamed").build());
+        LeaseRequest.Builder open = LeaseRequest.newBuilder()
+                .setQueue("streamed")
+                .setWorker("w")
+                .setRecordsMax(10)
+                .setWaitMs(60_000);
+        assertThatThrownBy(() -> work(leader, WorkRequest.newBuilder()).read()).hasMessageContaining("must have open");
+        assertThatThrownBy(() -> work(leader, WorkRequest.newBuilder().setOpen(open)).read())
+                .hasMessageContaining("call: 0");
+
+        var stream = work(
+                leader,
+                WorkRequest.newBuilder()
+                        .setOpen(open.setCall(5))
+                        .setCredit(WorkCredit.newBuilder().setLimit(1)));
+        assertThat(stream.read()).isEqualTo(WorkResponse.getDefaultInstance());
+        topics.produce("streamed", 0, Topics.batch(new byte[1]));
+        topics.produce("streamed", 0, Topics.batch(new byte[1]));
+        LeasedRecords leased = stream.read().getLease().getRecords(0);
+        assertThat(leased.getToOffset()).isOne();
+
+        WorkRequest.Builder acknowledge = WorkRequest.newBuilder().setSettleId(9).setDeferrable(true);
+        acknowledge
+                .addSettlementsBuilder()
+                .setKind(SettlementKind.SETTLEMENT_KIND_ACKNOWLEDGE)
+                .setToOffset(1)
+                .setToken(leased.getToken());
+        stream.write(acknowledge.build());
+        WorkResponse settled = stream.read();
+        assertThat(settled.hasLease()).isFalse();
+        assertThat(settled.getSettled(0).getSettleId()).isEqualTo(9);
+        assertThat(settled.getSettled(0).getResult().getErrors(0).getName()).isEmpty();
+        stream.halfClose();
+        assertThat(stream.read()).isNull();
+        assertThat(lease(leader, "streamed", 10_000)).extracting(LeasedRecords::getFromOffset).containsExactly(1L);
+    }
+
+    private BlockingClientCall<WorkRequest, WorkResponse> work(int node, WorkRequest.Builder first) throws Exception {
+        var stream = QueuesGrpc.newBlockingV2Stub(client(node).channel())
+                .withDeadlineAfter(LONG.toSeconds(), TimeUnit.SECONDS)
+                .work();
+        stream.write(first.build());
+        return stream;
     }
 
     @Test

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.gq.core.TopicPartition;
+import java.util.concurrent.CopyOnWriteArrayList;
 import io.gq.client.GqClient;
 import io.gq.client.GqException;
 import io.gq.client.consumer.ConsumedRecord;
@@ -106,6 +108,39 @@ class QueuesTest {
             assertThat(dead.valueText()).isEqualTo("task-13");
             assertThat(header(dead, "gq-dead-cause")).contains("no such customer");
             assertThat(header(dead, "gq-dead-history").lines()).hasSize(4).allMatch(line -> line.contains("worker-"));
+        }
+    }
+
+    /** The lease outlasts the test, so a record that was leased but never received would be missed. */
+    @Test
+    void shouldDeliverEachRecordOnceWhileLeadershipMoves(ClusterFixture cluster) throws Exception {
+        Topics topics = new Topics(cluster);
+        topics.create("moving", 2, 3);
+        List<String> handled = new CopyOnWriteArrayList<>();
+        try (GqClient client = GqClient.connect(cluster.bootstrap());
+                Producer producer = client.producer().linger(Duration.ZERO).build()) {
+            client.queues().create(NewQueue.builder("moving").lease(Duration.ofHours(1)).build());
+            try (QueueConsumer worker = client.queueConsumer("moving").concurrency(2).build()) {
+                Thread thread = new Thread(() -> worker.run(record -> handled.add(record.valueText())), "worker");
+                thread.start();
+                List<String> sent = new ArrayList<>();
+                for (int round = 0; round < 4; round++) {
+                    int partition = round % 2;
+                    int next = topics.leader("moving", partition).node() % 3 + 1;
+                    CompletableFuture<?> moved =
+                            CompletableFuture.runAsync(() -> client.admin().transferLeader(new TopicPartition("moving", partition), next));
+                    for (int i = 0; i < 30 || !moved.isDone(); i++) {
+                        sent.add(round + "-" + i);
+                        producer.send(ProducerRecord.ofText("moving", round + "-" + i)).join();
+                    }
+                    moved.join();
+                }
+
+                await().atMost(LONG).until(() -> client.queues().depth("moving").acknowledged() == sent.size());
+                assertThat(handled).containsExactlyInAnyOrderElementsOf(sent);
+                assertThat(worker.drain(LONG)).isTrue();
+                thread.join();
+            }
         }
     }
 

@@ -203,6 +203,15 @@ class SecurityClusterTest {
             producer.sendAndWait(ProducerRecord.ofText("orders", "parcel"));
         }
         assertThat(ok(Tool.GQ, "erin", "consume --queue shipping --max 1")).contains("parcel");
+
+        try (GqClient erin = secure.connect("erin");
+                Producer producer = erin.producer().build();
+                QueueConsumer worker = erin.queueConsumer("shipping").build()) {
+            producer.sendAndWait(ProducerRecord.ofText("orders", "letter"));
+            worker.acknowledge(worker.poll(PATIENCE, 1).get(0)).join();
+            ok(Tool.GQ_ADMIN, "admin", "revoke erin --operation read --topic orders");
+            assertFails(ErrorCode.UNAUTHORIZED, () -> worker.poll(PATIENCE, 1));
+        }
     }
 
     @Test

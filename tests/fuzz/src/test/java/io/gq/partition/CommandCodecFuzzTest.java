@@ -67,6 +67,8 @@ public final class CommandCodecFuzzTest {
                 new HalfChange.Prepare(half, 1000, 39, 5, 6, CheckPolicy.DEFAULT),
                 new HalfChange.Decide(half, 1002, true));
         seeds.put("command/append-half", Input.array(CommandCodec.encode(append.withHalfChanges(halves))));
+        var grant = new QueueCommand(QUEUE, 7, List.of(new QueueStep.Grant(RANGE, "w", 1, 2, false, true)));
+        seeds.put("command/append-queues", Input.array(CommandCodec.encode(append.withQueueCommands(List.of(grant)))));
         var postpone = new PartitionCommand.Half(9, new HalfCommand.Postpone(half, 1, 2));
         seeds.put("command/half-postpone", Input.array(CommandCodec.encode(postpone)));
         seeds.put("held/whole", Input.array(new SnapshotProgress(10, 12, 20, 7).encode()));
