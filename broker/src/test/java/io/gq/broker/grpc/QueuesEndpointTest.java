@@ -3,10 +3,6 @@ package io.gq.broker.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.gq.proto.v1.WorkRequest;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import io.gq.core.quota.QuotaKey;
 import io.gq.core.security.Quota;
 import io.gq.core.security.QuotaEntity;
@@ -20,7 +16,11 @@ import io.gq.proto.v1.QueuesGrpc;
 import io.gq.proto.v1.SettleRequest;
 import io.gq.proto.v1.Settlement;
 import io.gq.proto.v1.SettlementKind;
+import io.gq.proto.v1.WorkRequest;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class QueuesEndpointTest {
@@ -30,7 +30,9 @@ class QueuesEndpointTest {
         try (FrontDoorFixture fixture = new FrontDoorFixture()) {
             var stub = QueuesGrpc.newBlockingV2Stub(fixture.channel()).withDeadlineAfter(30, TimeUnit.SECONDS);
             var stream = stub.work();
-            stream.write(WorkRequest.newBuilder().setOpen(LeaseRequest.getDefaultInstance()).build());
+            stream.write(WorkRequest.newBuilder()
+                    .setOpen(LeaseRequest.getDefaultInstance())
+                    .build());
             assertThat(stream.read()).isNotNull();
 
             fixture.quotas.update(List.of(new Quota(

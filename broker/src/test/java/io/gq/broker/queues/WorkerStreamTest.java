@@ -72,7 +72,9 @@ class WorkerStreamTest {
 
         append(second, 3);
 
-        assertThat(call.getNow(QueueService.Lease.EMPTY).records()).extracting(Leased::to).containsExactly(3L);
+        assertThat(call.getNow(QueueService.Lease.EMPTY).records())
+                .extracting(Leased::to)
+                .containsExactly(3L);
         assertThat(second.entries() - entries).isOne();
     }
 

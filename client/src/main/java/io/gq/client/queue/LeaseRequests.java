@@ -94,18 +94,21 @@ final class LeaseRequests implements CreditStream.Listener {
                 Long rejectedAt = streamRejectedAt.get(node);
                 if (rejectedAt != null && source.now() - rejectedAt < CALLS_FOR.toNanos()) {
                     send(node, address, each);
+                } else if (streams.containsKey(node)) {
+                    streams.get(node).grant(each);
                 } else {
-                    streams.computeIfAbsent(node, n -> open(node, address)).grant(each);
+                    open(node, address, each);
                 }
             }
         });
     }
 
-    private CreditStream open(int node, BrokerAddress address) {
+    private void open(int node, BrokerAddress address, int records) {
         CreditStream stream = new CreditStream(source, node, address, message(RECORDS_MAX), this);
         settlements.opened(stream);
+        streams.put(node, stream);
+        stream.grant(records);
         stream.start();
-        return stream;
     }
 
     @Override

@@ -1,7 +1,5 @@
 package io.gq.client.fake;
 
-import io.gq.proto.v1.WorkRequest;
-import io.gq.proto.v1.WorkResponse;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.proto.v1.CreateQueueRequest;
@@ -20,6 +18,8 @@ import io.gq.proto.v1.QueuesGrpc;
 import io.gq.proto.v1.SettleRequest;
 import io.gq.proto.v1.SettleResponse;
 import io.gq.proto.v1.TopicRef;
+import io.gq.proto.v1.WorkRequest;
+import io.gq.proto.v1.WorkResponse;
 import io.grpc.stub.StreamObserver;
 
 /** Queues with one partition, whose records come from {@link FakeLeases}. */

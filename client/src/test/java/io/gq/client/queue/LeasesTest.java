@@ -11,7 +11,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.gq.proto.v1.WorkRequest;
 import io.gq.client.BrokerAddress;
 import io.gq.client.ClientConfig;
 import io.gq.client.GqException;
@@ -22,6 +21,7 @@ import io.gq.core.record.BrokerHeaders;
 import io.gq.proto.v1.Isolation;
 import io.gq.proto.v1.LeasedRecords;
 import io.gq.proto.v1.SettlementKind;
+import io.gq.proto.v1.WorkRequest;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -138,11 +138,14 @@ class LeasesTest {
         broker.breakStream();
 
         awaitSettled(SettlementKind.SETTLEMENT_KIND_UNRECEIVED_AFTER, 7L);
-        assertThat(broker.settlements(SettlementKind.SETTLEMENT_KIND_UNRECEIVED_AFTER).get(0).getToken())
+        assertThat(broker.settlements(SettlementKind.SETTLEMENT_KIND_UNRECEIVED_AFTER)
+                        .get(0)
+                        .getToken())
                 .isEqualTo(broker.streamed().get(0).getOpen().getCall());
         await().atMost(LONG)
                 .untilAsserted(() -> assertThat(broker.streamed())
-                        .filteredOn(request -> request.hasOpen() && request.getCredit().getLimit() > 0)
+                        .filteredOn(request ->
+                                request.hasOpen() && request.getCredit().getLimit() > 0)
                         .hasSize(2));
         assertThat(broker.requests()).as("lease calls").isEmpty();
     }
@@ -167,7 +170,8 @@ class LeasesTest {
         QueueConsumer worker = builder.build();
         for (int i = 0; i < 6; i++) {
             broker.offer(record(i));
-            CompletableFuture<Void> ignored = worker.acknowledge(worker.poll(LONG, 1).get(0));
+            CompletableFuture<Void> ignored =
+                    worker.acknowledge(worker.poll(LONG, 1).get(0));
             await().pollInterval(Duration.ofMillis(5)).atMost(LONG).until(ignored::isDone);
         }
         for (int i = 6; i < 8; i++) {

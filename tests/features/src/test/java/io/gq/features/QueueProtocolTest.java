@@ -5,10 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.grpc.stub.BlockingClientCall;
-import io.gq.proto.v1.WorkCredit;
-import io.gq.proto.v1.WorkRequest;
-import io.gq.proto.v1.WorkResponse;
 import io.gq.core.record.BrokerHeaders;
 import io.gq.core.record.Compression;
 import io.gq.core.record.RecordBatchBuilder;
@@ -41,6 +37,10 @@ import io.gq.proto.v1.ResolveDeadLettersRequest;
 import io.gq.proto.v1.ResolveDeadLettersResponse;
 import io.gq.proto.v1.SettleRequest;
 import io.gq.proto.v1.SettlementKind;
+import io.gq.proto.v1.WorkCredit;
+import io.gq.proto.v1.WorkRequest;
+import io.gq.proto.v1.WorkResponse;
+import io.grpc.stub.BlockingClientCall;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -120,7 +120,8 @@ class QueueProtocolTest {
                 .setRecordsMax(10)
                 .setWaitMs(60_000);
         assertThatThrownBy(() -> work(leader, WorkRequest.newBuilder()).read()).hasMessageContaining("must have open");
-        assertThatThrownBy(() -> work(leader, WorkRequest.newBuilder().setOpen(open)).read())
+        assertThatThrownBy(() ->
+                        work(leader, WorkRequest.newBuilder().setOpen(open)).read())
                 .hasMessageContaining("call: 0");
 
         var stream = work(
@@ -134,7 +135,8 @@ class QueueProtocolTest {
         LeasedRecords leased = stream.read().getLease().getRecords(0);
         assertThat(leased.getToOffset()).isOne();
 
-        WorkRequest.Builder acknowledge = WorkRequest.newBuilder().setSettleId(9).setDeferrable(true);
+        WorkRequest.Builder acknowledge =
+                WorkRequest.newBuilder().setSettleId(9).setDeferrable(true);
         acknowledge
                 .addSettlementsBuilder()
                 .setKind(SettlementKind.SETTLEMENT_KIND_ACKNOWLEDGE)
@@ -147,7 +149,9 @@ class QueueProtocolTest {
         assertThat(settled.getSettled(0).getResult().getErrors(0).getName()).isEmpty();
         stream.halfClose();
         assertThat(stream.read()).isNull();
-        assertThat(lease(leader, "streamed", 10_000)).extracting(LeasedRecords::getFromOffset).containsExactly(1L);
+        assertThat(lease(leader, "streamed", 10_000))
+                .extracting(LeasedRecords::getFromOffset)
+                .containsExactly(1L);
     }
 
     private BlockingClientCall<WorkRequest, WorkResponse> work(int node, WorkRequest.Builder first) throws Exception {

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.gq.core.TopicPartition;
-import java.util.concurrent.CopyOnWriteArrayList;
 import io.gq.client.GqClient;
 import io.gq.client.GqException;
 import io.gq.client.consumer.ConsumedRecord;
@@ -18,6 +16,7 @@ import io.gq.client.queue.QueueConsumer;
 import io.gq.client.queue.QueueDepth;
 import io.gq.client.queue.QueueRecord;
 import io.gq.core.ErrorCode;
+import io.gq.core.TopicPartition;
 import io.gq.it.cluster.AdminTool;
 import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
@@ -30,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
@@ -119,19 +119,24 @@ class QueuesTest {
         List<String> handled = new CopyOnWriteArrayList<>();
         try (GqClient client = GqClient.connect(cluster.bootstrap());
                 Producer producer = client.producer().linger(Duration.ZERO).build()) {
-            client.queues().create(NewQueue.builder("moving").lease(Duration.ofHours(1)).build());
-            try (QueueConsumer worker = client.queueConsumer("moving").concurrency(2).build()) {
+            client.queues()
+                    .create(NewQueue.builder("moving")
+                            .lease(Duration.ofHours(1))
+                            .build());
+            try (QueueConsumer worker =
+                    client.queueConsumer("moving").concurrency(2).build()) {
                 Thread thread = new Thread(() -> worker.run(record -> handled.add(record.valueText())), "worker");
                 thread.start();
                 List<String> sent = new ArrayList<>();
                 for (int round = 0; round < 4; round++) {
                     int partition = round % 2;
                     int next = topics.leader("moving", partition).node() % 3 + 1;
-                    CompletableFuture<?> moved =
-                            CompletableFuture.runAsync(() -> client.admin().transferLeader(new TopicPartition("moving", partition), next));
+                    CompletableFuture<?> moved = CompletableFuture.runAsync(
+                            () -> client.admin().transferLeader(new TopicPartition("moving", partition), next));
                     for (int i = 0; i < 30 || !moved.isDone(); i++) {
                         sent.add(round + "-" + i);
-                        producer.send(ProducerRecord.ofText("moving", round + "-" + i)).join();
+                        producer.send(ProducerRecord.ofText("moving", round + "-" + i))
+                                .join();
                     }
                     moved.join();
                 }
