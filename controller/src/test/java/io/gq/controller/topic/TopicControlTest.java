@@ -11,6 +11,7 @@ import io.gq.controller.image.Wire;
 import io.gq.core.ErrorCode;
 import io.gq.core.NodeId;
 import io.gq.core.TopicId;
+import io.gq.core.security.Tenant;
 import io.gq.proto.v1.AddPartitionsCommand;
 import io.gq.proto.v1.AlterTopicCommand;
 import io.gq.proto.v1.ConfirmDeletion;
@@ -46,6 +47,35 @@ class TopicControlTest {
         assertThat(topic.partitions().get(0).preferredLeader()).isEqualTo(new NodeId(1));
         assertThat(topic.replicationFactor()).isEqualTo(2);
         assertThat(topic.createdMs()).isEqualTo(image.lastTimestampMs());
+    }
+
+    @Test
+    void shouldRejectATopicThatExceedsTheLimitsOfItsTenant() {
+        ClusterImage limited = withTenant(image, new Tenant("acme", 1, 2, 0));
+        refused(
+                TopicControl.create(limited, create("acme.a", 3).build(), NOW),
+                ErrorCode.TENANT_LIMIT_EXCEEDED,
+                "0 of at most 2 partitions");
+        assertThat(TopicControl.create(limited, create("acme2.a", 3).build(), NOW)
+                        .isAccepted())
+                .isTrue();
+
+        ClusterImage full =
+                TopicControl.create(limited, create("acme.a", 2).build(), NOW).image();
+        assertThat(TenantLimits.violation(full, "acme.b", 1, 1))
+                .get()
+                .asString()
+                .contains("1 of at most 1 topics");
+        assertThat(TenantLimits.violation(full, "acme.a", 0, 1))
+                .get()
+                .asString()
+                .contains("2 of at most 2 partitions");
+        assertThat(TenantLimits.violation(withTenant(full, new Tenant("acme", 1, 0, 0)), "acme.a", 0, 100))
+                .isEmpty();
+    }
+
+    private static ClusterImage withTenant(ClusterImage before, Tenant tenant) {
+        return before.change(NOW).security(before.security().withTenant(tenant)).build();
     }
 
     @Test

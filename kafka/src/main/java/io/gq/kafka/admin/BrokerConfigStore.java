@@ -2,6 +2,8 @@ package io.gq.kafka.admin;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.gq.core.security.Operation;
+import io.gq.core.security.Resource;
 import io.gq.core.service.ClusterService;
 import io.gq.kafka.api.ConfigStore;
 import io.gq.kafka.api.KafkaConfig;
@@ -16,6 +18,7 @@ import org.apache.kafka.common.protocol.Errors;
 record BrokerConfigStore(KafkaEnvironment env) implements ConfigStore {
     @Override
     public CompletableFuture<List<Setting>> describe(RequestContext context, String broker) {
+        env.security().authorizer().check(context.principal(), Operation.DESCRIBE_CONFIGS, Resource.CLUSTER);
         if (broker.isEmpty()) {
             return completedFuture(List.of());
         }
@@ -46,6 +49,7 @@ record BrokerConfigStore(KafkaEnvironment env) implements ConfigStore {
     @Override
     public CompletableFuture<?> alter(
             RequestContext context, String broker, Map<String, String> set, List<String> unset, boolean validateOnly) {
+        env.security().authorizer().check(context.principal(), Operation.ALTER_CONFIGS, Resource.CLUSTER);
         if (!set.isEmpty()) {
             throw Errors.INVALID_CONFIG.exception(
                     "Broker settings cannot be changed through Kafka's protocol; use gq-admin set-config.");

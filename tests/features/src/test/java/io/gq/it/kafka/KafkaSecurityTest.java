@@ -49,6 +49,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.kafka.common.errors.PolicyViolationException;
@@ -209,6 +210,9 @@ class KafkaSecurityTest {
             assertThatThrownBy(
                             () -> get(client.listConsumerGroupOffsets("other").all()))
                     .isInstanceOf(GroupAuthorizationException.class);
+            ConfigResource broker = new ConfigResource(ConfigResource.Type.BROKER, "1");
+            assertThatThrownBy(() -> get(client.describeConfigs(List.of(broker)).all()))
+                    .isInstanceOf(ClusterAuthorizationException.class);
             assertThatThrownBy(
                             () -> get(client.describeAcls(AclBindingFilter.ANY).values()))
                     .isInstanceOf(ClusterAuthorizationException.class);
