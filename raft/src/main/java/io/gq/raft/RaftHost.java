@@ -59,6 +59,8 @@ public final class RaftHost implements AutoCloseable {
         Thread.setDefaultUncaughtExceptionHandler(before);
     }
 
+    static final String WAL_DIRECTORY = "wal";
+
     private static final long WAL_FILE_BYTES = 32 << 20;
 
     private final RaftNode node;
@@ -87,11 +89,12 @@ public final class RaftHost implements AutoCloseable {
         boolean shared = node.kind() == RaftHostKind.PARTITIONS;
         WriteAheadLog opened = WriteAheadLog.open(new WriteAheadLog.Setup(
                 environment.files(),
-                node.directory().resolve("wal"),
+                node.directory().resolve(WAL_DIRECTORY),
                 group -> files.directory(group).resolve("current"),
                 () -> shared && environment.features().has(Feature.WRITE_AHEAD_LOG),
                 WAL_FILE_BYTES,
                 environment.nanoClock(),
+                environment.scheduler(),
                 environment.io().groups(),
                 environment.background()));
         if (opened.isCorrupt()) {

@@ -1,10 +1,12 @@
 package io.gq.raft;
 
 import io.gq.core.GroupId;
+import io.gq.core.io.StorageFiles;
 import io.gq.core.replication.DamagedReplicaException;
 import io.gq.core.replication.LogTail;
 import io.gq.raft.disk.Directories;
 import io.gq.raft.disk.RaftLogFiles;
+import io.gq.raft.wal.WriteAheadLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,6 +49,11 @@ public final class StoredGroups {
             }
         }
         return all;
+    }
+
+    /** Returns the number of records in the write-ahead log. There are none after a clean stop. */
+    public int walRecords(StorageFiles files) throws IOException, DamagedReplicaException {
+        return WriteAheadLog.verify(files, directory.resolve(RaftHost.WAL_DIRECTORY));
     }
 
     /** How many damaged replicas were set aside here and still lie there. */

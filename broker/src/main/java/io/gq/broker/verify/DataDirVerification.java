@@ -136,8 +136,20 @@ public final class DataDirVerification {
             found(server, directory.path().resolve(server), "", List.of(String.valueOf(e.getMessage())));
             return;
         }
+        writeAheadLog(groups, directory.path().resolve(server));
         for (GroupId group : all) {
             partition(groups, group, name(image, group), tables);
+        }
+    }
+
+    private void writeAheadLog(StoredGroups groups, Path place) {
+        try {
+            int records = groups.walRecords(files);
+            if (records > 0) {
+                found("wal", place, records + " records, which the next start replays", List.of());
+            }
+        } catch (DamagedReplicaException | IOException e) {
+            found("wal", place, "", List.of(String.valueOf(e.getMessage())));
         }
     }
 

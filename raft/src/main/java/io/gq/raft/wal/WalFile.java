@@ -7,7 +7,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
@@ -55,13 +54,14 @@ final class WalFile {
         this.salt = salt;
     }
 
-    /** Returns empty if the name is not that of a write-ahead log file. */
-    static Optional<WalFile> named(StorageFiles files, Path directory, Path name) {
-        Matcher parts = NAME.matcher(name.toString());
-        return parts.matches()
-                ? Optional.of(new WalFile(
-                        files, directory, Long.parseLong(parts.group(1)), Long.parseUnsignedLong(parts.group(2), 16)))
-                : Optional.empty();
+    /** Returns the files in the directory, oldest first. */
+    static List<WalFile> list(StorageFiles files, Path directory) throws IOException {
+        return files.list(directory).stream()
+                .map(name -> NAME.matcher(name.toString()))
+                .filter(Matcher::matches)
+                .map(name -> new WalFile(
+                        files, directory, Long.parseLong(name.group(1)), Long.parseUnsignedLong(name.group(2), 16)))
+                .toList();
     }
 
     long sequence() {

@@ -44,7 +44,7 @@ record WalRecord(Kind kind, GroupId group, long startIndex, long position, ByteB
         return HEADER_BYTES + bytes.remaining();
     }
 
-    @SuppressWarnings("EnumOrdinal") // the golden bytes in WalFileTest pin them
+    @SuppressWarnings("EnumOrdinal") // the golden bytes in WriteAheadLogTest pin them
     void encode(ByteBuffer out) {
         out.put((byte) kind.ordinal())
                 .putLong(group.value().getMostSignificantBits())

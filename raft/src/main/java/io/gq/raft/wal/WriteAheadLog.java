@@ -2,8 +2,11 @@ package io.gq.raft.wal;
 
 import io.gq.core.GroupId;
 import io.gq.core.io.StorageFiles;
+import io.gq.core.replication.DamagedReplicaException;
+import io.gq.core.time.Scheduler;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -52,6 +55,7 @@ public final class WriteAheadLog implements AutoCloseable {
             BooleanSupplier enabled,
             long fileBytes,
             LongSupplier nanoClock,
+            Scheduler scheduler,
             Executor writer,
             Executor background) {}
 
@@ -73,6 +77,9 @@ public final class WriteAheadLog implements AutoCloseable {
     /** Bounds the disk space, and the replay after a crash, if groups are slow to sync their files. */
     private static final int FILES_MAX = 3;
 
+    /** Bounds how long a copy of a small record outlives its deletion on a quiet broker. */
+    static final Duration FILE_AGE_MAX = Duration.ofMinutes(5);
+
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Setup setup;
@@ -90,6 +97,7 @@ public final class WriteAheadLog implements AutoCloseable {
 
     private final Object writing = new Object();
     private volatile @Nullable Part active;
+    private Scheduler.Cancellable expiry = () -> {};
     private long lastSequence;
     private long retryAtNanos;
     private boolean closed;
@@ -106,11 +114,8 @@ public final class WriteAheadLog implements AutoCloseable {
     public static WriteAheadLog open(Setup setup) throws IOException {
         WriteAheadLog log = new WriteAheadLog(setup);
         WalReplay replay = new WalReplay(setup.files());
-        for (Path name : setup.files().list(setup.directory())) {
-            WalFile file = WalFile.named(setup.files(), setup.directory(), name).orElse(null);
-            if (file != null) {
-                log.load(file, replay);
-            }
+        for (WalFile file : WalFile.list(setup.files(), setup.directory())) {
+            log.load(file, replay);
         }
         for (GroupId group : replay.groups()) {
             try {
@@ -127,6 +132,19 @@ public final class WriteAheadLog implements AutoCloseable {
                     replay.groups().size());
         }
         return log;
+    }
+
+    /** Returns the number of records that await a replay, without changing anything. */
+    public static int verify(StorageFiles files, Path directory) throws IOException, DamagedReplicaException {
+        int records = 0;
+        for (WalFile file : WalFile.list(files, directory)) {
+            WalFile.Content content = file.read();
+            if (content.corrupt()) {
+                throw new DamagedReplicaException(file.path() + " has a corrupt block");
+            }
+            records += content.records().size();
+        }
+        return records;
     }
 
     private void load(WalFile file, WalReplay replay) throws IOException {
@@ -267,10 +285,21 @@ public final class WriteAheadLog implements AutoCloseable {
                 new Part(new WalFile(setup.files(), setup.directory(), ++lastSequence, now), new ConcurrentHashMap<>());
         active = part; // first, or reclaim() would take it for a full file
         parts.add(part);
+        long sequence = lastSequence;
+        expiry = setup.scheduler().after(FILE_AGE_MAX, () -> setup.background().execute(() -> expire(sequence)));
         return part;
     }
 
+    private void expire(long sequence) {
+        synchronized (writing) {
+            if (sequence == lastSequence) {
+                seal();
+            }
+        }
+    }
+
     private void seal() {
+        expiry.cancel();
         active = null;
         reclaimSoon();
     }
@@ -391,6 +420,7 @@ public final class WriteAheadLog implements AutoCloseable {
     public void close() {
         synchronized (writing) {
             closed = true;
+            expiry.cancel();
             active = null;
         }
         reclaim();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gq.core.GroupId;
 import io.gq.raft.disk.VoteFile;
 import io.gq.testing.FaultyFiles;
+import io.gq.testing.ManualScheduler;
 import io.gq.testing.PowerLostException;
 import io.gq.testing.Seeds;
 import java.io.ByteArrayOutputStream;
@@ -57,7 +58,15 @@ final class WalSimulationTest {
 
         private WriteAheadLog open() throws IOException {
             return WriteAheadLog.open(new WriteAheadLog.Setup(
-                    disk, WAL, WalSimulationTest::directory, () -> true, 6_000, () -> nanos, tasks::add, tasks::add));
+                    disk,
+                    WAL,
+                    WalSimulationTest::directory,
+                    () -> true,
+                    6_000,
+                    () -> nanos,
+                    new ManualScheduler(),
+                    tasks::add,
+                    tasks::add));
         }
 
         /** Returns whether something acknowledged was missing from a group's own files before the replay. */

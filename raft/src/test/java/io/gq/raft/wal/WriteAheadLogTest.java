@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gq.core.GroupId;
 import io.gq.testing.FaultyFiles;
+import io.gq.testing.ManualScheduler;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ final class WriteAheadLogTest {
 
     private final FaultyFiles disk = new FaultyFiles(1);
     private final Queue<Runnable> tasks = new ArrayDeque<>();
+    private final ManualScheduler scheduler = new ManualScheduler();
     private long nanos;
 
     private WriteAheadLog open(long fileBytes) throws IOException {
@@ -34,6 +36,7 @@ final class WriteAheadLogTest {
                 () -> true,
                 fileBytes,
                 () -> nanos,
+                scheduler,
                 tasks::add,
                 tasks::add));
     }
@@ -129,6 +132,16 @@ final class WriteAheadLogTest {
         assertThat(disk.list(DIRECTORY)).hasSize(3);
 
         wal.discard(broken);
+        runTasks();
+
+        assertThat(disk.list(DIRECTORY)).isEmpty();
+    }
+
+    @Test
+    void shouldDeleteAFileThatNeverFills() throws IOException {
+        open(1 << 20).appendNow(record(GROUP), SYNCS);
+
+        scheduler.advance(WriteAheadLog.FILE_AGE_MAX);
         runTasks();
 
         assertThat(disk.list(DIRECTORY)).isEmpty();

@@ -1,0 +1,111 @@
+package io.gq.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.gq.core.io.NioStorageFiles;
+import io.gq.core.replication.DamagedReplicaException;
+import io.gq.raft.disk.Directories;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A real group, whose disk is put into the state that a power loss leaves: the write-ahead log, but nothing unsynced. */
+final class WalRecoveryTest {
+    @TempDir
+    Path directory;
+
+    private LoneReplica replica;
+    private Path raft;
+
+    @BeforeEach
+    void start() throws IOException {
+        replica = new LoneReplica(directory.resolve("cluster"));
+        raft = replica.host.home.resolve("raft");
+    }
+
+    @AfterEach
+    void stop() {
+        replica.close();
+    }
+
+    private void appendVoteAndLosePower() throws IOException {
+        FakeLeader leader = replica.leader(LoneReplica.SECOND, 1);
+        replica.append(leader.append(null, 0, "a")); // the first batch of a file is synced in the file
+        Path segment = replica.host.groupDirectory(replica.group).resolve("current/log_inprogress_0");
+        byte[] synced = Files.readAllBytes(segment);
+        replica.append(leader.append(TermIndex.valueOf(1, 0), 1, "b", "c"));
+        var request = replica.leader(LoneReplica.THIRD, 5).requestVote(TermIndex.valueOf(1, 2), false);
+        assertThat(replica.gated().requestVote(request).getServerReply().getSuccess())
+                .isTrue();
+
+        copy(raft, directory.resolve("crashed"));
+        replica.host.stop();
+        Directories.delete(raft);
+        copy(directory.resolve("crashed"), raft);
+        Files.write(segment, synced);
+    }
+
+    private static void copy(Path from, Path to) throws IOException {
+        try (Stream<Path> files = Files.walk(from)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, to.resolve(from.relativize(file)));
+            }
+        }
+    }
+
+    private int verifyWal() throws IOException, DamagedReplicaException {
+        return new StoredGroups(raft, RaftConfig.partitions()).walRecords(new NioStorageFiles());
+    }
+
+    @Test
+    void shouldRecoverAcknowledgedEntriesAndTheVote() throws Exception {
+        appendVoteAndLosePower();
+        assertThat(verifyWal()).isGreaterThanOrEqualTo(3);
+
+        replica.host.start();
+        RatisGroup group = replica.host.open(replica.group, List.of());
+
+        assertThat(replica.log().getLastEntryTermIndex()).isEqualTo(TermIndex.valueOf(1, 2));
+        assertThat(group.leadership().term()).isEqualTo(5);
+        var rival = replica.leader(LoneReplica.SECOND, 5).requestVote(TermIndex.valueOf(1, 2), false);
+        assertThat(replica.gated().requestVote(rival).getServerReply().getSuccess())
+                .isFalse();
+        replica.host.stop();
+        assertThat(raft.resolve("wal")).isEmptyDirectory();
+    }
+
+    @Test
+    void shouldDistrustTheReplicaWhenTheLogIsCorrupt() throws Exception {
+        appendVoteAndLosePower();
+        Path wal = Directories.list(raft.resolve("wal")).get(0);
+        byte[] bytes = Files.readAllBytes(wal);
+        bytes[20] ^= 1;
+        Files.write(wal, bytes);
+        assertThatThrownBy(this::verifyWal).isInstanceOf(DamagedReplicaException.class);
+
+        replica.host.start();
+
+        assertThat(replica.host.raft.presence(replica.group)).isEqualTo(Presence.DISTRUSTED);
+    }
+
+    @Test
+    void shouldWriteNoneBeforeAnUpgradeIsFinalized() throws Exception {
+        replica.host.featureLevel = 2;
+        FakeLeader leader = replica.leader(LoneReplica.SECOND, 1);
+        replica.append(leader.append(null, 0, "a"));
+        replica.append(leader.append(TermIndex.valueOf(1, 0), 1, "b"));
+
+        assertThat(raft.resolve("wal")).doesNotExist();
+        assertThat(replica.host.groupDirectory(replica.group).resolve("current/raft-meta"))
+                .content()
+                .contains("term=1");
+    }
+}
