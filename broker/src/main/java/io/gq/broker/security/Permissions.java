@@ -88,7 +88,8 @@ record Permissions(Authorizer authorizer, ResourceNames names) {
     }
 
     /**
-     * Ends a long poll when its caller loses a permission. Cancelling the result cancels the poll.
+     * Ends a long poll when its caller loses a permission. Cancelling the result cancels the poll, and fails if the poll has
+     * already succeeded: its value may be a lease, which only its receiver can release.
      *
      * @param again repeats the call, which then reports the denial
      */
@@ -105,7 +106,13 @@ record Permissions(Authorizer authorizer, ResourceNames names) {
             }
         };
         Scheduler.Cancellable watch = authorizer.onChange(review);
-        CompletableFuture<T> result = new CompletableFuture<>();
+        CompletableFuture<T> result = new CompletableFuture<>() {
+            @Override
+            public boolean cancel(boolean interrupt) {
+                poll.cancel(false);
+                return poll.isCompletedExceptionally() && super.cancel(interrupt);
+            }
+        };
         var unused = poll.whenComplete((value, failure) -> {
             watch.cancel();
             if (revoked.get() && poll.isCancelled()) {
@@ -116,7 +123,7 @@ record Permissions(Authorizer authorizer, ResourceNames names) {
                 settle(result, value, failure);
             }
         });
-        return cancelling(result, poll);
+        return result;
     }
 
     /** Returns {@code result}, whose cancellation now reaches {@code source}. */

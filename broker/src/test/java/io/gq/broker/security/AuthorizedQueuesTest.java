@@ -24,23 +24,45 @@ class AuthorizedQueuesTest {
 
     private static final Principal WORKER = new Principal("user", "worker");
 
-    private final QueueService queues = new AuthorizedQueues(
-            new Permissions(
-                    (principal, operation, resource) ->
-                            operation == Operation.READ && resource.name().startsWith("work"),
-                    new ResourceNames() {
-                        @Override
-                        public Optional<String> topic(TopicId id) {
-                            return Optional.empty();
-                        }
+    private final Permissions permissions = new Permissions(
+            (principal, operation, resource) ->
+                    operation == Operation.READ && resource.name().startsWith("work"),
+            new ResourceNames() {
+                @Override
+                public Optional<String> topic(TopicId id) {
+                    return Optional.empty();
+                }
 
-                        @Override
-                        public Optional<QueueTopics> queue(String name) {
-                            return Optional.of(
-                                    new QueueTopics(name.equals("work-on-secrets") ? "secret" : "work", "work-dead"));
-                        }
-                    }),
-            new FakeQueues());
+                @Override
+                public Optional<QueueTopics> queue(String name) {
+                    return Optional.of(
+                            new QueueTopics(name.equals("work-on-secrets") ? "secret" : "work", "work-dead"));
+                }
+            });
+    private final QueueService queues = new AuthorizedQueues(permissions, new FakeQueues());
+
+    @Test
+    void shouldNotLoseALeaseThatIsGrantedWhileItsPollIsCancelled() {
+        CompletableFuture<String> poll = new CompletableFuture<>();
+        CompletableFuture<String> result = permissions.whilePermitted(poll, () -> true, () -> poll);
+        // Runs after the poll has succeeded, and before the result knows.
+        var unused = poll.thenRun(() -> result.cancel(false));
+
+        poll.complete("lease");
+
+        assertThat(result).isCompletedWithValue("lease");
+    }
+
+    @Test
+    void shouldCancelThePollWithItsResult() {
+        CompletableFuture<String> poll = new CompletableFuture<>();
+        CompletableFuture<String> result = permissions.whilePermitted(poll, () -> true, () -> poll);
+
+        assertThat(result.cancel(false)).isTrue();
+
+        assertThat(poll).isCancelled();
+        assertThat(result).isCancelled();
+    }
 
     @Test
     void shouldLetAWorkerReadDeadLettersButNotOperateTheQueue() {

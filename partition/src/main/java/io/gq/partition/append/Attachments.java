@@ -13,6 +13,8 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The steps that queues add to one entry of the appender. Used by one thread at a time. */
 final class Attachments {
@@ -21,6 +23,8 @@ final class Attachments {
     private static final int PAYLOAD_BYTES_MAX = 256 << 10;
 
     private static final int COMMAND_BYTES_MAX = 64 << 10;
+
+    private static final Logger LOG = LoggerFactory.getLogger(Attachments.class);
 
     private final PartitionStateMachine machine;
     private final List<AppendCompanion> companions;
@@ -84,9 +88,12 @@ final class Attachments {
                 ? List.<QueueResult>of().iterator()
                 : QueueResult.decodeAll(outcome.reply()).iterator();
         for (Attachment attachment : attached) {
-            attachment
-                    .onCompleted()
-                    .accept(attachment.command() != null && results.hasNext() ? results.next() : null, failure);
+            QueueResult result = attachment.command() != null && results.hasNext() ? results.next() : null;
+            try {
+                attachment.onCompleted().accept(result, failure);
+            } catch (RuntimeException e) { // the entry's producers must still get their responses
+                LOG.error("queue failed to handle an append group={}", machine.group(), e);
+            }
         }
     }
 }
