@@ -1,6 +1,7 @@
 package io.gq.examples;
 
 import io.gq.client.GqClient;
+import io.gq.client.half.Decision;
 import io.gq.client.half.HalfMessage;
 import io.gq.client.half.HalfMessageProducer;
 import io.gq.client.producer.ProducerRecord;
@@ -39,17 +40,18 @@ public final class DyingPayments {
     public static void main(String[] args) throws SQLException {
         String url = args[0];
         String topic = args[2];
+        new DecisionTable(url);
         Payments payments = new Payments(url);
         HalfMessageProducer producer = GqClient.connect(args[1])
                 .halfMessages()
-                .producer(topic, HalfMessageTest.GROUP, new DecisionTable(url))
-                .checkAfter(Duration.ofSeconds(3))
+                .producer(topic, HalfMessageTest.GROUP, any -> Decision.UNKNOWN)
+                .checkAfter(Duration.ofMillis(200))
                 .checkInterval(Duration.ofMillis(200))
+                .checksMax(10_000)
                 .build();
         producer.prepare(ProducerRecord.ofText(topic, "not begun"));
         HalfMessage open = producer.prepare(ProducerRecord.ofText(topic, "open"));
         HalfMessage booked = producer.prepare(ProducerRecord.ofText(topic, "booked"));
-        producer.close(); // leaves the checks to the surviving producer
         Connection transaction = DriverManager.getConnection(url);
         transaction.setAutoCommit(false);
         Payments.write(transaction, open, "open", 1);

@@ -68,7 +68,7 @@ class HalfMessageTest {
         assertThat(exit).as("%s", Files.readString(output)).isEqualTo(DyingPayments.EXIT_CODE);
 
         Payments payments = new Payments(url);
-        try (HalfMessageProducer producer = producer()) {
+        try (HalfMessageProducer producer = producer(LONG)) {
             producer.send(record("later"), message -> payments.book(message, "later", 1));
             producer.send(record("invalid"), message -> payments.book(message, "invalid", 0));
             awaitDecisions();
@@ -81,7 +81,7 @@ class HalfMessageTest {
     @Test
     void shouldFailATransactionThatStartsAfterItsCheck() throws SQLException {
         Payments payments = new Payments(url);
-        try (HalfMessageProducer producer = producer()) {
+        try (HalfMessageProducer producer = producer(SHORT)) {
             Decision decision = producer.send(record("slow"), message -> {
                 awaitDecisions();
                 return payments.book(message, "slow", 1);
@@ -129,10 +129,10 @@ class HalfMessageTest {
         assertThat(published()).containsExactlyInAnyOrder("250 cents", "990 cents");
     }
 
-    private HalfMessageProducer producer() throws SQLException {
+    private HalfMessageProducer producer(Duration checkAfter) throws SQLException {
         return client.halfMessages()
                 .producer(topic, GROUP, new DecisionTable(url))
-                .checkAfter(Duration.ofSeconds(2))
+                .checkAfter(checkAfter)
                 .build();
     }
 

@@ -2,6 +2,7 @@ package io.gq.docs.reference;
 
 import io.gq.client.GqClient;
 import io.gq.client.consumer.Consumer;
+import io.gq.client.half.HalfMessageProducer;
 import io.gq.client.jobs.JobWorker;
 import io.gq.client.producer.Producer;
 import io.gq.client.queue.QueueConsumer;
@@ -76,8 +77,13 @@ final class ConfigurationReference {
                 The Java SDK is configured through builders. For the command-line tools, see the
                 [common options](cli.md#common-options).
                 """);
-        for (Class<?> owner :
-                List.of(GqClient.class, Producer.class, Consumer.class, QueueConsumer.class, JobWorker.class)) {
+        for (Class<?> owner : List.of(
+                GqClient.class,
+                Producer.class,
+                HalfMessageProducer.class,
+                Consumer.class,
+                QueueConsumer.class,
+                JobWorker.class)) {
             out.heading(3, owner.getSimpleName() + ".Builder")
                     .table(List.of("Method", "Description"), ClientSettings.rows(owner));
         }
