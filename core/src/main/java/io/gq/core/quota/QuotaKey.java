@@ -9,7 +9,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
-/** The rates that a quota can limit, each per second and per broker. The names are Kafka's, except for {@code request_rate}. */
+/**
+ * The rates that a quota can limit, each per second and per broker. The names are Kafka's, except for {@code request_rate}, which replaces
+ * its {@code request_percentage}. Tenant limits replace its {@code controller_mutation_rate}.
+ */
 public enum QuotaKey {
     PRODUCER_BYTE_RATE(Duration.ofMillis(500), 1),
     CONSUMER_BYTE_RATE(Duration.ofMillis(500), 1),
