@@ -108,6 +108,9 @@ final class PartitionSender {
     }
 
     void notIdentified(GqException reason) {
+        if (reason.code() == ErrorCode.UNAUTHORIZED || reason.code() == ErrorCode.UNAUTHENTICATED) {
+            abort(reason);
+        }
         target.trouble(reason);
         advance();
     }
