@@ -43,6 +43,9 @@ public final class TransactionCoordinator {
     /** Per shard. Every replica keeps the ids on the heap. */
     static final int IDS_MAX = 100_000;
 
+    /** Per shard, so that the default of 16 shards takes at most a quarter of a broker's heap. */
+    static final long IDS_HEAP_BYTES_MAX = Runtime.getRuntime().maxMemory() / 64;
+
     private static final String BY_OPERATOR = "an operator requested it";
 
     private final GroupMachine shard;
@@ -80,18 +83,26 @@ public final class TransactionCoordinator {
         Checks.feature(catalog.get().features(), Feature.TRANSACTIONS, "A transactional producer");
         Checks.transactionalId(id);
         Checks.transactionTimeout(timeout);
-        if (find(id) == null && shard.transactions().all().size() >= IDS_MAX) {
-            throw new BrokerException(
-                    ErrorCode.THROTTLED,
-                    "The coordinator shard has reached its limit of " + IDS_MAX
-                            + " transactional ids, which expire after " + IDLE_KEPT.toDays()
-                            + " days without use. Reuse transactional ids.");
+        if (find(id) == null) {
+            checkRoomForId();
         }
         InitTransactionalId.Builder init = InitTransactionalId.newBuilder().setTimeoutMs((int) timeout.toMillis());
         if (current != null) {
             init.setCurrent(epoch(current.producerId(), current.epoch()));
         }
         return submit(command(id).setInit(init)).thenCompose(this::identityOnceMarked);
+    }
+
+    private void checkRoomForId() {
+        int ids = shard.transactions().all().size();
+        if (ids >= IDS_MAX || shard.transactions().heapBytes() >= IDS_HEAP_BYTES_MAX) {
+            throw new BrokerException(
+                    ErrorCode.THROTTLED,
+                    "The coordinator shard has reached its limit with " + ids
+                            + " transactional ids, which expire after " + IDLE_KEPT.toDays()
+                            + " days without use. Reuse transactional ids"
+                            + (ids < IDS_MAX ? ", or raise the brokers' heap." : "."));
+        }
     }
 
     /**

@@ -21,6 +21,7 @@ import io.gq.proto.v1.TransactionRecord;
 import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,10 +37,15 @@ final class TransactionMachine {
     /** After this epoch, the transactional id gets a new producer id. Kafka's clients reserve the next value. */
     static final int EPOCH_MAX = Short.MAX_VALUE - 1;
 
+    /** The approximate heap of an idle record without its id. */
+    private static final int RECORD_BYTES = 300;
+
     private final Map<String, TransactionRecord> records = new ConcurrentHashMap<>();
 
     /** The ids that are open or decided, so that the leader's frequent checks skip the idle ones. */
     private final Map<String, TransactionRecord> active = new ConcurrentHashMap<>();
+
+    private final AtomicLong heapBytes = new AtomicLong();
 
     @Nullable
     TransactionRecord find(String transactionalId) {
@@ -54,12 +60,24 @@ final class TransactionMachine {
         return active.values();
     }
 
+    /** Estimates the heap that the ids take, without the participants of open transactions. */
+    long heapBytes() {
+        return heapBytes.get();
+    }
+
+    private static long heapBytes(TransactionRecord record) {
+        return RECORD_BYTES
+                + (long) Character.BYTES * record.getTransactionalId().length();
+    }
+
     static boolean isActive(TransactionRecord record) {
         return record.getPhase() == PHASE_OPEN || record.getPhase() == PHASE_DECIDED;
     }
 
     void put(TransactionRecord record) {
-        records.put(record.getTransactionalId(), record);
+        if (records.put(record.getTransactionalId(), record) == null) {
+            heapBytes.addAndGet(heapBytes(record));
+        }
         if (isActive(record)) {
             active.put(record.getTransactionalId(), record);
         } else {
@@ -199,6 +217,7 @@ final class TransactionMachine {
             return Applied.refused(ErrorCode.INVALID_REQUEST, "The transactional id is no longer idle.");
         }
         records.remove(record.getTransactionalId());
+        heapBytes.addAndGet(-heapBytes(record));
         return Applied.DONE;
     }
 

@@ -257,6 +257,27 @@ class TransactionCoordinatorTest {
     }
 
     @Test
+    void shouldRejectNewIdsWhileTheKnownOnesFillTheirShareOfTheHeap() {
+        Producer producer = init();
+        TransactionMachine machine = shard.leader().machine().transactions();
+        // One huge id stands for many, because the test's heap may be large enough for IDS_MAX ordinary ones.
+        String huge = "x".repeat((int) (TransactionCoordinator.IDS_HEAP_BYTES_MAX / Character.BYTES));
+        machine.put(TransactionRecord.newBuilder().setTransactionalId(huge).build());
+
+        assertFails(ErrorCode.THROTTLED, () -> shard.await(coordinator().init("one-more", TIMEOUT, null)));
+        assertThat(init().producerId()).isEqualTo(producer.producerId());
+
+        machine.apply(
+                TransactionCommand.newBuilder()
+                        .setTransactionalId(huge)
+                        .setExpireIdleSinceMs(0)
+                        .build(),
+                0);
+        assertThat(shard.await(coordinator().init("one-more", TIMEOUT, null)).epoch())
+                .isZero();
+    }
+
+    @Test
     void shouldDiscardASnapshotThatATransactionCommandInterrupts() {
         GroupMachine machine = new GroupMachine();
         TransactionCommand.Builder init =
