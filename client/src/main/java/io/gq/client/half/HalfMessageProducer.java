@@ -7,6 +7,7 @@ import io.gq.client.internal.Errors;
 import io.gq.client.internal.HalfMessageCalls;
 import io.gq.client.producer.ProducerRecord;
 import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
 import io.gq.core.half.CheckPolicy;
 import io.gq.core.half.HalfMessageId;
 import io.gq.core.record.Compression;
@@ -61,10 +62,11 @@ public final class HalfMessageProducer implements AutoCloseable {
 
     /**
      * Prepares the records, runs the transaction on the calling thread, and sends its decision, which it returns. If the
-     * broker is unavailable for the decision, this logs a warning and returns normally: a check delivers it later.
+     * decision cannot be delivered, this logs a warning and returns normally: a check delivers it later.
      *
-     * @throws GqException as {@link #prepare(List)}, and then the transaction did not run; HALF_MESSAGE_DECIDED if a
-     *     checker or an operator has made the opposite decision
+     * @throws GqException as {@link #prepare(List)}, and then the transaction did not run. After it has run, only
+     *     HALF_MESSAGE_DECIDED if a checker or an operator has made the opposite decision, or UNKNOWN_HALF_MESSAGE if the
+     *     message to commit is not found, for example because its topic was deleted
      * @throws E if the transaction does; the message is then left to the checks, because a failed commit of a database
      *     may still have taken effect
      */
@@ -78,8 +80,15 @@ public final class HalfMessageProducer implements AutoCloseable {
                 case UNKNOWN -> {}
             }
         } catch (GqException e) {
-            if (!e.retriable() && !e.outcomeUnknown()) {
+            // No code of a failed prepare may escape, because the caller would run its transaction a second time.
+            if (e.code() == ErrorCode.HALF_MESSAGE_DECIDED) {
                 throw e;
+            }
+            if (decision == Decision.COMMIT && e.code().kind() == ErrorCode.Kind.NOT_FOUND) {
+                throw new GqException(
+                        ErrorCode.UNKNOWN_HALF_MESSAGE,
+                        "The local transaction has committed, but its half message was not found: " + e.getMessage(),
+                        e);
             }
             LOG.warn(
                     "decision is left to the checks topic={} id={} decision={} cause={}",

@@ -20,6 +20,8 @@ import io.gq.core.security.Tenant;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.SecureCluster;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -95,6 +97,33 @@ class HalfMessageAccessTest {
                             ErrorCode.TENANT_LIMIT_EXCEEDED,
                             () -> producer.prepare(ProducerRecord.ofText(topic, "next"))));
             assertThat(producer.commit(large)).isPositive();
+        }
+    }
+
+    @Test
+    void shouldNotReportAnUndeliveredCommitAsAFailedPrepare() {
+        try (GqClient client = producerOf("revoked")) {
+            Decision decision = producer(client, TOPIC, "revoked")
+                    .send(ProducerRecord.ofText(TOPIC, "order"), message -> {
+                        secure.admin().security().deleteUser("revoked");
+                        secure.awaitPropagation();
+                        return Decision.COMMIT;
+                    });
+
+            assertThat(decision).isEqualTo(Decision.COMMIT);
+        }
+        List<HalfMessage> undecided = new ArrayList<>();
+        secure.admin().halfMessages().forEach(TOPIC, "revoked", false, undecided::add);
+        assertThat(undecided).hasSize(1);
+
+        secure.admin().admin().createTopic(NewTopic.of("deleted", 1, 1));
+        try (HalfMessageProducer producer = producer(secure.admin(), "deleted", "shop")) {
+            assertFails(
+                    ErrorCode.UNKNOWN_HALF_MESSAGE,
+                    () -> producer.send(ProducerRecord.ofText("deleted", "order"), message -> {
+                        secure.admin().admin().deleteTopic("deleted");
+                        return Decision.COMMIT;
+                    }));
         }
     }
 
