@@ -64,7 +64,7 @@ class RebuildTest {
                 .mapToObj(i -> "<" + UUID.randomUUID() + ">")
                 .toList();
         // more than the Raft log holds too: that would be mended from there
-        markers.forEach(marker -> topics.append("rotten", 0, bytes(marker + "y".repeat(1500))));
+        markers.forEach(marker -> topics.append("rotten", 0, bytes(marker + "y".repeat(5000))));
         topics.awaitReplicasEqual("rotten");
         BrokerProcess victim = topics.followers("rotten", 0).get(0);
         String group = topics.groupId("rotten", 0);

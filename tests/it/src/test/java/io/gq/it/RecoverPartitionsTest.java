@@ -128,7 +128,12 @@ class RecoverPartitionsTest {
         startDistrusted(cluster.node(1), 1);
         startDistrusted(cluster.node(2), 1);
 
-        Tool.Run done = admin.run("recover-partitions", TOPIC, "0", "--allow-missing", "--yes");
+        // Broker 1 started first, and may still be backing off from its attempts to connect to broker 2.
+        Tool.Run done = await("partition recovered")
+                .atMost(Duration.ofSeconds(30))
+                .until(
+                        () -> admin.run("recover-partitions", TOPIC, "0", "--allow-missing", "--yes"),
+                        run -> !run.err().contains("only the voters [1] respond"));
         assertThat(done.exit()).as(done.toString()).isZero();
         assertThat(done.out()).contains("NODES [3] ARE ABANDONED");
         assertThat(topics.append(TOPIC, 0, bytes("without the third"))).isEqualTo(21);
