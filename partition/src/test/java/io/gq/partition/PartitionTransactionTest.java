@@ -243,6 +243,29 @@ class PartitionTransactionTest {
         Seeds.check(20, seeds -> new PartitionTransactionTest().followModel(seeds));
     }
 
+    @Test
+    void shouldNotReportAnEmptyQueueWhileRecordsWaitInsideAnAbortedTransaction() {
+        for (int otherAborts : List.of(0, 150)) {
+            DirectQueue direct = new DirectQueue(Feature.TRANSACTIONS.level());
+            direct.serve(DirectQueue.inOrder(false, false));
+            direct.append(to -> to.appendInTransaction(batch(A, 0, 0, 20), "a", () -> completedFuture(1L)));
+            direct.append(1, 3);
+            for (int i = 0; i < otherAborts; i++) {
+                int number = i;
+                direct.append(to ->
+                        to.appendInTransaction(batch(B, number, 0, 1), "b", () -> completedFuture((long) number)));
+                direct.append(to -> to.appendMarker(B, number, false));
+            }
+            direct.append(to -> to.appendMarker(A, 1, false));
+            assertThat(direct.queue.depth().ready()).isEqualTo(3);
+
+            assertThat(DirectQueue.offsets(direct.lease("worker", 1))).containsExactly(20L);
+            assertThat(direct.queue.depth().ready()).isBetween(otherAborts == 0 ? 2L : 1L, 2L);
+            assertThat(DirectQueue.offsets(direct.lease("worker", 10))).containsExactly(21L, 22L);
+            assertThat(direct.queue.depth().ready()).isZero();
+        }
+    }
+
     private void followModel(Seeds seeds) throws IOException {
         TreeSet<Long> visible = new TreeSet<>();
         Map<Long, List<Long>> open = new HashMap<>();

@@ -33,6 +33,9 @@ public final class TransactionTable {
     /** Bounds the work of one entry. Later trims and aborts delete the rest. */
     private static final int FORGET_MAX = 2_000;
 
+    /** Bounds the work of one count. */
+    private static final int INSPECT_MAX = 100;
+
     private final Rows rows;
     private final NavigableSet<Long> firstOffsets = new TreeSet<>();
     private volatile Map<Long, OpenTransaction> open = new ConcurrentHashMap<>();
@@ -151,13 +154,26 @@ public final class TransactionTable {
         return next != null && new Decoder(next.value()).i64() <= batch.baseOffset();
     }
 
-    /** Returns the number of records in the aborted transactions whose markers are in the range. May read the disk. */
-    public long abortedRecords(long from, long to) {
-        if (from > abortedEnd || forgottenEnd == abortedEnd) {
-            return 0;
+    /**
+     * Subtracts the aborted records from those in a range. The result is an estimate if a transaction spans an end of the range, but is
+     * zero only if all were aborted. May read the disk.
+     */
+    public long withoutAborted(long records, long from, long to) {
+        if (records <= 0 || from > abortedEnd || forgottenEnd == abortedEnd) {
+            return Math.max(0, records);
         }
         synchronized (rows) {
-            return abortedRecordsBefore(to) - abortedRecordsBefore(from);
+            long left = records - (abortedRecordsBefore(to) - abortedRecordsBefore(from));
+            List<Row> aborted = rows.scan(key(ABORTED_BY_MARKER, from), key(ABORTED_BY_MARKER, to), INSPECT_MAX);
+            for (Row row : aborted) {
+                long marker = Decoder.lastI64(row.key());
+                byte[] firstOffset = rows.get(abortedKey(new Decoder(row.value()).i64(), marker));
+                if (firstOffset != null && Decoder.lastI64(firstOffset) < from) {
+                    // Its records may all precede the range, so subtracting them could hide committed ones.
+                    left += abortedRecordsBefore(marker + 1) - Decoder.lastI64(row.value());
+                }
+            }
+            return Math.max(aborted.size() < INSPECT_MAX ? 0 : 1, left);
         }
     }
 

@@ -47,14 +47,14 @@ final class Backlog {
     }
 
     /**
-     * Counts the deliverable records in a range without reading them. An aborted transaction counts as lying where its marker is, so the
-     * result is approximate if one spans an end of the range.
+     * Counts the deliverable records in a range without reading them. The result is an estimate if an aborted transaction spans
+     * an end of the range, but is zero only if there are none.
      */
     static long records(PartitionStateMachine machine, long from, long to) {
         KnownIds ids = machine.contents();
         return machine.readTables(() -> {
             long skipped = ids.skippedFrom(from) - ids.skippedFrom(to);
-            return Math.max(0, to - from - skipped - machine.transactions().abortedRecords(from, to));
+            return machine.transactions().withoutAborted(to - from - skipped, from, to);
         });
     }
 
