@@ -159,7 +159,7 @@ public final class PartitionHalfMessageService implements HalfMessageService {
     }
 
     private TopicImage topic(TopicSpec spec) {
-        TopicImage topic = env.router().topic(spec);
+        TopicImage topic = env.router().currentTopic(spec);
         if (!env.features().has(Feature.HALF_MESSAGES)) {
             throw new BrokerException(
                     ErrorCode.UNSUPPORTED_VERSION,

@@ -62,6 +62,12 @@ public final class Router {
                         new BrokerException(ErrorCode.UNKNOWN_TOPIC, "topic '" + spec.name() + "' does not exist"));
     }
 
+    /** Like {@link #topic}, but NOT_READY while a restarted broker replays old metadata, in which the topic may be missing. */
+    TopicImage currentTopic(TopicSpec spec) {
+        ClusterImage unused = images.current();
+        return topic(spec);
+    }
+
     /** @throws BrokerException UNKNOWN_PARTITION */
     public static PartitionImage partition(TopicImage topic, int partition) {
         return topic.partition(partition)
