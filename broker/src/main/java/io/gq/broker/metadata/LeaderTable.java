@@ -31,9 +31,19 @@ public final class LeaderTable {
         return Optional.ofNullable(leaders.get(group));
     }
 
-    /** Where partitions end, as their leaders said a moment ago. */
-    public void ends(Map<GroupId, Long> endOffsets) {
-        ends.putAll(endOffsets);
+    /**
+     * Takes the end offsets that a broker reported with its latest {@link #claims}. Those of a deposed leader are ignored, because the
+     * current leader does not repeat an unchanged offset.
+     */
+    public void ends(NodeId node, Map<GroupId, Long> endOffsets) {
+        synchronized (applied) {
+            endOffsets.forEach((group, end) -> {
+                Leader leader = leaders.get(group);
+                if (leader != null && leader.node().equals(node)) {
+                    ends.put(group, end);
+                }
+            });
+        }
     }
 
     /** Where the partition ended a moment ago, or before it lost its leader. */

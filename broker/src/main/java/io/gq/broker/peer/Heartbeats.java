@@ -170,7 +170,7 @@ public final class Heartbeats {
             LeadershipChanges.Led led = LeadershipChanges.decode(complete ? Map.of() : last.terms(), beat);
             lastBeats.put(from, new LastBeat(beat.getRun(), beat.getBeat(), led.terms()));
             leaders.claims(from, led.terms());
-            leaders.ends(led.ends());
+            leaders.ends(from, led.ends());
             return true;
         }
     }
@@ -180,7 +180,7 @@ public final class Heartbeats {
         beatAtNanos = nanoClock.getAsLong();
         Self now = self.get();
         leaders.claims(node, now.ledTerms());
-        leaders.ends(now.ends());
+        leaders.ends(node, now.ends());
         HeartbeatRequest.Builder common = now.identity()
                 .setRun(run)
                 .setBeat(++beats)

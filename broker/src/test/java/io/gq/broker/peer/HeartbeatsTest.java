@@ -114,6 +114,25 @@ class HeartbeatsTest {
     }
 
     @Test
+    void shouldKeepTheEndOffsetOfTheNewLeaderWhenADeposedOneReportsLate() {
+        heartbeats.heard(leading(3, 4, 900));
+
+        heartbeats.heard(leading(2, 3, 100));
+
+        assertThat(leaders.endOf(FIRST)).hasValue(900);
+    }
+
+    private static HeartbeatRequest leading(int node, long term, long endOffset) {
+        return beat(40, 1).toBuilder()
+                .setNodeId(node)
+                .addLed(LedGroup.newBuilder()
+                        .setGroupId(FIRST.toString())
+                        .setTerm(term)
+                        .setEndOffset(endOffset))
+                .build();
+    }
+
+    @Test
     void shouldNameOnlyTheGroupsThatChanged() {
         GroupId third = new GroupId(new UUID(3, 3));
         var before = new LeadershipChanges.Led(Map.of(FIRST, 1L, SECOND, 1L, third, 1L), Map.of(FIRST, 5L, SECOND, 5L));
