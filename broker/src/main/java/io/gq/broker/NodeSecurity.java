@@ -95,11 +95,11 @@ final class NodeSecurity {
         if (last.isEmpty()) {
             config.security().adminPasswordFile().ifPresent(NodeSecurity::readPassword);
         }
-        boolean predatesSecurity =
-                directory.clusterId().isPresent() && directory.featureLevel() < Feature.SECURITY.level();
-        boolean mayBeEnforced = last.map(SecurityMode.ENFORCED::equals).orElse(peersSecured && !predatesSecurity);
         state = new SecurityState(
-                images::image, images::isCurrent, config.security().mode(), mayBeEnforced);
+                images::image,
+                images::isCurrent,
+                config.security().mode(),
+                mayBeEnforced(last, peersSecured, directory.clusterId().isPresent(), directory.featureLevel()));
         env = new Logins.Environment(
                 runtime.clock(),
                 runtime.random(),
@@ -110,6 +110,15 @@ final class NodeSecurity {
         authorizer = authorizers.apply(
                 new AclAuthorizer(state, !config.peerIdentities().isEmpty(), audit));
         registerMetrics();
+    }
+
+    /**
+     * Whether a starting broker must assume enforced mode. A recorded mode that is not enforced proves nothing, because the broker may have
+     * stopped just before the switch. A recorded feature level does, because the cluster cannot raise it without this broker.
+     */
+    static boolean mayBeEnforced(Optional<SecurityMode> last, boolean peersSecured, boolean member, int featureLevel) {
+        boolean predatesSecurity = member && featureLevel < Feature.SECURITY.level();
+        return last.equals(Optional.of(SecurityMode.ENFORCED)) || (peersSecured && !predatesSecurity);
     }
 
     Logins logins() {
