@@ -36,7 +36,10 @@ public final class ImageNames implements ResourceNames {
                 topic.queues()
                         .forEach(queue -> byName.put(
                                 queue.name(),
-                                new QueueTopics(topic.name(), queue.policy().deadLetterTopic())));
+                                new QueueTopics(
+                                        topic.name(),
+                                        queue.policy().deadLetterTopic(),
+                                        queue.policy().jobs())));
             }
             known = new Queues(image, byName);
             queues = known;

@@ -15,5 +15,5 @@ public interface ResourceNames {
         return Optional.empty();
     }
 
-    record QueueTopics(String topic, String deadLetterTopic) {}
+    record QueueTopics(String topic, String deadLetterTopic, boolean jobs) {}
 }

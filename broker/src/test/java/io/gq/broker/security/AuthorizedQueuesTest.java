@@ -1,6 +1,7 @@
 package io.gq.broker.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gq.broker.grpc.FakeQueues;
@@ -10,6 +11,7 @@ import io.gq.core.TopicId;
 import io.gq.core.queue.LetterScan;
 import io.gq.core.queue.QueuePolicy;
 import io.gq.core.security.Operation;
+import io.gq.core.security.ResourceType;
 import io.gq.core.service.Principal;
 import io.gq.core.service.QueueService;
 import java.nio.ByteBuffer;
@@ -35,8 +37,8 @@ class AuthorizedQueuesTest {
 
                 @Override
                 public Optional<QueueTopics> queue(String name) {
-                    return Optional.of(
-                            new QueueTopics(name.equals("work-on-secrets") ? "secret" : "work", "work-dead"));
+                    return Optional.of(new QueueTopics(
+                            name.equals("work-on-secrets") ? "secret" : "work", "work-dead", name.equals("jobs")));
                 }
             });
     private final QueueService queues = new AuthorizedQueues(permissions, new FakeQueues());
@@ -79,6 +81,22 @@ class AuthorizedQueuesTest {
         assertDenied(() -> queues.alter(WORKER, "work", policy -> policy.withPaused(true)));
         assertDenied(
                 () -> queues.validate(WORKER, new QueueService.NewQueue("work", "work", true, QueuePolicy.DEFAULT), 1));
+    }
+
+    @Test
+    void shouldNotLetAReaderCancelDelayedRecordsByPurgingItsOwnJobQueue() {
+        QueueService reader = new AuthorizedQueues(
+                new Permissions(
+                        (principal, operation, resource) ->
+                                resource.type() == ResourceType.GROUP || operation == Operation.READ,
+                        permissions.names()),
+                new FakeQueues());
+        QueueService writer = new AuthorizedQueues(
+                new Permissions((principal, operation, resource) -> true, permissions.names()), new FakeQueues());
+
+        assertDenied(() -> reader.purge(WORKER, "jobs", 0));
+        assertThatCode(() -> reader.purge(WORKER, "plain", 0)).doesNotThrowAnyException();
+        assertThatCode(() -> writer.purge(WORKER, "jobs", 0)).doesNotThrowAnyException();
     }
 
     private CompletableFuture<LetterScan.Page> scan(String queue, LetterScan.Action action) {
