@@ -73,7 +73,7 @@ public final class SecurityControl {
             case CREATE_ACLS -> security.withAcls(security.acls().with(SecurityWire.acls(command.getCreateAcls())));
             case DELETE_ACLS -> security.withAcls(security.acls().without(SecurityWire.acls(command.getDeleteAcls())));
             case ALTER_QUOTA -> alterQuota(security, command.getAlterQuota());
-            case PUT_TENANT -> security.withTenant(SecurityWire.tenant(command.getPutTenant()));
+            case PUT_TENANT -> putTenant(security, SecurityWire.tenant(command.getPutTenant()));
             case DELETE_TENANT -> deleteTenant(security, command.getDeleteTenant());
             case CHANGE_NOT_SET -> security;
         };
@@ -90,7 +90,7 @@ public final class SecurityControl {
 
     private static SecurityImage withMode(ClusterImage image, SecurityMode mode) {
         if (mode == SecurityMode.ENFORCED && image.security().mode() != mode) {
-            // A broker that missed the change would restart open until it reached the controller.
+            // A broker that missed the change could be restarted with settings that let it serve anyone.
             List<NodeId> down = image.brokers().stream()
                     .filter(broker -> !broker.alive())
                     .map(BrokerImage::node)
@@ -109,6 +109,14 @@ public final class SecurityControl {
         request.getUnsetList().forEach(limits::remove);
         limits.putAll(request.getSetMap());
         return security.withQuota(new Quota(entity, limits));
+    }
+
+    /** That tenant could read the dead letters of every share group, and would receive records from users outside it. */
+    private static SecurityImage putTenant(SecurityImage security, Tenant tenant) {
+        if (tenant.name().equals("share")) {
+            throw rejected("The prefix 'share.' is reserved for share groups. Choose another tenant name.");
+        }
+        return security.withTenant(tenant);
     }
 
     /** Its users would otherwise be released from its prefix. */

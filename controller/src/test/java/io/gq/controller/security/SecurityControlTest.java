@@ -126,6 +126,14 @@ class SecurityControlTest {
     }
 
     @Test
+    void shouldNotGiveTheDeadLettersOfShareGroupsToATenant() {
+        assertRejected(
+                command().setPutTenant(SecurityWire.tenant(new Tenant("share", 0, 0, 0))),
+                ErrorCode.SECURITY_CHANGE_REJECTED);
+        accept(command().setPutTenant(SecurityWire.tenant(new Tenant("shares", 0, 0, 0))));
+    }
+
+    @Test
     void shouldKeepATenantWhileItHasUsers() {
         User admin = new User("acme.admin", false, true, false, false, List.of());
         assertRejected(command().setCreateUser(account(admin)), ErrorCode.UNKNOWN_TENANT);
