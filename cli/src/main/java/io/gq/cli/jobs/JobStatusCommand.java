@@ -7,10 +7,12 @@ import io.gq.cli.support.Table;
 import io.gq.cli.support.Terminal;
 import io.gq.cli.support.UsageException;
 import io.gq.client.GqClient;
+import io.gq.client.GqException;
 import io.gq.client.jobs.JobQueue;
 import io.gq.client.jobs.JobStatus;
 import io.gq.client.queue.QueueDepth;
 import io.gq.client.queue.QueueDescription;
+import io.gq.core.ErrorCode;
 import io.gq.core.Feature;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -77,8 +79,7 @@ final class JobStatusCommand extends ClientCommand {
         QueueDescription queue = client.queues().within(limit).describe(selection.queue);
         QueueDepth depth = client.queues().within(limit).depth(queue.name());
         // Brokers before 0.3.0 report delayed records only through the schedule service.
-        boolean level3 = client.admin().within(limit).describeCluster().featureLevel() >= Feature.STORED_TABLES.level();
-        long delayed = level3
+        long delayed = hasLevel3(client, limit)
                 ? depth.delayed()
                 : client.schedules().within(limit).next(queue.topic(), 1).waiting();
         Map<String, Object> json = new LinkedHashMap<>();
@@ -105,6 +106,17 @@ final class JobStatusCommand extends ClientCommand {
         reply(json, table.text());
         if (queue.paused()) {
             common.remark(terminal, "The queue is paused. Resume it with: gq-admin resume-queue " + queue.name());
+        }
+    }
+
+    private static boolean hasLevel3(GqClient client, Duration limit) {
+        try {
+            return client.admin().within(limit).describeCluster().featureLevel() >= Feature.STORED_TABLES.level();
+        } catch (GqException e) {
+            if (e.code() != ErrorCode.UNAUTHORIZED) {
+                throw e;
+            }
+            return true; // earlier levels have no ACLs
         }
     }
 }

@@ -7,8 +7,10 @@ import io.gq.cli.support.Subject;
 import io.gq.cli.support.Table;
 import io.gq.cli.support.Terminal;
 import io.gq.client.GqClient;
+import io.gq.client.GqException;
 import io.gq.client.queue.QueueDepth;
 import io.gq.client.queue.QueueDescription;
+import io.gq.core.ErrorCode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -57,7 +59,7 @@ public final class DescribeQueueCommand extends ClientCommand {
         });
         Map<String, Object> json = QueueText.json(queue);
         json.put("depth", partitions);
-        long delayed = client.schedules().within(limit).next(queue.topic(), 1).waiting();
+        long delayed = delayed(client, limit, queue);
         json.put("delayed", delayed);
         reply(
                 json,
@@ -67,6 +69,18 @@ public final class DescribeQueueCommand extends ClientCommand {
                                 ? ""
                                 : delayed + " records of " + queue.topic() + " are delayed or scheduled\n"));
         return ExitCodes.OK;
+    }
+
+    /** Schedules are counted only for a caller who may read the topic. */
+    private static long delayed(GqClient client, Duration limit, QueueDescription queue) {
+        try {
+            return client.schedules().within(limit).next(queue.topic(), 1).waiting();
+        } catch (GqException e) {
+            if (e.code() != ErrorCode.UNAUTHORIZED) {
+                throw e;
+            }
+            return client.queues().within(limit).depth(queue.name()).delayed();
+        }
     }
 
     private static Map<String, Object> json(int partition, QueueDepth depth) {

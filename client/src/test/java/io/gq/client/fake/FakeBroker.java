@@ -1,10 +1,15 @@
 package io.gq.client.fake;
 
+import io.gq.client.internal.Errors;
+import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
+import io.gq.proto.v1.SchedulesGrpc;
 import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -33,6 +38,7 @@ public final class FakeBroker {
     });
     private final Set<FakeBrokerService.ProduceCall> produceCalls = ConcurrentHashMap.newKeySet();
     private final List<String> calls = new CopyOnWriteArrayList<>();
+    private final Set<String> denied = ConcurrentHashMap.newKeySet();
     private volatile @Nullable Server server;
     private volatile int port;
     private volatile String clusterId;
@@ -66,6 +72,11 @@ public final class FakeBroker {
         return calls;
     }
 
+    /** Rejects a method, such as {@code gq.v1.Admin/DescribeCluster}, as if the caller lacked a permission. */
+    public void deny(String method) {
+        denied.add(method);
+    }
+
     /** Starts, on the port it had before if it had one. */
     public void start() {
         FakeAdminService admin = new FakeAdminService(cluster, this);
@@ -79,6 +90,7 @@ public final class FakeBroker {
                     .intercept(new CallLog())
                     .addService(new FakeBrokerService(cluster, this))
                     .addService(admin)
+                    .addService(new SchedulesGrpc.SchedulesImplBase() {})
                     .addService(groups)
                     .addService(new FakeQueueService(cluster, admin))
                     .build()
@@ -161,6 +173,15 @@ public final class FakeBroker {
         public <Q, R> ServerCall.Listener<Q> interceptCall(
                 ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
             calls.add(String.valueOf(call.getMethodDescriptor().getBareMethodName()));
+            if (denied.contains(call.getMethodDescriptor().getFullMethodName())) {
+                Metadata trailers = new Metadata();
+                trailers.put(
+                        Errors.TRAILER,
+                        FakeCluster.wire(new BrokerException(ErrorCode.UNAUTHORIZED, "denied"))
+                                .toByteArray());
+                call.close(Status.PERMISSION_DENIED, trailers);
+                return new ServerCall.Listener<>() {};
+            }
             return next.startCall(call, headers);
         }
     }
