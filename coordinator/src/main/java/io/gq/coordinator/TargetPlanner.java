@@ -8,6 +8,7 @@ import io.gq.coordinator.assign.Situation;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.Feature;
+import io.gq.core.PatternSize;
 import io.gq.proto.v1.AssignPartitions;
 import io.gq.proto.v1.Claim;
 import io.gq.proto.v1.ClaimedTopic;
@@ -159,6 +160,10 @@ final class TargetPlanner {
 
     /** @throws BrokerException INVALID_REQUEST if it is no regular expression */
     static void checkPattern(String pattern) {
+        if (PatternSize.isTooLarge(pattern)) {
+            throw new BrokerException(
+                    ErrorCode.INVALID_REQUEST, "The pattern " + pattern + " has too many repetitions.");
+        }
         try {
             Pattern unused = Pattern.compile(pattern);
         } catch (PatternSyntaxException e) {

@@ -22,7 +22,7 @@ public record AuditEvent(
         /** A call that creates, alters or deletes a resource was authorized. */
         ADMIN,
         SECURITY_CHANGE,
-        /** A caller that is not a broker attempted a call between brokers. */
+        /** A caller that is not a broker attempted a call between brokers. Logged as {@code peer_refused}. */
         PEER_REFUSED,
         CERTIFICATE
     }

@@ -2,10 +2,10 @@ package io.gq.kafka.transaction;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import io.gq.core.ErrorCode;
+import io.gq.core.PatternSize;
 import io.gq.core.TopicPartition;
 import io.gq.core.service.TransactionService;
 import io.gq.core.service.TransactionService.Description;
@@ -28,9 +28,6 @@ import org.jspecify.annotations.Nullable;
 
 /** ListTransactions and DescribeTransactions. */
 record TransactionAdminHandlers(TransactionService transactions, InstantSource clock) {
-
-    private static final Pattern REPETITION = Pattern.compile("(\\d+),?\\}");
-    private static final int PATTERN_SIZE_MAX = 2_000_000;
 
     CompletableFuture<ListTransactionsResponseData> list(RequestContext context, ListTransactionsRequestData request) {
         Set<String> states = Set.copyOf(request.stateFilters());
@@ -62,12 +59,7 @@ record TransactionAdminHandlers(TransactionService transactions, InstantSource c
         if (pattern == null || pattern.isEmpty()) {
             return id -> true;
         }
-        // RE2/J expands counted repetitions when it compiles a pattern, and does not limit their nesting.
-        double size = pattern.length();
-        for (Matcher count = REPETITION.matcher(pattern); count.find(); ) {
-            size *= Math.max(1, Double.parseDouble(count.group(1)));
-        }
-        if (pattern.length() > TransactionService.ID_MAX || size > PATTERN_SIZE_MAX) {
+        if (pattern.length() > TransactionService.ID_MAX || PatternSize.isTooLarge(pattern)) {
             throw Errors.INVALID_REGULAR_EXPRESSION.exception("The pattern is too long or has too many repetitions.");
         }
         try {
