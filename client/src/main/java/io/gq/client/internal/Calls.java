@@ -9,6 +9,9 @@ import io.gq.proto.v1.FetchRequest;
 import io.gq.proto.v1.FetchResponse;
 import io.gq.proto.v1.ListOffsetsRequest;
 import io.gq.proto.v1.ListOffsetsResponse;
+import io.gq.proto.v1.QueuesGrpc;
+import io.gq.proto.v1.WorkRequest;
+import io.gq.proto.v1.WorkResponse;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -39,6 +42,8 @@ public final class Calls {
 
     public static final MethodDescriptor<AllocateProducerIdRequest, AllocateProducerIdResponse> ALLOCATE_PRODUCER_ID =
             BrokerGrpc.getAllocateProducerIdMethod();
+
+    public static final MethodDescriptor<WorkRequest, WorkResponse> WORK = QueuesGrpc.getWorkMethod();
 
     private Calls() {}
 
