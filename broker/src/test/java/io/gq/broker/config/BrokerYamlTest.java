@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -132,6 +133,9 @@ class BrokerYamlTest {
             }
             Object section = component(defaults, setting.key().substring(0, dot));
             Object value = component(section, setting.key().substring(dot + 1));
+            if (value instanceof Optional<?> optional) {
+                value = optional.map(String::valueOf).orElse("");
+            }
             if (value instanceof List<?> items) {
                 value = items.stream().map(String::valueOf).collect(Collectors.joining(","));
             }
