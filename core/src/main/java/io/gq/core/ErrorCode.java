@@ -93,7 +93,8 @@ public enum ErrorCode {
     TRANSACTION_COMPLETING(2401, Kind.RETRIABLE, "the previous transaction is still being completed; try again"),
     TRANSACTION_ABORTED(
             2402, Kind.FATAL, "abort the transaction and repeat it; if it timed out, raise the transaction timeout"),
-    UNKNOWN_TRANSACTIONAL_ID(2403, Kind.NOT_FOUND, "the id is unknown or has expired; initialize the producer again"),
+    UNKNOWN_TRANSACTIONAL_ID(
+            2403, Kind.NOT_FOUND, "the id is unknown or has expired; check it, or initialize its producer again"),
     INVALID_TRANSACTION_TIMEOUT(2404, Kind.FATAL, "use a transaction timeout of at most 24 hours"),
     UNSUPPORTED_IN_TRANSACTION(2405, Kind.FATAL, "write these records outside a transaction, or to another topic"),
     UNSTABLE_OFFSETS(2406, Kind.RETRIABLE, "an incomplete transaction has staged these offsets; try again"),

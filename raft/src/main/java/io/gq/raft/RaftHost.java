@@ -98,7 +98,7 @@ public final class RaftHost implements AutoCloseable {
                 environment.io().groups(),
                 environment.background()));
         if (opened.isCorrupt()) {
-            distrusted.addAll(new Distrust(false, "the broker's write-ahead log was corrupt after a crash"));
+            distrusted.addAll(new Distrust(false, "the broker's write-ahead log was corrupt or missing after a crash"));
         }
         opened.reclaim();
         return opened;

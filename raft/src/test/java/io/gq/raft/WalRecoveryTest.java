@@ -97,6 +97,17 @@ final class WalRecoveryTest {
     }
 
     @Test
+    void shouldDistrustTheReplicaWhenTheLogWasDeleted() throws Exception {
+        appendVoteAndLosePower();
+        Directories.delete(raft.resolve("wal"));
+
+        replica.host.start();
+
+        assertThat(replica.host.raft.presence(replica.group)).isEqualTo(Presence.DISTRUSTED);
+        assertThat(raft.resolve("wal.in-use")).doesNotExist();
+    }
+
+    @Test
     void shouldWriteNoneBeforeAnUpgradeIsFinalized() throws Exception {
         replica.host.featureLevel = 2;
         FakeLeader leader = replica.leader(LoneReplica.SECOND, 1);

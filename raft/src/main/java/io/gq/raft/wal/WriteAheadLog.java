@@ -4,6 +4,7 @@ import io.gq.core.GroupId;
 import io.gq.core.io.StorageFiles;
 import io.gq.core.replication.DamagedReplicaException;
 import io.gq.core.time.Scheduler;
+import io.gq.raft.disk.Directories;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -102,6 +103,9 @@ public final class WriteAheadLog implements AutoCloseable {
     private long retryAtNanos;
     private boolean closed;
 
+    /** Whether the {@link #marker} is known to be durable. */
+    private boolean marked;
+
     private WriteAheadLog(Setup setup) {
         this.setup = setup;
         this.retryAtNanos = setup.nanoClock().getAsLong();
@@ -116,6 +120,10 @@ public final class WriteAheadLog implements AutoCloseable {
         WalReplay replay = new WalReplay(setup.files());
         for (WalFile file : WalFile.list(setup.files(), setup.directory())) {
             log.load(file, replay);
+        }
+        if (log.parts.isEmpty() && setup.files().exists(log.marker())) {
+            LOG.error("the files of the write-ahead log are missing directory={}", setup.directory());
+            log.corrupt = true;
         }
         for (GroupId group : replay.groups()) {
             try {
@@ -162,7 +170,7 @@ public final class WriteAheadLog implements AutoCloseable {
         lastSequence = file.sequence();
     }
 
-    /** Whether synced records were unreadable when the log was opened. Any group may then lack entries or a vote. */
+    /** Whether synced records were unreadable or missing when the log was opened. Any group may then lack entries or a vote. */
     public boolean isCorrupt() {
         return corrupt;
     }
@@ -253,6 +261,7 @@ public final class WriteAheadLog implements AutoCloseable {
                 records.add(pending.record());
             }
             part.file().append(records);
+            mark();
             if (part.file().endPosition() >= setup.fileBytes()) {
                 seal();
             }
@@ -262,6 +271,30 @@ public final class WriteAheadLog implements AutoCloseable {
             retryAtNanos = setup.nanoClock().getAsLong() + RETRY_NANOS;
             seal();
             return false;
+        }
+    }
+
+    /** Exists beside the directory while groups depend on a file in it, which reveals a log that someone has deleted. */
+    private Path marker() {
+        return setup.directory().resolveSibling(setup.directory().getFileName() + ".in-use");
+    }
+
+    private void mark() throws IOException {
+        if (!marked) {
+            setup.files().open(marker()).close();
+            setup.files().syncDirectory(Directories.parent(marker()));
+            marked = true;
+        }
+    }
+
+    /** Removes the marker unless a synced block remains after the oldest {@code deletedFiles} files are gone. */
+    private void unmark(int deletedFiles) throws IOException {
+        synchronized (writing) {
+            if (parts.stream().skip(deletedFiles).allMatch(part -> part.file().endPosition() == 0)) {
+                marked = false;
+                setup.files().delete(marker());
+                setup.files().syncDirectory(Directories.parent(marker()));
+            }
         }
     }
 
@@ -387,11 +420,22 @@ public final class WriteAheadLog implements AutoCloseable {
     @SuppressWarnings("ReferenceEquality")
     public void reclaim() {
         synchronized (reclaiming) {
+            if (corrupt) {
+                forgetMissingFiles();
+            }
             for (Part part : parts) {
                 if (part == active || !delete(part)) {
                     return;
                 }
             }
+        }
+    }
+
+    private void forgetMissingFiles() {
+        try {
+            unmark(0);
+        } catch (IOException e) {
+            LOG.warn("cannot delete file={}", marker(), e);
         }
     }
 
@@ -403,6 +447,7 @@ public final class WriteAheadLog implements AutoCloseable {
                 }
                 member.getValue().sync();
             }
+            unmark(1);
             part.file().delete();
             parts.remove(0);
             return true;
