@@ -81,6 +81,9 @@ public final class WriteAheadLog implements AutoCloseable {
     /** Bounds how long a copy of a small record outlives its deletion on a quiet broker. */
     static final Duration FILE_AGE_MAX = Duration.ofMinutes(5);
 
+    /** The groups of a topic are deleted one by one; waiting lets them share one change of file. */
+    static final Duration ERASE_DELAY = Duration.ofSeconds(2);
+
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Setup setup;
@@ -99,6 +102,7 @@ public final class WriteAheadLog implements AutoCloseable {
     private final Object writing = new Object();
     private volatile @Nullable Part active;
     private Scheduler.Cancellable expiry = () -> {};
+    private boolean expiresSoon;
     private long lastSequence;
     private long retryAtNanos;
     private boolean closed;
@@ -318,9 +322,15 @@ public final class WriteAheadLog implements AutoCloseable {
                 new Part(new WalFile(setup.files(), setup.directory(), ++lastSequence, now), new ConcurrentHashMap<>());
         active = part; // first, or reclaim() would take it for a full file
         parts.add(part);
-        long sequence = lastSequence;
-        expiry = setup.scheduler().after(FILE_AGE_MAX, () -> setup.background().execute(() -> expire(sequence)));
+        expiresSoon = false;
+        expireAfter(FILE_AGE_MAX);
         return part;
+    }
+
+    private void expireAfter(Duration delay) {
+        long sequence = lastSequence;
+        expiry.cancel();
+        expiry = setup.scheduler().after(delay, () -> setup.background().execute(() -> expire(sequence)));
     }
 
     private void expire(long sequence) {
@@ -381,7 +391,7 @@ public final class WriteAheadLog implements AutoCloseable {
             }
             replay.apply(group, setup.groupDirectory().apply(group));
         }
-        discard(group);
+        forget(group);
     }
 
     private static void readGroup(WalFile file, GroupId group, WalReplay replay) throws IOException {
@@ -394,8 +404,18 @@ public final class WriteAheadLog implements AutoCloseable {
                 .forEach(replay::add);
     }
 
-    /** Drops the records of a closed group whose files are no longer needed. */
+    /** Drops the records of a closed group whose files are no longer needed, and soon deletes the file that may contain them. */
     public void discard(GroupId group) throws IOException {
+        synchronized (writing) {
+            if (active != null && !expiresSoon) {
+                expiresSoon = true;
+                expireAfter(ERASE_DELAY);
+            }
+        }
+        forget(group);
+    }
+
+    private void forget(GroupId group) throws IOException {
         if (unrestored.remove(group)) {
             parts.forEach(part -> part.members().replace(group, SYNCED));
             reclaimSoon();

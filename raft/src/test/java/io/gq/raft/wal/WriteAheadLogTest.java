@@ -148,6 +148,18 @@ final class WriteAheadLogTest {
     }
 
     @Test
+    void shouldEraseTheRecordsOfADeletedGroup() throws IOException {
+        WriteAheadLog wal = open(1 << 20);
+        wal.appendNow(record(GROUP), SYNCS);
+
+        wal.discard(GROUP);
+        scheduler.advance(WriteAheadLog.ERASE_DELAY);
+        runTasks();
+
+        assertThat(disk.list(DIRECTORY)).isEmpty();
+    }
+
+    @Test
     void shouldFailAReleaseThatCannotBeRecorded() throws IOException {
         WriteAheadLog wal = open(1 << 20);
         wal.appendNow(record(GROUP), SYNCS);
