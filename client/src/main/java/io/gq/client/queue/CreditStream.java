@@ -74,6 +74,9 @@ final class CreditStream {
     private long finishedAt;
     private boolean ended;
 
+    /** gRPC throws if a call is used between its cancellation and the callback that ends this stream. */
+    private boolean cancelled;
+
     CreditStream(QueueSource source, int node, BrokerAddress address, LeaseRequest open, Listener listener) {
         this.source = source;
         this.node = node;
@@ -149,7 +152,7 @@ final class CreditStream {
     }
 
     private void sendCredit() {
-        if (call != null && !finishing && !ended) {
+        if (call != null && !finishing && !cancelled && !ended) {
             call.sendMessage(WorkRequest.newBuilder().setCredit(credit()).build());
         }
     }
@@ -169,7 +172,7 @@ final class CreditStream {
 
     /** Returns null if the stream cannot carry settlements now. The result completes on the client's loop. */
     synchronized @Nullable CompletableFuture<SettleResponse> settle(List<Settlement> settlements, boolean deferrable) {
-        if (call == null || !confirmed || finishing || ended) {
+        if (call == null || !confirmed || finishing || cancelled || ended) {
             return null;
         }
         CompletableFuture<SettleResponse> response = new CompletableFuture<>();
@@ -191,7 +194,7 @@ final class CreditStream {
         finishedAt = source.now();
         if (call == null) {
             onLoop(() -> end(null));
-        } else {
+        } else if (!cancelled) {
             call.halfClose();
         }
     }
@@ -202,12 +205,13 @@ final class CreditStream {
         synchronized (this) {
             long now = source.now();
             long timeoutNs = source.runtime().config().requestTimeout().toNanos();
-            if (call == null || ended) {
+            if (call == null || cancelled || ended) {
                 return;
             }
             if ((!confirmed && now - heardAt > timeoutNs)
                     || (finishing && now - finishedAt > timeoutNs)
                     || unconfirmed.values().stream().anyMatch(one -> now - one.sentAt() > timeoutNs)) {
+                cancelled = true;
                 call.cancel("the broker did not respond in time", null);
                 return;
             }
