@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BiConsumer;
@@ -54,6 +55,15 @@ public final class RocksStateStore implements StateStore {
     static {
         NativeLibrary.load();
     }
+
+    /** RocksDB checks for free space every five seconds. */
+    private static final Duration RESUME_WAIT = Duration.ofSeconds(12);
+
+    private static final long REOPEN_FREE_BYTES = 16 << 20;
+    private static final long NEVER = Long.MIN_VALUE;
+
+    /** When a write first failed for lack of space although the disk had some. */
+    private final AtomicLong spaceFreeSinceNanos = new AtomicLong(NEVER);
 
     private final Path directory;
     private final RocksStateStoreConfig config;
@@ -303,6 +313,7 @@ public final class RocksStateStore implements StateStore {
     private void makeDurable() throws IOException {
         try {
             db.flush(waiting);
+            spaceFreeSinceNanos.set(NEVER);
         } catch (RocksDBException e) {
             throw writeFailed("flush", e);
         }
@@ -370,6 +381,7 @@ public final class RocksStateStore implements StateStore {
             Options options = RocksOptions.create(config, natives).setCreateIfMissing(false);
             db = keep(natives, RocksDB.open(options, directory.toString()));
             failed = false;
+            spaceFreeSinceNanos.set(NEVER);
             notReopened = new BrokerException(
                     ErrorCode.STORAGE_ERROR,
                     "state store " + directory + ": failed again immediately after being reopened");
@@ -389,12 +401,24 @@ public final class RocksStateStore implements StateStore {
     }
 
     private IOException writeFailed(String what, RocksDBException e) {
-        boolean recovers = e.getStatus() != null && e.getStatus().getSubCode() == Status.SubCode.NoSpace;
+        boolean recovers =
+                e.getStatus() != null && e.getStatus().getSubCode() == Status.SubCode.NoSpace && mayStillResume();
         if (!recovers && !failed) {
             failed = true;
             LOG.error("state store failed and will be reopened on next use directory={} action={}", directory, what, e);
         }
         return new IOException("state store " + directory + ": " + what + ": " + e.getMessage(), e);
+    }
+
+    /** RocksDB does not always resume after a full disk, so it gets limited time once there is space again. */
+    private boolean mayStillResume() {
+        if (directory.toFile().getUsableSpace() < REOPEN_FREE_BYTES) {
+            spaceFreeSinceNanos.set(NEVER);
+            return true;
+        }
+        long now = nanoClock.getAsLong();
+        long since = spaceFreeSinceNanos.updateAndGet(first -> first == NEVER ? now : first);
+        return now - since < RESUME_WAIT.toNanos();
     }
 
     private static <T extends AutoCloseable> T keep(List<AutoCloseable> natives, T made) {
