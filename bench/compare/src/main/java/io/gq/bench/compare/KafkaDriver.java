@@ -68,7 +68,17 @@ final class KafkaDriver implements Driver {
         for (int partition = 0; partition < partitions; partition++) {
             ends.put(new TopicPartition(topic, partition), OffsetSpec.latest());
         }
-        get("list offsets of " + topic, admin.listOffsets(ends).all());
+        while (true) {
+            try {
+                get("list offsets of " + topic, admin.listOffsets(ends).all());
+                return;
+            } catch (CompareFailure e) { // the request can reach a broker whose metadata lacks the topic
+                if (System.nanoTime() - deadline > 0) {
+                    throw e;
+                }
+                Commands.pause();
+            }
+        }
     }
 
     /** Whether each partition has a leader and all its replicas have caught up with it. */
