@@ -242,7 +242,7 @@ final class RuntimeThreads implements AutoCloseable {
         letterScans.shutdown();
         api.shutdown();
         passwords.shutdown();
-        for (ExecutorService executor : new ExecutorService[] {
+        ExecutorService[] awaited = {
             timer,
             mesh,
             elections,
@@ -256,25 +256,12 @@ final class RuntimeThreads implements AutoCloseable {
             scrubbing,
             disk,
             audit
-        }) {
+        };
+        for (ExecutorService executor : awaited) {
             executor.shutdown();
         }
         try {
-            for (ExecutorService executor : new ExecutorService[] {
-                timer,
-                mesh,
-                elections,
-                metadata,
-                hosting,
-                deleting,
-                reads,
-                calls,
-                candidates,
-                serving,
-                scrubbing,
-                disk,
-                audit
-            }) {
+            for (ExecutorService executor : awaited) {
                 if (!executor.awaitTermination(CLOSE_WAIT_S, TimeUnit.SECONDS)) {
                     LOG.warn("threads still running after shutdown executor={}", executor);
                 }
