@@ -39,9 +39,9 @@ import org.slf4j.LoggerFactory;
  * groups' Raft logs, so only {@link #flush} makes changes durable. RocksDB may flush earlier by itself; it does so in the order of
  * writing and never a part of a batch.
  *
- * <p>After a write that the disk refused, RocksDB refuses all others; only from a full disk it recovers by itself, seconds after there is
- * room again. So a call after any other failure opens it anew, with what was durable, at most once a second. Who wrote what is gone by that
- * was told, or has not flushed it: {@link #commit} does both in one.
+ * <p>After a failed write, RocksDB rejects all further writes. It usually resumes by itself once a full disk has space again. If it has
+ * not resumed within {@link #RESUME_WAIT}, or after any other failure, the next call reopens the store from its durable state, at most
+ * once a second. Reopening discards unflushed writes, so callers that need durability use {@link #commit}, which writes and flushes.
  *
  * <p>Reads fail with a {@link BrokerException} STORAGE_ERROR, writes with an {@link IOException}; so does every call after
  * {@link #close}.
