@@ -3,6 +3,7 @@
 #   JAVA_HOME      the JDK to use (default: the newest one found)
 #   GQ_JAVA_OPTS   additional JVM options, separated by spaces; they override those set here
 #   GQ_HEAP        the broker's heap, as a size (1g) or a range (default: 512m..1g, or half of a container's memory limit below 2 GB)
+#   GQ_JIT         full or quick, which leaves out the broker's optimizing compiler (default: quick on a single processor)
 #   JVM_RECORDING  a single JVM option that records a class archive; used by the scripts
 #
 # The command line grows from its end to its begin, in front of the arguments: each option stays whole, whatever the path in it holds.
@@ -88,10 +89,20 @@ if [ -n "${JVM_RECORDING:-}" ]; then set -- "$JVM_RECORDING" "$@"; fi
 
 case $main in
   io.gq.broker.Main)
-    . "$home/bin/processors.sh"
-    # With one or two processors the second compiler costs a broker more in its first minutes than it gives; at full speed it is worth some 15 % later.
-    # The first one is cheap: when it compiles sooner, a broker needs a quarter less of the processors in its first half minute.
-    if [ "$(gq_processors /sys/fs/cgroup)" -le 2 ]; then set -- -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=0.2 "$@"; fi
+    jit=${GQ_JIT:-}
+    if [ -z "$jit" ]; then
+      . "$home/bin/processors.sh"
+      jit=$(gq_jit 1)
+    fi
+    case $jit in
+      full) ;;
+      # Compiling sooner saves a quarter of the CPU time in the first half minute.
+      quick) set -- -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=0.2 "$@" ;;
+      *)
+        echo "${0##*/}: GQ_JIT: '$jit' (expected: full or quick)" >&2
+        exit 2
+        ;;
+    esac
     # Priorities need a right that only root has for sure; without it the JVM warns at each start, and there is no other way to silence it.
     if [ "$(id -u)" != 0 ]; then set -- -XX:+UnlockDiagnosticVMOptions -XX:-PrintWarnings "$@"; fi
     if [ "$(uname -s)" = Linux ]; then

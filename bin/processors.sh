@@ -28,3 +28,9 @@ gq_processors() {
   done
   echo "$processors"
 }
+
+# gq_jit <brokers>: prints the default of GQ_JIT for that many brokers on this machine. The optimizing compiler doubles the rate of small
+# records, but takes about half a minute of CPU time per broker, and the code is slower until then. It needs a processor to spare.
+gq_jit() {
+  if [ "$(gq_processors /sys/fs/cgroup)" -gt "$1" ]; then echo full; else echo quick; fi
+}

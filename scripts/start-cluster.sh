@@ -22,6 +22,7 @@ A higher --nodes adds brokers to an existing cluster, and restarts its broker if
 
 In a clone, gq is built if necessary. The first start after a build takes a few seconds longer to create a class archive.
 Environment: GQ_* variables change broker settings (see configs/broker.yaml), GQ_HEAP sets the heap, JAVA_HOME selects the JDK.
+Unless there are more processors than brokers, GQ_JIT defaults to quick; set it to full for the highest throughput after warm-up.
 U
 }
 
@@ -85,6 +86,9 @@ controllers="" voters=$((NODES < 3 ? NODES : 3))
 for node in $(seq 1 "$voters"); do
   controllers="$controllers${controllers:+,}$node@127.0.0.1:$(grpc_port "$node")"
 done
+
+. "$GQ_ROOT/bin/processors.sh"
+export GQ_JIT=${GQ_JIT:-$(gq_jit "$NODES")}
 
 configs=$GQ_ROOT/configs
 if $GQ_PACKAGED; then configs=$GQ_ROOT/conf; fi

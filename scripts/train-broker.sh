@@ -48,7 +48,7 @@ trap end EXIT
 
 bootstrap=""
 for node in 1 2 3; do bootstrap="$bootstrap${bootstrap:+,}127.0.0.1:$(grpc_port "$node")"; done
-export GQ_BOOTSTRAP=$bootstrap
+export GQ_BOOTSTRAP=$bootstrap GQ_JIT=full # only then are method profiles collected
 
 cache="$(programs broker)/gq-broker.aot"
 rm -f "$cache"

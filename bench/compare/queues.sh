@@ -5,6 +5,7 @@
 set -euo pipefail
 
 . "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/prepare.sh"
+export GQ_JIT=${GQ_JIT:-full} # as on a deployed broker; the other systems also run with their optimizing compilers
 
 # Debian's nats-server lies where only root looks for programs, and what its rabbitmq package puts on the PATH runs only for root.
 PATH="$PATH:/usr/sbin"

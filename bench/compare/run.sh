@@ -5,6 +5,7 @@
 set -euo pipefail
 
 . "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/prepare.sh"
+export GQ_JIT=${GQ_JIT:-full} # as on a deployed broker; the other systems also run with their optimizing compilers
 gather_kafka
 
 exec "$JAVA" "${options[@]}" -cp "${jar[0]}:$target/lib/*" io.gq.bench.compare.Compare \

@@ -32,6 +32,7 @@ public final class ConfigLoader {
             "GQ_CONFIG",
             "GQ_HEAP",
             "GQ_JAVA_OPTS",
+            "GQ_JIT",
             "GQ_BOOTSTRAP",
             "GQ_USER",
             "GQ_PASSWORD_FILE",

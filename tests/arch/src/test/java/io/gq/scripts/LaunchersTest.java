@@ -125,6 +125,14 @@ class LaunchersTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"quick, true", "full, false"})
+    void shouldLeaveOutTheOptimizingCompilerOnlyWhenQuick(String jit, boolean expected) throws Exception {
+        List<String> arguments = Installation.at(dir.resolve("gq")).run(Map.of("GQ_JIT", jit), "bin/gq-broker");
+
+        assertThat(arguments.contains("-XX:TieredStopAtLevel=1")).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
     @CsvSource({"Linux, true", "Darwin, false"})
     void shouldUseHugePagesOnLinuxOnly(String system, boolean expected) throws Exception {
         Installation gq = Installation.at(dir.resolve("gq"));
