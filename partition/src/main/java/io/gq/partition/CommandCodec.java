@@ -129,6 +129,23 @@ public final class CommandCodec {
         }
     }
 
+    /** Whether an encoded command is an append with its payload inlined. Does not change the buffer. */
+    static boolean carriesPayload(ByteBuffer command) {
+        if (command.remaining() < 2 || command.get(command.position()) != VERSION) {
+            return false;
+        }
+        Form form = Form.of(command.get(command.position() + 1));
+        return form == Form.APPEND_INLINE
+                || form == Form.APPEND_MORE_INLINE
+                || form == Form.APPEND_3_INLINE
+                || form == Form.APPEND_QUEUES_INLINE;
+    }
+
+    /** Stands in for an inlined payload, because only entries with a payload are passed to the log. */
+    public static ByteBuffer payloadPlaceholder() {
+        return ByteBuffer.allocate(1);
+    }
+
     public static ByteBuffer encode(PartitionCommand command) {
         return switch (command.kind()) {
             case APPEND -> encode((PartitionCommand.Append) command);

@@ -50,6 +50,13 @@ final class PartitionPayloads implements PayloadStore {
     }
 
     @Override
+    public CompletableFuture<ByteBuffer> read(long term, long index, ByteBuffer command) {
+        return CommandCodec.carriesPayload(command)
+                ? CompletableFuture.completedFuture(CommandCodec.payloadPlaceholder())
+                : read(term, index);
+    }
+
+    @Override
     public void truncate(long index) {
         log.truncate(index);
     }

@@ -1,6 +1,7 @@
 package io.gq.raft;
 
 import io.gq.core.replication.PayloadStore;
+import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -81,7 +82,8 @@ final class PayloadData extends LogData {
                 return CompletableFuture.completedFuture(held);
             }
         }
-        return store.read(entry.getTerm(), entry.getIndex())
+        ByteBuffer command = entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer();
+        return store.read(entry.getTerm(), entry.getIndex(), command)
                 .thenApply(UnsafeByteOperations::unsafeWrap)
                 .exceptionally(e -> {
                     throw new ReadFailedException("payload of index " + entry.getIndex() + " cannot be read", e);

@@ -27,6 +27,14 @@ public interface PayloadStore {
      */
     CompletableFuture<ByteBuffer> read(long term, long index);
 
+    /**
+     * As {@link #read(long, long)}, for an entry whose command is at hand. If the command carries the payload, nothing is read, and the
+     * result is the placeholder that the entry was proposed with.
+     */
+    default CompletableFuture<ByteBuffer> read(long term, long index, ByteBuffer command) {
+        return read(term, index);
+    }
+
     /** Drops everything stored at or after {@code index} (inclusive). */
     void truncate(long index);
 

@@ -18,9 +18,6 @@ import java.util.zip.CRC32C;
 /** Batches that make up one entry. */
 final class ProposedEntry {
 
-    /** In place of a payload that the command carries: the log is told of entries that have one. */
-    private static final ByteBuffer INLINE = ByteBuffer.allocate(1).asReadOnlyBuffer();
-
     private final AppendSession session;
     private final List<WaitingBatch> batches;
     private final long baseOffset;
@@ -104,7 +101,7 @@ final class ProposedEntry {
         append = attachments.attach(append, payload, commandBytes + Math.min(bytes, inlineBytesMax));
         return bytes > inlineBytesMax
                 ? new Encoded(CommandCodec.encode(append), payload)
-                : new Encoded(CommandCodec.encode(append.inline(payload)), INLINE.duplicate());
+                : new Encoded(CommandCodec.encode(append.inline(payload)), CommandCodec.payloadPlaceholder());
     }
 
     private ByteBuffer join(int bytes) {

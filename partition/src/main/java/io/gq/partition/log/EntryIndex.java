@@ -90,6 +90,11 @@ final class EntryIndex {
         return rows;
     }
 
+    /** The Raft index of the first row, which must exist. */
+    synchronized long firstIndex() {
+        return samples[0].index();
+    }
+
     /** Calls back for each whole row of this generation from number {@code from} on, until one is missing or the answer is false. */
     void scan(int from, Predicate<EntryRow> visitor) throws IOException {
         ByteBuffer chunk = ByteBuffer.allocate(LOAD_ROWS * EntryRow.BYTES);
@@ -134,6 +139,7 @@ final class EntryIndex {
         return first(limit, t -> t < timestampMs, Sample::maxTimestampMs, row -> row.maxTimestampMs() >= timestampMs);
     }
 
+    /** @param wanted holds for every row after one for which it holds */
     private int first(
             int limit,
             LongPredicate sampleBelow,
@@ -146,10 +152,18 @@ final class EntryIndex {
             ByteBuffer bytes = ByteBuffer.allocate(count * EntryRow.BYTES);
             file.read(bytes, at(from));
             bytes.flip();
-            for (int i = 0; i < count; i++) {
-                if (wanted.test(checked(bytes, i * EntryRow.BYTES, from + i))) {
-                    return from + i;
+            int low = 0;
+            int high = count;
+            while (low < high) {
+                int middle = (low + high) >>> 1;
+                if (wanted.test(checked(bytes, middle * EntryRow.BYTES, from + middle))) {
+                    high = middle;
+                } else {
+                    low = middle + 1;
                 }
+            }
+            if (low < count) {
+                return from + low;
             }
         }
         return limit;

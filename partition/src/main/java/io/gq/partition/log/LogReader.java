@@ -237,7 +237,7 @@ final class LogReader {
         for (int i = all.size() - 1; i >= 0; i--) {
             LogSegment segment = all.get(i);
             int rows = segment.rows();
-            if (rows > 0 && segment.index().row(0).index() <= index) {
+            if (rows > 0 && segment.index().firstIndex() <= index) {
                 int number = segment.index().firstFromIndex(index, rows);
                 EntryRow row = number == rows ? null : segment.index().row(number);
                 if (row != null && row.index() == index && row.term() == term) {
