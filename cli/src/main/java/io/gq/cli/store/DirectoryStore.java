@@ -1,0 +1,239 @@
+package io.gq.cli.store;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
+/** Stores each object as a file that only its owner can read. A file is written and synced under a temporary name first. */
+public final class DirectoryStore implements ObjectStore {
+
+    private static final String STAGING = ".staging";
+    private static final Duration ABANDONED_AFTER = Duration.ofHours(1);
+
+    /** The JDK copies heap buffers through a cached direct buffer of the same size per thread. */
+    private static final int TRANSFER_BYTES = 1 << 20;
+
+    private static final int PUBLISH_ATTEMPTS = 10;
+
+    private final Path root;
+    private final AtomicBoolean swept = new AtomicBoolean();
+
+    /** The directory is created by the first write. */
+    public DirectoryStore(Path root) {
+        this.root = root.toAbsolutePath().normalize();
+    }
+
+    @Override
+    public void put(String name, ByteBuffer content) throws IOException {
+        write(name, content, true);
+    }
+
+    @Override
+    public boolean putIfAbsent(String name, ByteBuffer content) throws IOException {
+        return write(name, content, false) || ObjectRules.holds(this, name, content);
+    }
+
+    private boolean write(String name, ByteBuffer content, boolean replace) throws IOException {
+        Path target = fileOf(name);
+        ObjectRules.checkContent(name, content);
+        Path staged = Files.createTempFile(staging(), "object", "");
+        try {
+            try (FileChannel file = FileChannel.open(staged, StandardOpenOption.WRITE)) {
+                for (int at = content.position(); at < content.limit(); ) {
+                    at += file.write(content.slice(at, Math.min(TRANSFER_BYTES, content.limit() - at)));
+                }
+                file.force(true);
+            } catch (IOException e) {
+                throw new IOException("Cannot write " + target + ": " + e.getMessage(), e);
+            }
+            return publish(staged, target, replace);
+        } finally {
+            Files.deleteIfExists(staged);
+        }
+    }
+
+    private boolean publish(Path staged, Path target, boolean replace) throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                Files.createDirectories(target.getParent());
+                if (replace) {
+                    Files.move(staged, target, StandardCopyOption.ATOMIC_MOVE);
+                } else if (!link(staged, target)) {
+                    return false;
+                }
+                // Another writer may have created a parent without having synced it yet.
+                for (Path parent = target.getParent(); parent.startsWith(root); parent = parent.getParent()) {
+                    sync(parent);
+                }
+                return true;
+            } catch (NoSuchFileException e) {
+                // A concurrent delete removed the empty parent.
+                if (attempt == PUBLISH_ATTEMPTS) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private static boolean link(Path staged, Path target) throws IOException {
+        try {
+            try {
+                Files.createLink(target, staged);
+            } catch (FileAlreadyExistsException | NoSuchFileException e) {
+                throw e;
+            } catch (FileSystemException | UnsupportedOperationException e) {
+                // Without hard links (exFAT, some network mounts), the check and the rename are two steps.
+                Files.move(staged, target);
+            }
+            return true;
+        } catch (FileAlreadyExistsException e) {
+            return false;
+        }
+    }
+
+    private Path staging() throws IOException {
+        Path staging = root.resolve(STAGING);
+        if (!Files.isDirectory(staging)) {
+            Path existing = root;
+            while (!Files.exists(existing)) {
+                existing = existing.getParent();
+            }
+            if (!Files.isDirectory(existing)) {
+                throw new IOException(existing + " is not a directory.");
+            }
+            Files.createDirectories(staging);
+            for (Path created = root; !created.equals(existing); created = created.getParent()) {
+                sync(created.getParent());
+            }
+        }
+        if (!swept.getAndSet(true)) {
+            Instant limit = Instant.now().minus(ABANDONED_AFTER);
+            for (Map.Entry<String, BasicFileAttributes> file : children(staging).entrySet()) {
+                if (file.getValue().lastModifiedTime().toInstant().isBefore(limit)) {
+                    Files.deleteIfExists(staging.resolve(file.getKey()));
+                }
+            }
+        }
+        return staging;
+    }
+
+    @Override
+    public Optional<byte[]> get(String name) throws IOException {
+        Path path = fileOf(name);
+        try (FileChannel file = FileChannel.open(path)) {
+            byte[] content = new byte[ObjectRules.checkStoredSize(path.toString(), file.size())];
+            try {
+                for (int at = 0; at < content.length; ) {
+                    int read = file.read(ByteBuffer.wrap(content, at, Math.min(TRANSFER_BYTES, content.length - at)));
+                    if (read < 0) {
+                        throw new EOFException("the file was truncated");
+                    }
+                    at += read;
+                }
+            } catch (IOException e) {
+                throw new IOException("Cannot read " + path + ": " + e.getMessage(), e);
+            }
+            return Optional.of(content);
+        } catch (NoSuchFileException e) {
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public void list(String prefix, Consumer<Entry> entries) throws IOException {
+        ObjectRules.checkPrefix(prefix);
+        if (Files.exists(root) && !Files.isDirectory(root)) {
+            throw new IOException(root + " is not a directory.");
+        }
+        list(prefix.substring(0, prefix.lastIndexOf('/') + 1), prefix, entries);
+    }
+
+    private void list(String directory, String prefix, Consumer<Entry> entries) throws IOException {
+        for (Map.Entry<String, BasicFileAttributes> child :
+                children(root.resolve(directory)).entrySet()) {
+            String name = directory + child.getKey();
+            BasicFileAttributes file = child.getValue();
+            if (!name.startsWith(prefix)) {
+                continue;
+            }
+            // lost+found is at the top of a mounted volume, and only root can read it.
+            if (file.isDirectory() && ObjectRules.isName(name + "x") && !name.equals("lost+found/")) {
+                list(name, prefix, entries);
+            } else if (file.isRegularFile() && ObjectRules.isName(name)) {
+                entries.accept(
+                        new Entry(name, file.size(), file.lastModifiedTime().toInstant()));
+            }
+        }
+    }
+
+    /** The name of a directory ends with a slash, so that the order is that of complete object names. */
+    private static Map<String, BasicFileAttributes> children(Path directory) throws IOException {
+        Map<String, BasicFileAttributes> children = new TreeMap<>();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
+            for (Path file : files) {
+                try {
+                    BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
+                    children.put(file.getFileName() + (attributes.isDirectory() ? "/" : ""), attributes);
+                } catch (NoSuchFileException e) {
+                    // deleted meanwhile
+                }
+            }
+        } catch (NoSuchFileException e) {
+            // never written to, or deleted meanwhile
+        }
+        return children;
+    }
+
+    @Override
+    public void delete(String name) throws IOException {
+        Path file = fileOf(name);
+        Files.deleteIfExists(file);
+        try {
+            sync(file.getParent());
+            for (Path parent = file.getParent(); !parent.equals(root); parent = parent.getParent()) {
+                if (Files.isSymbolicLink(parent)) {
+                    return;
+                }
+                Files.delete(parent);
+            }
+        } catch (DirectoryNotEmptyException | NoSuchFileException e) {
+            // The directory is still in use, or a concurrent delete removed it.
+        }
+    }
+
+    private static void sync(Path directory) throws IOException {
+        try (FileChannel channel = FileChannel.open(directory)) {
+            channel.force(true);
+        }
+    }
+
+    private Path fileOf(String name) {
+        return root.resolve(ObjectRules.checkName(name));
+    }
+
+    @Override
+    public String locationOf(String name) {
+        return root.resolve(name).toString();
+    }
+
+    @Override
+    public void close() {}
+}

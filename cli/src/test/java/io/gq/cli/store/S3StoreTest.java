@@ -1,0 +1,67 @@
+package io.gq.cli.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+
+/** Needs the S3 server that {@code scripts/backup-check.sh} starts on loopback. */
+@EnabledIfSystemProperty(named = "gq.s3.port", matches = "\\d+")
+class S3StoreTest extends ObjectStoreContract {
+
+    private static final String SECRET = "backup-check-secret";
+
+    private final ObjectStore store = open("s3://backups/contract " + UUID.randomUUID(), SECRET);
+
+    private static ObjectStore open(String location, String secret) {
+        return new StoreOptions()
+                .open(
+                        location,
+                        Map.of(
+                                "AWS_ENDPOINT_URL", "http://127.0.0.1:" + System.getProperty("gq.s3.port"),
+                                "AWS_REGION", "us-east-1",
+                                "AWS_ACCESS_KEY_ID", "backup-check",
+                                "AWS_SECRET_ACCESS_KEY", secret));
+    }
+
+    @Override
+    ObjectStore store() {
+        return store;
+    }
+
+    @AfterEach
+    void close() {
+        store.close();
+    }
+
+    @Test
+    void shouldListMoreThanOnePage() throws IOException {
+        List<String> names =
+                IntStream.range(10_000, 11_050).mapToObj(n -> "many/" + n).toList();
+        for (String name : names) {
+            store.put(name, text(""));
+        }
+
+        assertThat(names("many/")).isEqualTo(names);
+    }
+
+    @Test
+    void shouldNotMistakeAMissingBucketOrAWrongKeyForAMissingObject() {
+        try (ObjectStore noBucket = open("s3://no-such-bucket", SECRET);
+                ObjectStore wrongKey = open("s3://backups", "wrong")) {
+            assertThatIOException()
+                    .isThrownBy(() -> noBucket.get("a"))
+                    .withMessageContainingAll("s3://no-such-bucket/a", "NoSuchBucket");
+            assertThatIOException()
+                    .isThrownBy(() -> wrongKey.get("a"))
+                    .withMessageContainingAll("s3://backups/a", "HTTP 403");
+        }
+    }
+}
