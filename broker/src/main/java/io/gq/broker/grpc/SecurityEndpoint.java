@@ -29,6 +29,7 @@ import io.gq.proto.v1.ListTokensRequest;
 import io.gq.proto.v1.ListTokensResponse;
 import io.gq.proto.v1.ListUsersRequest;
 import io.gq.proto.v1.ListUsersResponse;
+import io.gq.proto.v1.RestoreSecurityRequest;
 import io.gq.proto.v1.RevokeTokenRequest;
 import io.gq.proto.v1.SecurityChanged;
 import io.gq.proto.v1.SecurityGrpc;
@@ -215,6 +216,11 @@ public final class SecurityEndpoint extends SecurityGrpc.SecurityImplBase {
             }
             return response.build();
         });
+    }
+
+    @Override
+    public void restore(RestoreSecurityRequest request, StreamObserver<SecurityChanged> out) {
+        change(out, caller -> admin.restore(confidential(caller), request.getEntries().asReadOnlyByteBuffer()));
     }
 
     private static Principal confidential(Principal caller) {

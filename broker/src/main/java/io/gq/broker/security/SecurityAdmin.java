@@ -27,6 +27,7 @@ import io.gq.core.security.UserDescription;
 import io.gq.core.service.Principal;
 import io.gq.proto.v1.AlterQuotaRequest;
 import io.gq.proto.v1.SecurityCommand;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -327,6 +328,22 @@ public final class SecurityAdmin implements SecurityAdminService {
         AdminRights rights = rights(caller);
         rights.require(rights.onCluster(Operation.DESCRIBE) || rights.tenant().isPresent(), "list-tenants");
         return rights.tenant().map(List::of).orElseGet(() -> state.image().tenants());
+    }
+
+    @Override
+    public CompletableFuture<Void> restore(Principal caller, ByteBuffer entries) {
+        AdminRights rights = rights(caller);
+        rights.require(rights.privileged(), "restore");
+        rights.requireNoToken("restore");
+        if (!entries.hasRemaining()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        RestoredEntries restored = RestoredEntries.decode(entries);
+        restored.users().forEach(this::checkNotPeer);
+        return changes.propose(
+                new Action(caller, "restore", "cluster", restored.summary()),
+                true,
+                command().setRestore(restored.record()));
     }
 
     private AdminRights rights(Principal caller) {

@@ -15,6 +15,7 @@ import io.gq.core.security.Token;
 import io.gq.core.security.User;
 import io.gq.core.security.UserChange;
 import io.gq.core.security.UserDescription;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -154,6 +155,17 @@ public final class Security {
     /** Returns the same tenants as {@link #tenants}, in the same order, with what they use. The bytes can be a few seconds old. */
     public Map<Tenant, TenantUsage> tenantUsage() {
         return calls.tenants();
+    }
+
+    /**
+     * Adds the users, tokens, ACLs, quotas and tenants of a backup that do not exist yet. It needs a superuser, and TLS or loopback. A retry
+     * is safe.
+     *
+     * @param entries a part of a backup's security state; an empty buffer only checks the permission
+     */
+    public void restore(ByteBuffer entries) {
+        requireConfidential();
+        calls.restore(entries);
     }
 
     /** The broker would reject the request too, but only after the password had crossed the network. */

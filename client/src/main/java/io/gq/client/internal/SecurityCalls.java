@@ -1,5 +1,6 @@
 package io.gq.client.internal;
 
+import com.google.protobuf.ByteString;
 import io.gq.client.GqException;
 import io.gq.client.admin.SecurityStatus;
 import io.gq.core.ErrorCode;
@@ -40,6 +41,7 @@ import io.gq.proto.v1.ListTokensRequest;
 import io.gq.proto.v1.ListUsersRequest;
 import io.gq.proto.v1.ListUsersResponse;
 import io.gq.proto.v1.QuotaEntityInfo;
+import io.gq.proto.v1.RestoreSecurityRequest;
 import io.gq.proto.v1.RevokeTokenRequest;
 import io.gq.proto.v1.SecurityGrpc;
 import io.gq.proto.v1.SetPasswordRequest;
@@ -48,6 +50,7 @@ import io.gq.proto.v1.TenantInfo;
 import io.gq.proto.v1.TokenInfo;
 import io.gq.proto.v1.UserInfo;
 import io.grpc.MethodDescriptor;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
@@ -247,6 +250,12 @@ public final class SecurityCalls {
                     new TenantUsage(usage.getTopics(), usage.getPartitions(), usage.getBytes()));
         }
         return Collections.unmodifiableMap(tenants);
+    }
+
+    public void restore(ByteBuffer entries) {
+        caller.call(
+                SecurityGrpc.getRestoreMethod(),
+                RestoreSecurityRequest.newBuilder().setEntries(ByteString.copyFrom(entries.duplicate())).build());
     }
 
     private static UserDescription user(ListUsersResponse.Entry entry) {

@@ -75,6 +75,7 @@ public final class SecurityControl {
             case ALTER_QUOTA -> alterQuota(security, command.getAlterQuota());
             case PUT_TENANT -> putTenant(security, SecurityWire.tenant(command.getPutTenant()));
             case DELETE_TENANT -> deleteTenant(security, command.getDeleteTenant());
+            case RESTORE -> SecurityMerge.merge(security, command.getRestore(), command.getPrivileged(), timestampMs);
             case CHANGE_NOT_SET -> security;
         };
     }
@@ -112,7 +113,7 @@ public final class SecurityControl {
     }
 
     /** That tenant could read the dead letters of every share group, and would receive records from users outside it. */
-    private static SecurityImage putTenant(SecurityImage security, Tenant tenant) {
+    static SecurityImage putTenant(SecurityImage security, Tenant tenant) {
         if (tenant.name().equals("share")) {
             throw rejected("The prefix 'share.' is reserved for share groups. Choose another tenant name.");
         }

@@ -16,6 +16,7 @@ import io.gq.core.NodeId;
 import io.gq.core.PeerId;
 import io.gq.core.security.Acl;
 import io.gq.core.security.Operation;
+import io.gq.core.security.Quota;
 import io.gq.core.security.QuotaEntity;
 import io.gq.core.security.Resource;
 import io.gq.core.security.ScramCredential;
@@ -29,6 +30,7 @@ import io.gq.proto.v1.AclBinding;
 import io.gq.proto.v1.AclList;
 import io.gq.proto.v1.AlterQuotaRequest;
 import io.gq.proto.v1.SecurityCommand;
+import io.gq.proto.v1.SecurityRecord;
 import io.gq.proto.v1.TokenRecord;
 import io.gq.proto.v1.UserRecord;
 import java.nio.ByteBuffer;
@@ -165,6 +167,47 @@ class SecurityControlTest {
 
         image = ClusterImage.EMPTY.change(1).featureLevel(2).build();
         assertRejected(command().setSetMode("observe"), ErrorCode.UNSUPPORTED_VERSION);
+    }
+
+    @Test
+    void shouldRestoreOnlyWhatTheClusterLacks() {
+        populate();
+        SecurityImage before = image.security();
+        Acl write = Acl.allow("acme.boss", Operation.WRITE, Resource.topic("acme.t"));
+        SecurityRecord saved = SecurityRecord.newBuilder()
+                .setMode("open")
+                .addTenants(SecurityWire.tenant(new Tenant("acme", 9, 9, 9)))
+                .addTenants(SecurityWire.tenant(new Tenant("beta", 4, 5, 6)))
+                .addUsers(account(User.superuser("ann")))
+                .addUsers(account(new User("beta.boss", false, true, false, false, List.of())))
+                .addTokens(token("of-another-ann", "ann", 0))
+                .addTokens(token("valid", "beta.boss", 0))
+                .addTokens(token("expired", "beta.boss", 1))
+                .addQuotas(SecurityWire.quota(new Quota(QuotaEntity.ofUser("ann"), Map.of("request_rate", 9.0))))
+                .addQuotas(SecurityWire.quota(new Quota(QuotaEntity.ofUser("bob"), Map.of("request_rate", 9.0))))
+                .addAllAcls(SecurityWire.acls(List.of(READ, write)).getAclsList())
+                .build();
+
+        accept(command().setRestore(saved));
+        accept(command().setRestore(saved));
+
+        SecurityImage after = image.security();
+        assertThat(after.mode()).isEqualTo(SecurityMode.ENFORCED);
+        assertThat(after.accounts()).containsAll(before.accounts()).hasSize(3);
+        assertThat(after.tenants()).containsExactly(new Tenant("acme", 1, 2, 3), new Tenant("beta", 4, 5, 6));
+        assertThat(after.tokens()).map(stored -> stored.token().id()).containsExactly("id", "valid");
+        assertThat(after.quotas()).containsAll(before.quotas()).hasSize(2);
+        assertThat(after.acls().all()).containsExactlyInAnyOrder(READ, write);
+    }
+
+    @Test
+    void shouldRestoreNothingOfARejectedPart() {
+        SecurityRecord saved = SecurityRecord.newBuilder()
+                .addUsers(account(User.named("ann")))
+                .addTokens(token("id", "nobody", 0))
+                .build();
+
+        assertRejected(command().setRestore(saved), ErrorCode.UNKNOWN_USER);
     }
 
     private void populate() {

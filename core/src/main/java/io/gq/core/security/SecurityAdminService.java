@@ -1,6 +1,7 @@
 package io.gq.core.security;
 
 import io.gq.core.service.Principal;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -81,4 +82,11 @@ public interface SecurityAdminService {
 
     /** A tenant's user sees that tenant alone. */
     List<Tenant> tenants(Principal caller);
+
+    /**
+     * Adds the users, tokens, ACLs, quotas and tenants of a backup that do not exist. Only for superusers and brokers. A retry is safe.
+     *
+     * @param entries an encoded {@code SecurityRecord}; if it is empty, only the permission is checked
+     */
+    CompletableFuture<Void> restore(Principal caller, ByteBuffer entries);
 }
