@@ -135,12 +135,18 @@ case $main in
   io.gq.broker.*) set -- -Xmx1g -XX:+UseSerialGC "$@" ;;
   io.gq.chaos.*) set -- -Dlogback.configurationFile=io/gq/chaos/logback.xml -Xmx1g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC "$@" ;;
   io.gq.cli.*)
-    # Made for a short life: small, and quick to start. Most of what a command takes is the JVM getting ready, so it compiles little, leaves
-    # classes where the archive has them, and Netty neither reports to the flight recorder nor, for a few small messages, keeps pools of buffers.
+    # Most commands are short, and most of their time is the JVM's start. So the JVM compiles little, leaves classes where the archive
+    # has them, and Netty neither reports to the flight recorder nor keeps pools of buffers. Commands that copy a cluster's data need
+    # the optimizing compiler and the pools.
+    copies=false
     if [ "$main" = io.gq.cli.GqAdmin ]; then
-      set -- -Dio.grpc.netty.shaded.io.grpc.netty.useCustomAllocator=false -Dio.grpc.netty.shaded.io.netty.allocator.type=unpooled "$@"
+      for argument; do
+        case $argument in backup | restore | verify-backup | import-kafka) copies=true ;; esac
+      done
+      $copies || set -- -Dio.grpc.netty.shaded.io.grpc.netty.useCustomAllocator=false -Dio.grpc.netty.shaded.io.netty.allocator.type=unpooled "$@"
     fi
-    set -- -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=10 -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0 \
+    $copies || set -- -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=10 "$@"
+    set -- -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0 \
       -Xlog:disable -Dio.grpc.netty.shaded.io.netty.jfr.enabled=false "$@"
     ;;
   *) set -- -Xms1g -Xmx1g -XX:+UseG1GC "$@" ;; # measures: made for speed

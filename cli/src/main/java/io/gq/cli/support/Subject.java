@@ -10,6 +10,7 @@ public enum Subject {
     JOBS("Jobs and schedules"),
     CLUSTER("Cluster"),
     SECURITY("Security"),
+    BACKUP("Backup and migration"),
     RECOVERY("Diagnosis and recovery"),
     DEVELOPMENT("Development"),
     OTHER("Other");

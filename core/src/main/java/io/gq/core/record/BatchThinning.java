@@ -48,6 +48,22 @@ public final class BatchThinning {
         return thinned;
     }
 
+    /**
+     * Returns the part of a batch below an offset inside it, with an offset range that ends there.
+     *
+     * @return null if no record is below the offset, or for a control batch, which cannot be divided
+     */
+    public static @Nullable ByteBuffer below(RecordBatch batch, long endOffset) {
+        ByteBuffer kept = batch.control() ? null : retain(batch, record -> record.offset() < endOffset);
+        if (kept == null) {
+            return null;
+        }
+        ByteBuffer cut = ByteBuffer.allocate(kept.remaining()).put(kept).flip();
+        cut.putInt(RecordBatch.LAST_OFFSET_DELTA_AT, (int) (endOffset - 1 - batch.baseOffset()));
+        RecordBatch.at(cut, 0).writeCrc();
+        return cut;
+    }
+
     /** Returns a batch without records, producer or timestamp that takes the place of removed batches. */
     public static ByteBuffer placeholder(long baseOffset, int offsets, int leaderEpoch) {
         ByteBuffer empty = ByteBuffer.allocate(RecordBatch.HEADER_BYTES);
