@@ -220,7 +220,10 @@ public final class SecurityEndpoint extends SecurityGrpc.SecurityImplBase {
 
     @Override
     public void restore(RestoreSecurityRequest request, StreamObserver<SecurityChanged> out) {
-        change(out, caller -> admin.restore(confidential(caller), request.getEntries().asReadOnlyByteBuffer()));
+        change(
+                out,
+                caller ->
+                        admin.restore(confidential(caller), request.getEntries().asReadOnlyByteBuffer()));
     }
 
     private static Principal confidential(Principal caller) {

@@ -44,7 +44,8 @@ final class S3Store implements ObjectStore {
     S3Store(String bucket, String root, S3Settings settings) {
         this.bucket = bucket;
         this.root = root;
-        // The explicit region, credentials, defaults mode and empty profile keep the SDK from probing for instance metadata.
+        // The explicit region, credentials, defaults mode and empty profile keep the SDK from probing for instance
+        // metadata.
         S3ClientBuilder builder = S3Client.builder()
                 .region(settings.region())
                 .credentialsProvider(settings.credentials())

@@ -49,7 +49,8 @@ public final class StoreOptions {
             return new S3Store(s3.group(1), prefix, S3Settings.of(this, environment));
         }
         if (location.isBlank() || URL.matcher(location).matches()) {
-            throw new UsageException("backup location: '" + location + "' (expected: a directory or s3://bucket/prefix)");
+            throw new UsageException(
+                    "backup location: '" + location + "' (expected: a directory or s3://bucket/prefix)");
         }
         if (instanceRole || !(endpoint + region + credentialsFile).isEmpty()) {
             throw new UsageException("The --s3 options need a location that starts with s3://.");

@@ -25,10 +25,14 @@ class S3StoreTest extends ObjectStoreContract {
                 .open(
                         location,
                         Map.of(
-                                "AWS_ENDPOINT_URL", "http://127.0.0.1:" + System.getProperty("gq.s3.port"),
-                                "AWS_REGION", "us-east-1",
-                                "AWS_ACCESS_KEY_ID", "backup-check",
-                                "AWS_SECRET_ACCESS_KEY", secret));
+                                "AWS_ENDPOINT_URL",
+                                "http://127.0.0.1:" + System.getProperty("gq.s3.port"),
+                                "AWS_REGION",
+                                "us-east-1",
+                                "AWS_ACCESS_KEY_ID",
+                                "backup-check",
+                                "AWS_SECRET_ACCESS_KEY",
+                                secret));
     }
 
     @Override

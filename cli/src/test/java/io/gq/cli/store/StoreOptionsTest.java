@@ -78,6 +78,7 @@ class StoreOptionsTest {
                 .hasMessageNotContaining("hunter2");
 
         options.endpoint = "http://id:hunter2@127.0.0.1:1";
-        assertThatThrownBy(() -> S3Settings.of(options, KEYS)).hasMessage("--s3-endpoint must not contain credentials.");
+        assertThatThrownBy(() -> S3Settings.of(options, KEYS))
+                .hasMessage("--s3-endpoint must not contain credentials.");
     }
 }

@@ -255,7 +255,9 @@ public final class SecurityCalls {
     public void restore(ByteBuffer entries) {
         caller.call(
                 SecurityGrpc.getRestoreMethod(),
-                RestoreSecurityRequest.newBuilder().setEntries(ByteString.copyFrom(entries.duplicate())).build());
+                RestoreSecurityRequest.newBuilder()
+                        .setEntries(ByteString.copyFrom(entries.duplicate()))
+                        .build());
     }
 
     private static UserDescription user(ListUsersResponse.Entry entry) {
