@@ -1,0 +1,21 @@
+package io.gq.cli.backup.format;
+
+import java.io.IOException;
+
+/** An object of a backup is missing, does not match its checksum, or has a format that this version cannot read. */
+public final class CorruptBackupException extends IOException {
+
+    private static final long serialVersionUID = 1;
+
+    private final String object;
+
+    /** @param problem continues the sentence "The backup object NAME …" */
+    public CorruptBackupException(String object, String problem) {
+        super("The backup object " + object + " " + problem + ".");
+        this.object = object;
+    }
+
+    public String object() {
+        return object;
+    }
+}

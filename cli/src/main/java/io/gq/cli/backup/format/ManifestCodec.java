@@ -1,0 +1,80 @@
+package io.gq.cli.backup.format;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
+
+/** Stores a manifest as gzipped JSON, {@code {"version":1,"content":{…}}}. The gzip trailer is its checksum. */
+public final class ManifestCodec {
+
+    public static final int VERSION = 1;
+
+    static final ObjectMapper JSON = JsonMapper.builder()
+            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            .enable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES)
+            .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
+            .build();
+
+    private record Envelope(int version, Object content) {}
+
+    private ManifestCodec() {}
+
+    /** Encodes a manifest, or another record that is stored in the same envelope. */
+    public static byte[] encode(Object content) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (OutputStream out = new GZIPOutputStream(bytes)) {
+            JSON.writeValue(out, new Envelope(VERSION, content));
+        }
+        if (bytes.size() > ObjectRef.BYTES_MAX) {
+            throw new IOException("The manifest has " + bytes.size() + " bytes, but an object can hold only "
+                    + ObjectRef.BYTES_MAX + ".");
+        }
+        return bytes.toByteArray();
+    }
+
+    /** @param name of the object, which must agree with the manifest's sequence number */
+    public static Manifest decode(String name, byte[] bytes) throws CorruptBackupException {
+        Manifest manifest = decode(name, bytes, Manifest.class);
+        if (!name.equals(BackupLayout.manifest(manifest.sequence()))) {
+            throw new CorruptBackupException(name, "holds the manifest of restore point " + manifest.sequence());
+        }
+        return manifest;
+    }
+
+    public static <T> T decode(String name, byte[] bytes, Class<T> type) throws CorruptBackupException {
+        try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(bytes))) {
+            in.transferTo(OutputStream.nullOutputStream());
+        } catch (IOException e) {
+            throw new CorruptBackupException(name, "is truncated or does not match its checksum");
+        }
+        try (JsonParser json = JSON.createParser(new GZIPInputStream(new ByteArrayInputStream(bytes)))) {
+            if (json.nextToken() != JsonToken.START_OBJECT || !"version".equals(json.nextFieldName())) {
+                throw new CorruptBackupException(name, "is not a manifest");
+            }
+            int version = json.nextIntValue(0);
+            if (version != VERSION) {
+                throw new CorruptBackupException(
+                        name, "has format version " + version + ", but this version of gq reads only version " + VERSION);
+            }
+            if (!"content".equals(json.nextFieldName()) || json.nextToken() != JsonToken.START_OBJECT) {
+                throw new CorruptBackupException(name, "is not a manifest");
+            }
+            return json.readValueAs(type);
+        } catch (CorruptBackupException e) {
+            throw e;
+        } catch (IOException e) {
+            String cause = e instanceof JsonProcessingException invalid ? invalid.getOriginalMessage() : e.getMessage();
+            throw new CorruptBackupException(name, "is not a valid manifest: " + cause);
+        }
+    }
+}

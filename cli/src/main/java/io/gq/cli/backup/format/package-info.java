@@ -1,0 +1,5 @@
+/** The stored form of a backup, as docs/design/backup-format.md describes it. */
+@NullMarked
+package io.gq.cli.backup.format;
+
+import org.jspecify.annotations.NullMarked;
