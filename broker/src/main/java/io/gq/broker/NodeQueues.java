@@ -49,7 +49,8 @@ final class NodeQueues {
                         runtime.nanoClock(),
                         runtime.random(),
                         threads.reads(),
-                        state.member()::steadyMs),
+                        state.member()::steadyMs,
+                        state.pauseGate()),
                 new DeadLetters.Environment(
                         state.images(),
                         runtime.nanoClock(),

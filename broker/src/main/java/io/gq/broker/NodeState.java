@@ -11,6 +11,7 @@ import io.gq.broker.metadata.LeaderTable;
 import io.gq.broker.metadata.PeerTable;
 import io.gq.controller.image.ClusterImage;
 import io.gq.core.NodeId;
+import io.gq.core.backup.PauseGate;
 import io.gq.raft.RatisGroup;
 import java.time.InstantSource;
 import java.util.List;
@@ -24,6 +25,7 @@ final class NodeState {
     private final LeaderTable leaders = new LeaderTable();
     private final HostedPartitions hosted = new HostedPartitions();
     private final LocalMember member = new LocalMember();
+    private final PauseGate pauseGate = new PauseGate();
     private final ClusterClock clock;
     private final CatchUp catchUp = new CatchUp(this::openReplicas);
     private final ImageHolder images;
@@ -51,6 +53,11 @@ final class NodeState {
 
     LocalMember member() {
         return member;
+    }
+
+    /** Paused while a backup captures a restore point. */
+    PauseGate pauseGate() {
+        return pauseGate;
     }
 
     /** For times that go into logs. */

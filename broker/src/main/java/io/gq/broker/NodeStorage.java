@@ -142,6 +142,7 @@ final class NodeStorage {
                                                 ? guard.refusal().isPresent()
                                                 : state.peers().diskFull(node),
                                         new ReplicaClient(this::clusterId, clients),
+                                        state.pauseGate(),
                                         runtime.config().cluster().requestTimeout()))),
                 state.peers(),
                 snapshots,

@@ -39,6 +39,7 @@ final class NodeTransactions {
                         clients.separate(), runtime.config().cluster().requestTimeout()),
                 producerIds::take,
                 state.clock(),
+                state.pauseGate(),
                 new Deadline(runtime.scheduler(), runtime.config().cluster().requestTimeout()));
         orphans = new OrphanedTransactions(state.hosted(), peers);
         orphans.start(runtime.scheduler());

@@ -124,7 +124,16 @@ final class MarkerDelivery {
             this.marker = marker(record);
         }
 
+        /** A backup must hold all markers of a commit or none. It treats an open transaction as aborted, so aborts need no pause. */
         void start() {
+            var unused = (record.getCommit() ? cluster.pauseGate().run(this::markAll) : markAll()).thenRun(() -> {
+                attempt(() -> logCompletion.apply(record), 1, new CompletableFuture<>());
+                marked = true;
+                waiters.check(record.getTransactionalId());
+            });
+        }
+
+        private CompletableFuture<Void> markAll() {
             TransactionParticipants all = record.getParticipants();
             List<CompletableFuture<Void>> sent = new ArrayList<>();
             for (TransactionTopic topic : all.getTopicsList()) {
@@ -134,15 +143,10 @@ final class MarkerDelivery {
                 }
             }
             all.getGroupsList().forEach(group -> sent.add(persist(() -> cluster.mark(marker, group))));
-            var unused = CompletableFuture.allOf(sent.toArray(CompletableFuture[]::new))
-                    .thenRun(() -> {
-                        attempt(() -> logCompletion.apply(record), 1, new CompletableFuture<>());
-                        marked = true;
-                        waiters.check(record.getTransactionalId());
-                    });
+            return CompletableFuture.allOf(sent.toArray(CompletableFuture[]::new));
         }
 
-        /** Repeats the step until it succeeds. The result never completes if this delivery is stopped first. */
+        /** Repeats the step until it succeeds. The result is cancelled if this delivery is stopped first. */
         private CompletableFuture<Void> persist(Supplier<CompletableFuture<?>> step) {
             CompletableFuture<Void> done = new CompletableFuture<>();
             attempt(step, 1, done);
@@ -151,6 +155,7 @@ final class MarkerDelivery {
 
         private void attempt(Supplier<CompletableFuture<?>> step, int attempt, CompletableFuture<Void> done) {
             if (!equals(deliveries.get(record.getTransactionalId()))) {
+                done.cancel(false);
                 return;
             }
             var unused = CompletableFuture.completedFuture(null)

@@ -1,6 +1,7 @@
 package io.gq.coordinator;
 
 import io.gq.core.TopicId;
+import io.gq.core.backup.PauseGate;
 import io.gq.proto.v1.TransactionMarker;
 import java.util.concurrent.CompletableFuture;
 
@@ -11,6 +12,9 @@ public interface TransactionCluster {
     long wallTimeMs();
 
     CompletableFuture<Long> allocateProducerId();
+
+    /** Holds back the markers of commits while a backup captures a restore point. */
+    PauseGate pauseGate();
 
     /**
      * Completes when the marker is committed, or the topic is known to be deleted.

@@ -3,6 +3,7 @@ package io.gq.coordinator;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.TopicId;
+import io.gq.core.backup.PauseGate;
 import io.gq.proto.v1.TransactionMarker;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,6 +11,8 @@ import java.util.concurrent.CompletableFuture;
 
 /** The rest of the cluster for a {@link SimulatedShard}, which also coordinates the groups. Partitions only record their markers. */
 final class SimulatedCluster implements TransactionCluster {
+
+    private final PauseGate pauseGate = new PauseGate();
 
     record Marked(int partition, TransactionMarker marker) {}
 
@@ -50,5 +53,10 @@ final class SimulatedCluster implements TransactionCluster {
         if (!reachable) {
             throw new BrokerException(ErrorCode.BROKER_UNAVAILABLE, "unreachable");
         }
+    }
+
+    @Override
+    public PauseGate pauseGate() {
+        return pauseGate;
     }
 }

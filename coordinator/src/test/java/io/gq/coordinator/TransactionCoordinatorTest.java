@@ -55,6 +55,55 @@ class TransactionCoordinatorTest {
     }
 
     @Test
+    void shouldSendNoMarkerOfACommitDuringABackupsPause() {
+        Producer producer = init();
+        join(producer, 0);
+        join(producer, 2);
+        assertThat(shard.cluster.pauseGate().pause()).isCompleted();
+
+        CompletableFuture<ProducerIdentity> ending = coordinator().end(producer, true, true);
+        shard.scheduler.advance(Duration.ofSeconds(1));
+        assertThat(shard.cluster.marked).isEmpty();
+        shard.cluster.pauseGate().resume();
+
+        shard.await(ending);
+        assertThat(shard.cluster.marked).hasSize(2);
+    }
+
+    @Test
+    void shouldMakeABackupsPauseWaitForTheMarkersOfACommitInFlight() {
+        Producer producer = init();
+        join(producer, 0);
+        join(producer, 2);
+        shard.cluster.reachable = false;
+        var unused = coordinator().end(producer, true, true);
+        shard.scheduler.advance(Duration.ofMillis(500));
+
+        CompletableFuture<Void> drained = shard.cluster.pauseGate().pause();
+        shard.scheduler.advance(Duration.ofMillis(500));
+        assertThat(drained).isNotDone();
+        shard.cluster.reachable = true;
+        shard.scheduler.advance(Duration.ofSeconds(1));
+
+        assertThat(drained).isCompleted();
+        assertThat(shard.cluster.marked).hasSize(2);
+    }
+
+    @Test
+    void shouldNotMakeABackupsPauseWaitForTheMarkersOfAFormerLeader() {
+        Producer producer = init();
+        join(producer, 0);
+        shard.cluster.reachable = false;
+        var unused = coordinator().end(producer, true, true);
+        shard.scheduler.advance(Duration.ofMillis(500));
+
+        shard.leader().follow();
+        shard.scheduler.advance(Duration.ofSeconds(1));
+
+        assertThat(shard.cluster.pauseGate().pause()).isCompleted();
+    }
+
+    @Test
     void shouldKeepTheEpochAndRequireAddedPartitionsUnderTheOldProtocol() {
         Producer producer = init();
         assertFails(ErrorCode.INVALID_TRANSACTION_STATE, () -> end(producer, true, false));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gq.core.QueueId;
 import io.gq.core.TopicId;
+import io.gq.core.backup.PauseGate;
 import io.gq.core.queue.LeaseRequest;
 import io.gq.core.queue.Leased;
 import io.gq.core.queue.LetterId;
@@ -52,6 +53,7 @@ final class DirectQueue {
 
     final DirectGroup group = new DirectGroup();
     final ManualClock clock = new ManualClock();
+    final PauseGate pauseGate = new PauseGate();
     /** The wall time, as the cluster agrees on it. */
     Supplier<OptionalLong> agreedMs = () -> OptionalLong.of(clock.millis());
 
@@ -93,7 +95,8 @@ final class DirectQueue {
                         () -> clock.millis() * 1_000_000,
                         new SplittableRandom(1),
                         this::execute,
-                        () -> agreedMs.get()));
+                        () -> agreedMs.get(),
+                        pauseGate));
         queue.tick(); // applies a changed layout
         return queue;
     }

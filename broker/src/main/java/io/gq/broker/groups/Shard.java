@@ -4,6 +4,7 @@ import io.gq.coordinator.GroupCoordinator;
 import io.gq.core.time.Scheduler;
 import io.gq.partition.PartitionStateMachine;
 import java.time.Duration;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,6 +49,11 @@ final class Shard {
 
     GroupCoordinator coordinator() {
         return coordinator;
+    }
+
+    /** Returns the term in which the coordinator has taken over, if it has. */
+    synchronized OptionalLong coordinatedTerm() {
+        return leading ? OptionalLong.of(term) : OptionalLong.empty();
     }
 
     boolean over() {

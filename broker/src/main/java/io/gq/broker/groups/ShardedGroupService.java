@@ -209,6 +209,17 @@ public final class ShardedGroupService implements GroupService {
                 .toList();
     }
 
+    /** A shard whose coordinator has taken over in this term. */
+    public record Coordinated(GroupId group, long term, GroupCoordinator coordinator) {}
+
+    /** Unlike {@link #leading}, leaves out the shards that are still loading. */
+    public List<Coordinated> coordinated() {
+        List<Coordinated> found = new ArrayList<>();
+        shards.forEach((id, shard) ->
+                shard.coordinatedTerm().ifPresent(term -> found.add(new Coordinated(id, term, shard.coordinator()))));
+        return found;
+    }
+
     /** Returns what transactions have staged in the groups that this broker coordinates. */
     public List<StagedOffsets> stagedOffsets() {
         return leading().stream()

@@ -55,6 +55,7 @@ final class LetterCopier {
         try {
             List<DeadLetter> page = ledger.uncopied(nextOffset, QueueService.PAGE_MAX);
             if (!page.isEmpty()) {
+                Blocking.await(ledger.resumed());
                 nextOffset = copy(page);
                 if (page.size() == QueueService.PAGE_MAX
                         || nextOffset <= page.get(page.size() - 1).offset()) {

@@ -7,6 +7,7 @@ import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.GroupId;
 import io.gq.core.NodeId;
+import io.gq.core.backup.PauseGate;
 import io.gq.partition.delay.leader.Firings;
 import java.time.Duration;
 import java.util.Optional;
@@ -15,11 +16,21 @@ import java.util.function.Predicate;
 
 /** Sends the firings of named schedules to the leader of their partition, which may be this broker. */
 public record FiringRouter(
-        ImageHolder images, LeaderTable leaders, Predicate<NodeId> diskFull, ReplicaClient replicas, Duration timeout)
+        ImageHolder images,
+        LeaderTable leaders,
+        Predicate<NodeId> diskFull,
+        ReplicaClient replicas,
+        PauseGate pauseGate,
+        Duration timeout)
         implements Firings.Sender {
 
     @Override
     public CompletableFuture<Void> send(GroupId source, int partition, Firings firings) {
+        // Otherwise a backup could hold a firing's confirmation without the firing.
+        return pauseGate.run(() -> sendNow(source, partition, firings));
+    }
+
+    private CompletableFuture<Void> sendNow(GroupId source, int partition, Firings firings) {
         Optional<GroupId> target = images.image()
                 .group(source)
                 .map(group -> group.topic().partitions())

@@ -14,6 +14,7 @@ import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.NodeId;
 import io.gq.core.TopicId;
+import io.gq.core.backup.PauseGate;
 import io.gq.core.service.TopicSpec;
 import io.gq.core.service.TransactionService.Producer;
 import io.gq.core.time.Scheduler;
@@ -41,6 +42,7 @@ public record TransactionRouter(
         TransactionPeerClient remote,
         Supplier<CompletableFuture<Long>> producerIds,
         InstantSource clock,
+        PauseGate pauseGate,
         Deadline deadline)
         implements TransactionCluster {
 

@@ -70,7 +70,8 @@ public final class PauseGate {
         if (drained != null) {
             return null;
         }
-        CompletableFuture<Void> idle = inFlight == 0 ? CompletableFuture.completedFuture(null) : new CompletableFuture<>();
+        CompletableFuture<Void> idle =
+                inFlight == 0 ? CompletableFuture.completedFuture(null) : new CompletableFuture<>();
         drained = idle;
         return idle;
     }

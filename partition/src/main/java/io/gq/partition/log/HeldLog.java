@@ -41,11 +41,14 @@ public final class HeldLog implements AutoCloseable {
                 if (first < rows) {
                     int last = Math.min(rows - 1, segment.index().firstEndingAfter(to - 1, rows));
                     long end = segment.index().row(last).endPosition();
-                    BatchCursor cursor = new BatchCursor(segment, segment.index().row(first).position(), end);
+                    BatchCursor cursor =
+                            new BatchCursor(segment, segment.index().row(first).position(), end);
                     while (cursor.header().nextOffset() <= from) {
                         cursor.advance();
                     }
-                    int bytes = (int) Math.min(end - cursor.position(), Math.max(bytesMax, cursor.header().sizeInBytes()));
+                    int bytes = (int) Math.min(
+                            end - cursor.position(),
+                            Math.max(bytesMax, cursor.header().sizeInBytes()));
                     return batches(segment, cursor.position(), bytes, end, to);
                 }
             }
@@ -56,7 +59,8 @@ public final class HeldLog implements AutoCloseable {
         throw new IOException("No segment holds offset " + from + ".");
     }
 
-    private static ByteBuffer batches(LogSegment segment, long position, int length, long end, long to) throws IOException {
+    private static ByteBuffer batches(LogSegment segment, long position, int length, long end, long to)
+            throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(length);
         segment.file().read(bytes, position);
         if (bytes.hasRemaining()) {

@@ -15,6 +15,7 @@ final class Reclaimer {
     private long durableIndex;
     private long durableStartOffset;
     private boolean planned;
+    private int holds;
 
     Reclaimer(Leftovers leftovers, long purgedIndex, long durableIndex, long durableStartOffset) {
         this.leftovers = leftovers;
@@ -62,6 +63,15 @@ final class Reclaimer {
         durableStartOffset = Math.max(durableStartOffset, startOffset);
     }
 
+    /** No file goes until {@link #release}. */
+    void hold() {
+        holds++;
+    }
+
+    void release() {
+        holds--;
+    }
+
     /** True where the caller is to see to it that {@link #take} comes; false where somebody does already. */
     boolean plan() {
         boolean first = !planned;
@@ -72,6 +82,9 @@ final class Reclaimer {
     /** Takes out of {@code live} the segments that may go. The answer is to be run without the lock. */
     Maintenance.Work take(List<LogSegment> live) {
         planned = false;
+        if (holds > 0) {
+            return () -> {};
+        }
         List<LogSegment> gone = new ArrayList<>(deletable);
         deletable.clear();
         List<Maintenance.Work> cuts = new ArrayList<>();

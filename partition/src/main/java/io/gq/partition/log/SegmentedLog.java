@@ -443,6 +443,21 @@ public final class SegmentedLog implements Closeable {
         };
     }
 
+    /** Keeps the current segments readable until the result is closed. */
+    public HeldLog hold() {
+        synchronized (lock) {
+            state.reclaimer().hold();
+            return new HeldLog(this, state.segments(), state.cleaning());
+        }
+    }
+
+    void release() {
+        synchronized (lock) {
+            state.reclaimer().release();
+        }
+        reclaim();
+    }
+
     boolean isPinned() {
         synchronized (lock) {
             return pins > 0;

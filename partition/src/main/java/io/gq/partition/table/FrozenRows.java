@@ -3,13 +3,15 @@ package io.gq.partition.table;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.Iterator;
+import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** All rows of a table as they were at one moment, read once, in order, past the table's cache and without its monitor. */
+/** All rows of a table as they were at one moment, read past the table's cache and without its monitor. As an iterator, it is read once. */
 public final class FrozenRows implements Iterator<Row>, AutoCloseable {
 
     private static final int CHUNK_ROWS = 1024;
@@ -41,6 +43,33 @@ public final class FrozenRows implements Iterator<Row>, AutoCloseable {
             throw new NoSuchElementException();
         }
         return chunk.next();
+    }
+
+    /**
+     * @param rows as in the body of a snapshot frame
+     * @param nextKey where to continue; empty at the end
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    public record Page(ByteBuffer rows, byte[] nextKey) {}
+
+    /** Reads the rows from a key on, until they reach {@code bytesMax}. Does not move the iterator. */
+    public Page page(byte[] from, int bytesMax) {
+        FrozenRows rest = new FrozenRows(source, () -> {});
+        rest.position = from;
+        List<Row> rows = new ArrayList<>();
+        int bytes = 0;
+        while (bytes < bytesMax && rest.hasNext()) {
+            Row row = rest.next();
+            rows.add(row);
+            bytes += RowFrames.sizeOf(row);
+        }
+        return new Page(
+                RowFrames.encode(rows, bytes), rest.hasNext() ? rest.next().key() : Keys.START);
+    }
+
+    /** Returns a view for lookups, which rejects writes. */
+    public Rows readOnly() {
+        return new ReadOnlyRows(source);
     }
 
     /** Returns the hexadecimal SHA-256 of the given bytes and the remaining rows. */

@@ -32,8 +32,16 @@ final class RowFrames implements Frames {
         do {
             Row row = rows.next();
             frame.add(row);
-            bytes += 2 * Integer.BYTES + row.key().length + row.value().length;
+            bytes += sizeOf(row);
         } while (bytes < FRAME_BYTES && rows.hasNext());
+        return encode(frame, bytes);
+    }
+
+    static int sizeOf(Row row) {
+        return 2 * Integer.BYTES + row.key().length + row.value().length;
+    }
+
+    static ByteBuffer encode(List<Row> frame, int bytes) {
         ByteBuffer body = ByteBuffer.allocate(bytes);
         for (Row row : frame) {
             body.putInt(row.key().length)

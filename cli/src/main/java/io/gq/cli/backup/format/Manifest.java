@@ -32,6 +32,12 @@ public record Manifest(
 
         public Topic {
             partitions = List.copyOf(partitions);
+            for (int i = 0; i < partitions.size(); i++) {
+                if (partitions.get(i).partition() != i) {
+                    throw new IllegalArgumentException(
+                            "partition: " + partitions.get(i).partition() + " (expected: " + i + ")");
+                }
+            }
         }
 
         public Stream<ObjectRef> objects() {
@@ -59,10 +65,13 @@ public record Manifest(
         public Partition {
             records = List.copyOf(records);
             rows = List.copyOf(rows);
-            long next = records.isEmpty() ? startOffset : Math.min(startOffset, records.get(0).firstOffset());
+            long next = records.isEmpty()
+                    ? startOffset
+                    : Math.min(startOffset, records.get(0).firstOffset());
             for (Records object : records) {
                 if (object.firstOffset() != next) {
-                    throw new IllegalArgumentException("firstOffset: " + object.firstOffset() + " (expected: " + next + ")");
+                    throw new IllegalArgumentException(
+                            "firstOffset: " + object.firstOffset() + " (expected: " + next + ")");
                 }
                 next = object.endOffset();
             }

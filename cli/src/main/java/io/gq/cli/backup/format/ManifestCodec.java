@@ -64,7 +64,8 @@ public final class ManifestCodec {
             int version = json.nextIntValue(0);
             if (version != VERSION) {
                 throw new CorruptBackupException(
-                        name, "has format version " + version + ", but this version of gq reads only version " + VERSION);
+                        name,
+                        "has format version " + version + ", but this version of gq reads only version " + VERSION);
             }
             if (!"content".equals(json.nextFieldName()) || json.nextToken() != JsonToken.START_OBJECT) {
                 throw new CorruptBackupException(name, "is not a manifest");

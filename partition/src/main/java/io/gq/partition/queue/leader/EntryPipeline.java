@@ -127,7 +127,7 @@ final class EntryPipeline {
     Attachment attach(Tail tail, List<Credit> workers) {
         int tasks;
         synchronized (this) {
-            if (closed || needOwnEntry > 0) {
+            if (closed || needOwnEntry > 0 || outside.pauseGate().isPaused()) {
                 return null;
             }
             appending = true;
@@ -246,6 +246,11 @@ final class EntryPipeline {
         synchronized (this) {
             tasks = Math.min(TASKS_MAX, waiting.size());
         }
+        // Checked after counting, so that no acknowledgement that arrived during a backup's pause enters its restore
+        // point.
+        if (outside.pauseGate().isPaused()) {
+            return resumed();
+        }
         EntryDraft draft = drafts.apply(null);
         QueueContext queue = draft.queue;
         boolean reconfigures = queue.level3()
@@ -333,6 +338,10 @@ final class EntryPipeline {
                     return result;
                 })
                 .whenComplete((result, failure) -> inDoubt = failure != null);
+    }
+
+    CompletableFuture<Void> resumed() {
+        return outside.pauseGate().run(() -> CompletableFuture.completedFuture(null));
     }
 
     /** Whether the pipeline is idle after a failed proposal, which may yet be applied. */

@@ -53,6 +53,14 @@ public final class LetterLedger {
                 .orElse(List.of());
     }
 
+    /**
+     * Completes when no backup is capturing a restore point. A copy waits for it after reading {@link #uncopied}, so that no backup holds a
+     * letter whose record is not yet dead.
+     */
+    public CompletableFuture<Void> resumed() {
+        return pipeline.resumed();
+    }
+
     /** Confirms copies by the offsets of their records. An offset that held no record has no letter. */
     public CompletableFuture<Void> copied(Map<Long, Optional<LetterId>> byOffset) {
         return submit(byOffset.entrySet().stream()

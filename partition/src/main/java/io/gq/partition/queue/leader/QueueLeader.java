@@ -2,6 +2,7 @@ package io.gq.partition.queue.leader;
 
 import io.gq.core.BrokerException;
 import io.gq.core.QueueId;
+import io.gq.core.backup.PauseGate;
 import io.gq.core.queue.LeaseRequest;
 import io.gq.core.queue.Leased;
 import io.gq.core.queue.QueueDepth;
@@ -78,13 +79,26 @@ public final class QueueLeader {
      * @param nanoTime drives the log time, on which leases and backoffs run
      * @param reads may wait for the disk
      * @param agreedMs the wall time by which ages are counted; empty while the brokers' clocks disagree
+     * @param pauseGate holds back entries while a backup captures a restore point
      */
     public record Outside(
             InstantSource clock,
             LongSupplier nanoTime,
             RandomGenerator random,
             Executor reads,
-            Supplier<OptionalLong> agreedMs) {}
+            Supplier<OptionalLong> agreedMs,
+            PauseGate pauseGate) {
+
+        /** For a queue that no backup pauses. */
+        public Outside(
+                InstantSource clock,
+                LongSupplier nanoTime,
+                RandomGenerator random,
+                Executor reads,
+                Supplier<OptionalLong> agreedMs) {
+            this(clock, nanoTime, random, reads, agreedMs, new PauseGate());
+        }
+    }
 
     public QueueLeader(
             QueueId id,
