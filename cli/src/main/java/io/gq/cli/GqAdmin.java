@@ -28,6 +28,9 @@ import io.gq.cli.queue.ListQueuesCommand;
 import io.gq.cli.queue.PauseQueueCommand;
 import io.gq.cli.queue.PurgeQueueCommand;
 import io.gq.cli.queue.ResumeQueueCommand;
+import io.gq.cli.restore.ListBackupsCommand;
+import io.gq.cli.restore.PruneBackupsCommand;
+import io.gq.cli.restore.VerifyBackupCommand;
 import io.gq.cli.scaling.DrainCommand;
 import io.gq.cli.scaling.ListBrokersCommand;
 import io.gq.cli.scaling.RebalanceCommand;
@@ -123,6 +126,9 @@ public final class GqAdmin {
                 .addSubcommand(new WhyNoLeaderCommand(terminal))
                 .addSubcommand(new RecoverPartitionsCommand(terminal))
                 .addSubcommand(new VerifyCommand(terminal))
+                .addSubcommand(new ListBackupsCommand(terminal))
+                .addSubcommand(new VerifyBackupCommand(terminal))
+                .addSubcommand(new PruneBackupsCommand(terminal))
                 .addSubcommand(new ListGroupsCommand(terminal))
                 .addSubcommand(new DescribeGroupCommand(terminal))
                 .addSubcommand(new ResetOffsetsCommand(terminal))

@@ -1,0 +1,114 @@
+package io.gq.cli.restore;
+
+import io.gq.cli.backup.format.BackupLayout;
+import io.gq.cli.backup.format.CorruptBackupException;
+import io.gq.cli.backup.format.GroupOffset;
+import io.gq.cli.backup.format.Manifest;
+import io.gq.cli.backup.format.ManifestCodec;
+import io.gq.cli.backup.format.ObjectRef;
+import io.gq.cli.store.ObjectStore;
+import io.gq.client.load.BackupMetadata;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Reads the objects of a backup, and checks each against its manifest. Thread-safe. */
+final class BackupReader {
+
+    private final ObjectStore store;
+
+    BackupReader(ObjectStore store) {
+        this.store = store;
+    }
+
+    /** Returns the numbers of the restore points, oldest first. There is at least one. */
+    List<Long> points() throws IOException {
+        List<Long> points = new ArrayList<>();
+        store.list(
+                BackupLayout.POINTS,
+                entry -> BackupLayout.sequenceOfManifest(entry.name()).ifPresent(points::add));
+        if (points.isEmpty()) {
+            throw new IOException("There is no restore point in " + store.locationOf("")
+                    + ". Check the location, and whether the first backup has finished.");
+        }
+        return points;
+    }
+
+    Manifest manifest(long point) throws IOException {
+        String name = BackupLayout.manifest(point);
+        return ManifestCodec.decode(name, get(name));
+    }
+
+    /** Whether the manifest of a listed point has been deleted since. */
+    boolean wasPruned(long point) throws IOException {
+        return store.get(BackupLayout.manifest(point)).isEmpty();
+    }
+
+    /** Returns the index of the last of the points that was taken at or before the time, or -1. */
+    int lastIndexAt(List<Long> points, long timeMs) throws IOException {
+        int low = 0;
+        int high = points.size();
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (manifest(points.get(middle)).timeMs() <= timeMs) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low - 1;
+    }
+
+    ByteBuffer read(ObjectRef object) throws IOException {
+        return ByteBuffer.wrap(object.check(get(object.name())));
+    }
+
+    List<GroupOffset> offsets(ObjectRef object) throws IOException {
+        return GroupOffset.decode(object.name(), read(object).array());
+    }
+
+    BackupMetadata metadata(Manifest manifest) throws IOException {
+        ByteArrayOutputStream image = new ByteArrayOutputStream();
+        for (ObjectRef object : manifest.metadata()) {
+            image.writeBytes(read(object).array());
+        }
+        String name = BackupLayout.manifest(manifest.sequence());
+        BackupMetadata metadata;
+        try {
+            metadata = BackupMetadata.decode(ByteBuffer.wrap(image.toByteArray()));
+        } catch (IllegalArgumentException e) {
+            throw new CorruptBackupException(name, "refers to invalid cluster metadata");
+        }
+        for (Manifest.Topic topic : manifest.topics()) {
+            if (!metadata.topics().containsKey(topic.name())) {
+                throw new CorruptBackupException(name, "refers to cluster metadata without topic " + topic.name());
+            }
+        }
+        return metadata;
+    }
+
+    /** Checks that the objects exist and have the right sizes, without reading them. */
+    void checkPresent(Stream<ObjectRef> objects) throws IOException {
+        TreeMap<String, ObjectRef> unseen = new TreeMap<>();
+        objects.forEach(object -> unseen.put(object.name(), object));
+        store.list(BackupLayout.DATA, entry -> {
+            ObjectRef expected = unseen.get(entry.name());
+            if (expected != null && expected.bytes() == entry.bytes()) {
+                unseen.remove(entry.name());
+            }
+        });
+        // Reading names the exact problem, and tolerates a listing that is not up to date.
+        for (Map.Entry<String, ObjectRef> suspect : unseen.entrySet()) {
+            read(suspect.getValue());
+        }
+    }
+
+    private byte[] get(String name) throws IOException {
+        return store.get(name).orElseThrow(() -> new CorruptBackupException(name, "is missing"));
+    }
+}

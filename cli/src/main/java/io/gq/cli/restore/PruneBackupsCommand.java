@@ -1,0 +1,62 @@
+package io.gq.cli.restore;
+
+import io.gq.cli.store.ObjectStore;
+import io.gq.cli.support.CommandHelp;
+import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.Reply;
+import io.gq.cli.support.Subject;
+import io.gq.cli.support.Terminal;
+import io.gq.cli.support.UsageException;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code gq-admin prune-backups}. */
+@Command(
+        name = "prune-backups",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = {
+            "Delete old restore points and their data.",
+            "The newest restore point is always kept. Pruning is safe while a backup is running, and needs no cluster."
+        })
+@CommandHelp(subject = Subject.BACKUP, examples = "gq-admin prune-backups --from /backups/gq --keep-for 7d --dry-run")
+public final class PruneBackupsCommand extends StoreCommand {
+
+    @Mixin
+    PruneOptions keep = new PruneOptions();
+
+    @Option(names = "--dry-run", description = "Report what would be deleted.")
+    boolean dryRun;
+
+    public PruneBackupsCommand(Terminal terminal) {
+        super(terminal);
+    }
+
+    @Override
+    int run(ObjectStore store) throws IOException {
+        if (!keep.given()) {
+            throw new UsageException("Specify what to keep with --keep or --keep-for.");
+        }
+        BackupPruner.Result result = new BackupPruner(store, dryRun).prune(keep, Instant.now());
+        if (common.json()) {
+            Map<String, Object> json = new LinkedHashMap<>();
+            json.put("dry_run", dryRun);
+            json.put("deleted_points", result.points());
+            json.put("kept_points", result.kept());
+            json.put("deleted_objects", result.objects());
+            json.put("deleted_bytes", result.bytes());
+            Reply.json(terminal, json);
+        } else {
+            terminal.say((dryRun ? "would delete " : "deleted ")
+                    + BackupText.count(result.points().size(), "restore point") + " and "
+                    + BackupText.count(result.objects(), "object") + " (" + BackupText.size(result.bytes())
+                    + "), keeping " + BackupText.count(result.kept(), "restore point"));
+        }
+        return ExitCodes.OK;
+    }
+}

@@ -1,0 +1,92 @@
+package io.gq.cli.restore;
+
+import io.gq.cli.backup.format.CorruptBackupException;
+import io.gq.cli.backup.format.Manifest;
+import io.gq.cli.store.ObjectStore;
+import io.gq.cli.support.CommandHelp;
+import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.ListOutput;
+import io.gq.cli.support.ProgressMeter;
+import io.gq.cli.support.Subject;
+import io.gq.cli.support.Terminal;
+import io.gq.cli.support.UsageException;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code gq-admin verify-backup}. */
+@Command(
+        name = "verify-backup",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = {
+            "Check that a backup is complete and not corrupt.",
+            "Reads every object of a restore point, by default the newest, and names those that are missing or corrupt."
+                    + " No cluster is needed."
+        })
+@CommandHelp(
+        subject = Subject.BACKUP,
+        examples = {"gq-admin verify-backup --from /backups/gq", "gq-admin verify-backup --from s3://backups/gq --all"})
+public final class VerifyBackupCommand extends StoreCommand {
+
+    @Mixin
+    PointOptions point = new PointOptions();
+
+    @Option(names = "--all", description = "Verify every restore point. Shared objects are read once.")
+    boolean all;
+
+    public VerifyBackupCommand(Terminal terminal) {
+        super(terminal);
+    }
+
+    @Override
+    int run(ObjectStore store) throws IOException {
+        if (all && point.given()) {
+            throw new UsageException("Use either --all, --point or --at.");
+        }
+        BackupReader reader = new BackupReader(store);
+        BackupVerifier verifier = new BackupVerifier(store);
+        ListOutput out = new ListOutput(terminal, common.json(), "POINT", "RESULT");
+        int exitCode = ExitCodes.OK;
+        for (long sequence :
+                all ? reader.points() : List.of(point.select(reader).sequence())) {
+            List<CorruptBackupException> problems = problems(reader, verifier, sequence);
+            if (problems.isEmpty()) {
+                out.add(Map.of("point", sequence, "ok", true), sequence, "ok");
+            } else if (!all || !reader.wasPruned(sequence)) {
+                problems.forEach(problem -> out.add(json(sequence, problem), sequence, problem.getMessage()));
+                exitCode = ExitCodes.ERROR;
+            }
+        }
+        out.finish();
+        return exitCode;
+    }
+
+    private List<CorruptBackupException> problems(BackupReader reader, BackupVerifier verifier, long sequence)
+            throws IOException {
+        Manifest manifest;
+        try {
+            manifest = reader.manifest(sequence);
+        } catch (CorruptBackupException e) {
+            return List.of(e);
+        }
+        try (ProgressMeter meter = common.json()
+                ? ProgressMeter.none()
+                : ProgressMeter.start(terminal, "point " + sequence, manifest.bytes())) {
+            return verifier.problems(manifest, meter::advanceTo);
+        }
+    }
+
+    private static Map<String, Object> json(long sequence, CorruptBackupException problem) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("point", sequence);
+        json.put("ok", false);
+        json.put("object", problem.object());
+        json.put("error", String.valueOf(problem.getMessage()));
+        return json;
+    }
+}
