@@ -7,6 +7,7 @@ import io.gq.broker.grpc.BrokerEndpoint;
 import io.gq.broker.grpc.GroupsEndpoint;
 import io.gq.broker.grpc.GrpcFrontDoor;
 import io.gq.broker.grpc.HalfMessagesEndpoint;
+import io.gq.broker.grpc.LoadsEndpoint;
 import io.gq.broker.grpc.LoginEndpoint;
 import io.gq.broker.grpc.MovesEndpoint;
 import io.gq.broker.grpc.QueuesEndpoint;
@@ -115,6 +116,8 @@ final class FrontDoors {
                         new QueuesEndpoint(node.services().queues()),
                         new ScalingEndpoint(node.services().scaling()),
                         new HalfMessagesEndpoint(node.services().halfMessages()),
+                        new LoadsEndpoint(
+                                node.loads(), node.services().budgets().produce()),
                         new SchedulesEndpoint(node.services().schedules()),
                         node.transactions().endpoint(),
                         forwarding,

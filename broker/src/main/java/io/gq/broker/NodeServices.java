@@ -38,6 +38,7 @@ import io.gq.broker.service.ImageClusterService;
 import io.gq.broker.service.MetadataChanges;
 import io.gq.broker.service.PartitionFetchService;
 import io.gq.broker.service.PartitionHalfMessageService;
+import io.gq.broker.service.PartitionLoadService;
 import io.gq.broker.service.PartitionProduceService;
 import io.gq.broker.service.PartitionScheduleService;
 import io.gq.broker.service.PartitionStorageService;
@@ -53,6 +54,7 @@ import io.gq.core.service.ClusterService;
 import io.gq.core.service.ConfigService;
 import io.gq.core.service.FetchService;
 import io.gq.core.service.HalfMessageService;
+import io.gq.core.service.LoadService;
 import io.gq.core.service.MoveService;
 import io.gq.core.service.PartitionBudgets;
 import io.gq.core.service.Principal;
@@ -91,6 +93,7 @@ final class NodeServices {
     private final Services services;
     private final SecurityServices security;
     private final QueuePeer queuePeer;
+    private final LoadService loads;
     private final NodeTransactions transactions;
 
     /** @param stopping whether this node is in a graceful stop */
@@ -134,7 +137,7 @@ final class NodeServices {
                 config.cluster().requestTimeout());
         security = nodeSecurity.start(proposals, changes);
         quotas = new NodeQuotas(runtime, state.images(), brokerReports());
-        TopicService topics = topics();
+        ControllerTopicService topics = topics();
         ShardedGroupService groups = groups();
         ProducerIds producerIds = producerIds();
         transactions = new NodeTransactions(runtime, state, router, groups, clients, producerIds);
@@ -144,6 +147,7 @@ final class NodeServices {
         ResourceNames names = new ImageNames(state.images()::image);
         LeaderQueueService queueService = queues.service(AuthorizingServices.topics(authorizer, names, topics));
         ProcessBudgets budgets = budgets();
+        loads = AuthorizingServices.loads(authorizer, names, loads(topics));
         TransactionService transactionService = transactions.service(produce(), proposals);
         TransactionMeters.register(
                 runtime.metrics(), runtime.clock(), () -> transactionService.list(Principal.ANONYMOUS));
@@ -185,6 +189,11 @@ final class NodeServices {
     /** Each call passes the authorizer. */
     ConfigService configService() {
         return maintenance.configService();
+    }
+
+    /** Each call passes the authorizer. */
+    LoadService loads() {
+        return loads;
     }
 
     NodeQuotas quotas() {
@@ -266,7 +275,19 @@ final class NodeServices {
                 config.cluster().requestTimeout());
     }
 
-    private TopicService topics() {
+    private LoadService loads(ControllerTopicService topics) {
+        return new PartitionLoadService(new PartitionLoadService.Environment(
+                router,
+                state.images(),
+                proposals,
+                changes,
+                topics,
+                new DiskRoom(runtime.node(), storage.guard()::refusal, state.peers()),
+                quotas.tenants(),
+                config.cluster().requestTimeout()));
+    }
+
+    private ControllerTopicService topics() {
         return new ControllerTopicService(
                 proposals,
                 changes,

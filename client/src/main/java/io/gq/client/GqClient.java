@@ -9,6 +9,7 @@ import io.gq.client.half.HalfMessages;
 import io.gq.client.internal.ClientLogin;
 import io.gq.client.internal.ClientRuntime;
 import io.gq.client.jobs.JobQueue;
+import io.gq.client.load.Loads;
 import io.gq.client.producer.Producer;
 import io.gq.client.queue.QueueConsumer;
 import io.gq.client.queue.Queues;
@@ -104,6 +105,11 @@ public final class GqClient implements AutoCloseable {
     /** Returns the API for half messages, which are published only if a local transaction commits. */
     public HalfMessages halfMessages() {
         return new HalfMessages(runtime);
+    }
+
+    /** Returns the API for filling new topics with records at their original offsets. */
+    public Loads loads() {
+        return new Loads(runtime);
     }
 
     /** Returns the API for managing delayed records and schedules. */

@@ -9,6 +9,7 @@ import io.gq.controller.membership.RosterControl;
 import io.gq.controller.move.MoveControl;
 import io.gq.controller.producer.ProducerIdBlocks;
 import io.gq.controller.security.SecurityControl;
+import io.gq.controller.topic.LoadControl;
 import io.gq.controller.topic.QueueControl;
 import io.gq.controller.topic.TopicControl;
 import io.gq.core.ErrorCode;
@@ -34,6 +35,7 @@ final class CommandDecider {
             case CREATE_TOPIC ->
                 ReplicaCapacity.check(
                         image, command, TopicControl.create(image, command.getCreateTopic(), timestampMs));
+            case OPEN_TOPIC -> LoadControl.open(image, command.getOpenTopic(), timestampMs);
             case DELETE_TOPIC -> TopicControl.delete(image, command.getDeleteTopic(), timestampMs);
             case ALTER_TOPIC -> TopicControl.alter(image, command.getAlterTopic(), timestampMs);
             case ADD_PARTITIONS ->

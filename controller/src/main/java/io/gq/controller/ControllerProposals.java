@@ -38,6 +38,7 @@ import io.gq.proto.v1.CreateTopicCommand;
 import io.gq.proto.v1.DeleteQueueCommand;
 import io.gq.proto.v1.DeleteTopicCommand;
 import io.gq.proto.v1.FoundCluster;
+import io.gq.proto.v1.OpenTopicCommand;
 import io.gq.proto.v1.PartitionAssignment;
 import io.gq.proto.v1.PutQueueCommand;
 import io.gq.proto.v1.RaiseFeatureLevel;
@@ -169,6 +170,25 @@ public final class ControllerProposals {
                                 .setTopicId(Wire.topicId(new TopicId(uuid())))
                                 .addAllPartitions(assignments)
                                 .putAllConfig(settings)));
+    }
+
+    /** Changes the proposal of {@link #createTopic} so that the topic starts in state {@code loading}. */
+    public Proposal loading(ClusterImage image, Proposal creation, String source) {
+        ControllerCommand.Builder command = creation.command().toBuilder();
+        command.getCreateTopicBuilder().setSource(source);
+        return propose(image, command.setNeedsFeatureLevel(Feature.LOADING.level()));
+    }
+
+    /** @throws BrokerException UNKNOWN_TOPIC, QUEUE_EXISTS, INVALID_REQUEST */
+    public Proposal openTopic(ClusterImage image, TopicId topic, List<QueueImage> queues) {
+        OpenTopicCommand.Builder open = OpenTopicCommand.newBuilder().setTopicId(Wire.topicId(topic));
+        for (QueueImage queue : queues) {
+            CompactionRules.checkDeadLetterTopic(image, queue.policy().deadLetterTopic());
+            open.addQueues(Wire.queue(queue));
+        }
+        return propose(
+                image,
+                command(image).setNeedsFeatureLevel(Feature.LOADING.level()).setOpenTopic(open));
     }
 
     /**

@@ -132,6 +132,11 @@ public enum ErrorCode {
     UNKNOWN_HALF_MESSAGE(2500, Kind.NOT_FOUND, "see gq-admin list-half-messages"),
     HALF_MESSAGE_DECIDED(2501, Kind.FATAL, "the first decision is final; prepare a new half message"),
 
+    // 2600: restoring and importing topics.
+    TOPIC_LOADING(2600, Kind.FATAL, "wait for the restore or import to finish, or run gq-admin promote for a mirror"),
+    TOPIC_NOT_LOADING(2601, Kind.FATAL, "load into a new topic; an open topic is never overwritten"),
+    LOAD_MISMATCH(2602, Kind.RETRIABLE, "request the partition's progress and continue from there"),
+
     // 1900: defects of ours.
     INTERNAL(1900, Kind.UNKNOWN_OUTCOME, "check the broker's log and report the error as a bug");
 

@@ -83,6 +83,9 @@ final class AppliedState {
         if (command.level3() && !tables.upgraded()) {
             tables.upgrade(committedOffset);
         }
+        if (tables.loadState().partial() && !TableLoad.allowedMeanwhile(command.kind())) {
+            return Outcome.rejected(ErrorCode.TOPIC_LOADING, "The partition's tables are being loaded.");
+        }
         return switch (command.kind()) {
             case APPEND -> append((PartitionCommand.Append) command, index, log.startOffset());
             case TRIM -> trim((PartitionCommand.Trim) command, log);
@@ -92,6 +95,9 @@ final class AppliedState {
                         ((PartitionCommand.Compact) command).cleanTo(), Math.min(holdOffset(), committedOffset)));
                 yield Outcome.DONE;
             }
+            case LOAD ->
+                new TableLoad(tables, log.startOffset(), committedOffset, lastTimestampMs)
+                        .apply(((PartitionCommand.Load) command).rows());
             case CANCEL -> cancel((PartitionCommand.Cancel) command);
             case ASSIGN -> {
                 tables.assign(((PartitionCommand.Assign) command).assignment());
@@ -182,12 +188,7 @@ final class AppliedState {
         }
         log.trim(trim.startOffset());
         tables.producers().expire(trim.producersBeforeMs());
-        tables.queues().trimmed(log.startOffset());
-        tables.delays().trimmed(log.startOffset());
-        tables.halfMessages().trimmed(log.startOffset(), lastTimestampMs);
-        tables.level2Contents().trimmed(log.startOffset());
-        tables.ids().trimmed(log.startOffset());
-        tables.transactions().trimmed(log.startOffset());
+        tables.trimmed(log.startOffset(), lastTimestampMs);
         return Outcome.done(ByteBuffer.allocate(Long.BYTES).putLong(0, log.startOffset()));
     }
 

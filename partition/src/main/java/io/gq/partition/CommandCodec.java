@@ -10,6 +10,7 @@ import io.gq.partition.delay.Delays;
 import io.gq.partition.half.HalfChange;
 import io.gq.partition.half.HalfCommand;
 import io.gq.partition.level2.QueueCommands;
+import io.gq.partition.load.LoadRows;
 import io.gq.partition.queue.QueueCommand;
 import io.gq.partition.table.Decoder;
 import io.gq.partition.table.Encoder;
@@ -46,6 +47,7 @@ import org.jspecify.annotations.Nullable;
  *   COMPACT (15): timestampMs i64, cleanTo i64, then zeros, as for TRIM
  *   APPEND_QUEUES (20), APPEND_QUEUES_INLINE (21): as APPEND_3, with a list of {@link QueueCommand} before the payload
  *   HALF (30): timestampMs i64, {@link HalfCommand}
+ *   LOAD (40): timestampMs i64, {@link LoadRows}
  * </pre>
  */
 public final class CommandCodec {
@@ -81,7 +83,8 @@ public final class CommandCodec {
         COMPACT(15),
         APPEND_QUEUES(20),
         APPEND_QUEUES_INLINE(21),
-        HALF(30);
+        HALF(30),
+        LOAD(40);
 
         private final byte code;
 
@@ -157,6 +160,7 @@ public final class CommandCodec {
                 encode(Form.COMPACT, command, out -> out.i64(((PartitionCommand.Compact) command).cleanTo()));
             case DELAY -> encode(Form.DELAY, command, ((PartitionCommand.Delay) command).changes()::encode);
             case HALF -> encode(Form.HALF, command, ((PartitionCommand.Half) command).command()::encode);
+            case LOAD -> encode(Form.LOAD, command, ((PartitionCommand.Load) command).rows()::encode);
             case IDS -> encode(Form.IDS, command, ((PartitionCommand.Ids) command).command()::encode);
         };
     }
@@ -286,6 +290,7 @@ public final class CommandCodec {
                 case ASSIGN -> new PartitionCommand.Assign(in.getLong(), LoggedAssignment.decode(new Decoder(in)));
                 case DELAY -> new PartitionCommand.Delay(in.getLong(), DelayChanges.decode(new Decoder(in)));
                 case HALF -> new PartitionCommand.Half(in.getLong(), HalfCommand.decode(new Decoder(in)));
+                case LOAD -> new PartitionCommand.Load(in.getLong(), LoadRows.decode(new Decoder(in)));
                 case IDS -> new PartitionCommand.Ids(in.getLong(), IdCommand.decode(new Decoder(in)));
             };
             if (decoded instanceof PartitionCommand.Append append

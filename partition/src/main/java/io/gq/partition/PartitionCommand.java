@@ -7,6 +7,7 @@ import io.gq.partition.delay.DelayChanges;
 import io.gq.partition.delay.Delays;
 import io.gq.partition.half.HalfChange;
 import io.gq.partition.half.HalfCommand;
+import io.gq.partition.load.LoadRows;
 import io.gq.partition.log.StoredEntry;
 import io.gq.partition.queue.QueueCommand;
 import java.nio.ByteBuffer;
@@ -29,6 +30,7 @@ public sealed interface PartitionCommand {
         DELAY,
         IDS,
         COMPACT,
+        LOAD,
         HALF
     }
 
@@ -287,6 +289,19 @@ public sealed interface PartitionCommand {
         @Override
         public Kind kind() {
             return Kind.COMPACT;
+        }
+
+        @Override
+        public boolean level3() {
+            return true;
+        }
+    }
+
+    /** Stores table rows of a partition that is being restored. Rejected unless they continue the rows that it has. */
+    record Load(long timestampMs, LoadRows rows) implements PartitionCommand {
+        @Override
+        public Kind kind() {
+            return Kind.LOAD;
         }
 
         @Override

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param timestampType whose clock labels the records
  * @param deduplicationMs a batch whose content was taken within that time is not taken again; 0: it is
  * @param compaction null unless the partition is compacted
+ * @param loading whether the topic is being restored, imported or mirrored
  */
 public record PartitionConfig(
         LogConfig log,
@@ -24,7 +25,8 @@ public record PartitionConfig(
         int producersMax,
         TimestampType timestampType,
         long deduplicationMs,
-        @Nullable CompactionPolicy compaction) {
+        @Nullable CompactionPolicy compaction,
+        boolean loading) {
 
     /** The defaults of every setting. */
     public static final PartitionConfig DEFAULT = new PartitionConfig(
@@ -35,7 +37,8 @@ public record PartitionConfig(
             10_000,
             TimestampType.CREATE,
             0,
-            null);
+            null,
+            false);
 
     public PartitionConfig {
         atLeastOne("batchBytesMax", batchBytesMax);
@@ -52,7 +55,8 @@ public record PartitionConfig(
                 producersMax,
                 timestampType,
                 deduplicationMs,
-                compaction);
+                compaction,
+                loading);
     }
 
     public PartitionConfig withRetention(RetentionPolicy newRetention) {
@@ -64,7 +68,8 @@ public record PartitionConfig(
                 producersMax,
                 timestampType,
                 deduplicationMs,
-                compaction);
+                compaction,
+                loading);
     }
 
     public PartitionConfig withBatchBytesMax(int newBatchBytesMax) {
@@ -76,7 +81,8 @@ public record PartitionConfig(
                 producersMax,
                 timestampType,
                 deduplicationMs,
-                compaction);
+                compaction,
+                loading);
     }
 
     public PartitionConfig withProducers(long newExpiryMs, int newProducersMax) {
@@ -88,7 +94,8 @@ public record PartitionConfig(
                 newProducersMax,
                 timestampType,
                 deduplicationMs,
-                compaction);
+                compaction,
+                loading);
     }
 
     public PartitionConfig withTimestampType(TimestampType newTimestampType) {
@@ -100,7 +107,8 @@ public record PartitionConfig(
                 producersMax,
                 newTimestampType,
                 deduplicationMs,
-                compaction);
+                compaction,
+                loading);
     }
 
     public PartitionConfig withDeduplication(long newDeduplicationMs) {
@@ -112,7 +120,8 @@ public record PartitionConfig(
                 producersMax,
                 timestampType,
                 newDeduplicationMs,
-                compaction);
+                compaction,
+                loading);
     }
 
     public PartitionConfig withCompaction(@Nullable CompactionPolicy newCompaction) {
@@ -124,7 +133,21 @@ public record PartitionConfig(
                 producersMax,
                 timestampType,
                 deduplicationMs,
-                newCompaction);
+                newCompaction,
+                loading);
+    }
+
+    public PartitionConfig withLoading(boolean nowLoading) {
+        return new PartitionConfig(
+                log,
+                retention,
+                batchBytesMax,
+                producerExpiryMs,
+                producersMax,
+                timestampType,
+                deduplicationMs,
+                compaction,
+                nowLoading);
     }
 
     private static void atLeastOne(String name, long value) {

@@ -22,6 +22,7 @@ import io.gq.partition.content.KnownIds;
 import io.gq.partition.delay.DelayTable;
 import io.gq.partition.half.HalfMessageTable;
 import io.gq.partition.level2.ContentTable;
+import io.gq.partition.load.LoadState;
 import io.gq.partition.log.CleaningProgress;
 import io.gq.partition.log.DiskFlusher;
 import io.gq.partition.log.LastWrites;
@@ -282,6 +283,16 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
     /** The assignment as of the applied state. Takes no lock. */
     public LoggedAssignment assignment() {
         return tables.assignment();
+    }
+
+    /** How far the tables are loaded, as of the applied state. Takes no lock. */
+    public LoadState loadState() {
+        return tables.loadState();
+    }
+
+    /** Whether the leader appends only loaded records, and proposes no retention, compaction or delivery. */
+    public boolean loading() {
+        return config.loading() || loadState().partial();
     }
 
     /** Queues as of the applied state. */

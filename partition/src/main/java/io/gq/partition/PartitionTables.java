@@ -12,6 +12,7 @@ import io.gq.partition.half.HalfMessageTable;
 import io.gq.partition.level2.BatchDelayTable;
 import io.gq.partition.level2.ContentTable;
 import io.gq.partition.level2.QueueCheckpoints;
+import io.gq.partition.load.LoadState;
 import io.gq.partition.producer.ProducerStateTable;
 import io.gq.partition.producer.StoredProducers;
 import io.gq.partition.queue.QueueTable;
@@ -19,6 +20,7 @@ import io.gq.partition.table.Decoder;
 import io.gq.partition.table.Encoder;
 import io.gq.partition.table.Frames;
 import io.gq.partition.table.PartitionTable;
+import io.gq.partition.table.Row;
 import io.gq.partition.table.RowTable;
 import io.gq.partition.transaction.TransactionTable;
 import java.io.IOException;
@@ -30,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The small tables of one partition. A new table is named in the constructor and nowhere else: checkpoints, snapshots and digests go through
@@ -58,6 +61,7 @@ final class PartitionTables {
     private final List<PartitionTable> all = new ArrayList<>();
     private volatile boolean upgraded;
     private volatile long cleanTo;
+    private volatile LoadState loadState = LoadState.INITIAL;
     private volatile LoggedAssignment assignment = LoggedAssignment.NONE;
 
     /** @param more tables beside those that every partition has */
@@ -172,6 +176,35 @@ final class PartitionTables {
         }
     }
 
+    LoadState loadState() {
+        return loadState;
+    }
+
+    void loadState(LoadState next) {
+        next.write(rows);
+        loadState = next;
+    }
+
+    /** Deletes the rows that were loaded, and keeps those that describe this Raft group. */
+    void discardLoaded() {
+        List<Row> own = Stream.of(ASSIGNMENT, CLEAN_TO, LEVEL)
+                .flatMap(key -> rows.scan(key, 1).stream())
+                .toList();
+        rows.deleteRange(new byte[0], new byte[] {(byte) 0xff});
+        own.forEach(row -> rows.put(row.key(), row.value()));
+        reload();
+    }
+
+    /** Drops what refers to records below the log start. */
+    void trimmed(long logStart, long entryMs) {
+        queues().trimmed(logStart);
+        delays().trimmed(logStart);
+        halfMessages().trimmed(logStart, entryMs);
+        level2Contents().trimmed(logStart);
+        ids().trimmed(logStart);
+        transactions().trimmed(logStart);
+    }
+
     boolean upgraded() {
         return upgraded;
     }
@@ -200,6 +233,10 @@ final class PartitionTables {
                 : LoggedAssignment.decode(new Decoder(ByteBuffer.wrap(assigned)));
         byte[] compacted = rows.get(CLEAN_TO);
         cleanTo = compacted == null ? 0 : new Decoder(compacted).i64();
+        loadState = LoadState.read(rows);
+        if (loadState.partial()) {
+            return; // the other tables stay empty until their last row has arrived
+        }
         delays.reload();
         ids.reload();
         transactions.reload();

@@ -13,6 +13,7 @@ import io.gq.partition.delay.DelayChanges;
 import io.gq.partition.delay.DelayedBatch;
 import io.gq.partition.delay.Delays;
 import io.gq.partition.half.HalfCommand;
+import io.gq.partition.load.LoadRows;
 import io.gq.partition.queue.OffsetRange;
 import io.gq.partition.queue.QueueCommand;
 import io.gq.partition.queue.QueueStep;
@@ -105,6 +106,7 @@ class CommandCodecTest {
             case COMPACT -> new PartitionCommand.Compact(1, 2);
             case ASSIGN -> new PartitionCommand.Assign(1, new LoggedAssignment(2, List.of(new NodeId(3))));
             case HALF -> new PartitionCommand.Half(1, new HalfCommand.Forget(2, 3));
+            case LOAD -> new PartitionCommand.Load(1, new LoadRows(2, 3, 4, true, List.of()));
             case IDS -> new PartitionCommand.Ids(1, new IdCommand.Sweep(2, 3));
         };
         assertThat(command.kind()).isEqualTo(kind);

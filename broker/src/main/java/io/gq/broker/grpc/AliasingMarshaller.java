@@ -10,6 +10,9 @@ import com.google.protobuf.Parser;
 import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.ServiceDescriptor;
 import io.grpc.Status;
 import java.io.IOException;
 import java.io.InputStream;
@@ -65,6 +68,30 @@ final class AliasingMarshaller<T extends MessageLite> implements MethodDescripto
                     .withCause(e)
                     .asRuntimeException();
         }
+    }
+
+    /** Returns the same service, with the requests of one method parsed by this marshaller. */
+    @SuppressWarnings("unchecked")
+    static <Q extends MessageLite, R> ServerServiceDefinition install(
+            ServerServiceDefinition ordinary, MethodDescriptor<Q, R> original, Parser<Q> parser) {
+        MethodDescriptor<Q, R> aliased = original.toBuilder()
+                .setRequestMarshaller(new AliasingMarshaller<>(original.getRequestMarshaller(), parser))
+                .build();
+        ServiceDescriptor.Builder descriptor = ServiceDescriptor.newBuilder(
+                        ordinary.getServiceDescriptor().getName())
+                .setSchemaDescriptor(ordinary.getServiceDescriptor().getSchemaDescriptor());
+        for (MethodDescriptor<?, ?> method : ordinary.getServiceDescriptor().getMethods()) {
+            descriptor.addMethod(method == original ? aliased : method);
+        }
+        ServerServiceDefinition.Builder service = ServerServiceDefinition.builder(descriptor.build());
+        for (ServerMethodDefinition<?, ?> method : ordinary.getMethods()) {
+            if (method.getMethodDescriptor() == original) {
+                service.addMethod(aliased, ((ServerMethodDefinition<Q, R>) method).getServerCallHandler());
+            } else {
+                service.addMethod(method);
+            }
+        }
+        return service.build();
     }
 
     /** The bytes of a field of a message parsed here, writable and not copied. */

@@ -24,10 +24,7 @@ import io.gq.proto.v1.ProduceRequest;
 import io.gq.proto.v1.ProduceResponse;
 import io.gq.proto.v1.WatchLeadersRequest;
 import io.grpc.BindableService;
-import io.grpc.MethodDescriptor;
-import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
-import io.grpc.ServiceDescriptor;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
@@ -95,33 +92,8 @@ public final class BrokerEndpoint implements BindableService {
 
     @Override
     public ServerServiceDefinition bindService() {
-        return withAliasedProduce(new Calls().bindService());
-    }
-
-    /** The same service, with requests of Produce parsed without a copy of their batch. */
-    @SuppressWarnings("unchecked")
-    private static ServerServiceDefinition withAliasedProduce(ServerServiceDefinition ordinary) {
-        MethodDescriptor<ProduceRequest, ProduceResponse> produce = BrokerGrpc.getProduceMethod();
-        MethodDescriptor<ProduceRequest, ProduceResponse> aliased = produce.toBuilder()
-                .setRequestMarshaller(new AliasingMarshaller<>(produce.getRequestMarshaller(), ProduceRequest.parser()))
-                .build();
-        ServiceDescriptor.Builder descriptor = ServiceDescriptor.newBuilder(
-                        ordinary.getServiceDescriptor().getName())
-                .setSchemaDescriptor(ordinary.getServiceDescriptor().getSchemaDescriptor());
-        for (MethodDescriptor<?, ?> method : ordinary.getServiceDescriptor().getMethods()) {
-            descriptor.addMethod(method == produce ? aliased : method);
-        }
-        ServerServiceDefinition.Builder service = ServerServiceDefinition.builder(descriptor.build());
-        for (ServerMethodDefinition<?, ?> method : ordinary.getMethods()) {
-            if (method.getMethodDescriptor() == produce) {
-                service.addMethod(
-                        aliased,
-                        ((ServerMethodDefinition<ProduceRequest, ProduceResponse>) method).getServerCallHandler());
-            } else {
-                service.addMethod(method);
-            }
-        }
-        return service.build();
+        return AliasingMarshaller.install(
+                new Calls().bindService(), BrokerGrpc.getProduceMethod(), ProduceRequest.parser());
     }
 
     private void checkRunning() {

@@ -15,6 +15,7 @@ import io.gq.proto.v1.ConfigGrpc;
 import io.gq.proto.v1.ForwardingGrpc;
 import io.gq.proto.v1.GroupsGrpc;
 import io.gq.proto.v1.HalfMessagesGrpc;
+import io.gq.proto.v1.LoadsGrpc;
 import io.gq.proto.v1.LoginGrpc;
 import io.gq.proto.v1.PeerGrpc;
 import io.gq.proto.v1.QueuesGrpc;
@@ -58,11 +59,16 @@ public final class QuotaInterceptor extends ServerTransportFilter implements Ser
     private static final Set<String> NEVER_DELAYED =
             names(GroupsGrpc.getHeartbeatMethod(), GroupsGrpc.getLeaveMethod(), QueuesGrpc.getSettleMethod());
 
-    /** The unary calls that carry records. */
+    /** The calls that carry records, except Produce. */
     private static final Map<String, QuotaKey> BYTE_RATES = Map.of(
-            BrokerGrpc.getFetchMethod().getFullMethodName(), QuotaKey.CONSUMER_BYTE_RATE,
-            QueuesGrpc.getLeaseMethod().getFullMethodName(), QuotaKey.CONSUMER_BYTE_RATE,
-            HalfMessagesGrpc.getPrepareMethod().getFullMethodName(), QuotaKey.PRODUCER_BYTE_RATE);
+            BrokerGrpc.getFetchMethod().getFullMethodName(),
+            QuotaKey.CONSUMER_BYTE_RATE,
+            QueuesGrpc.getLeaseMethod().getFullMethodName(),
+            QuotaKey.CONSUMER_BYTE_RATE,
+            LoadsGrpc.getAppendMethod().getFullMethodName(),
+            QuotaKey.PRODUCER_BYTE_RATE,
+            HalfMessagesGrpc.getPrepareMethod().getFullMethodName(),
+            QuotaKey.PRODUCER_BYTE_RATE);
 
     private final Quotas quotas;
     private final Scheduler scheduler;

@@ -79,7 +79,7 @@ final class Requests {
         return new BrokerException(ErrorCode.INVALID_REQUEST, name + ": " + value + " (expected: " + expected + ")");
     }
 
-    private static Optional<TopicId> topicId(ByteString id) {
+    static Optional<TopicId> topicId(ByteString id) {
         if (id.isEmpty()) {
             return Optional.empty();
         }

@@ -50,6 +50,8 @@ final class Responses {
         TopicInfo.Builder info = TopicInfo.newBuilder()
                 .setName(topic.name())
                 .setId(Wire.topicId(topic.id()))
+                .setLoading(topic.loading())
+                .setSource(topic.source())
                 .putAllConfig(topic.config());
         topic.partitions().forEach(partition -> info.addPartitions(partition(partition)));
         return info.build();

@@ -9,6 +9,7 @@ import io.gq.proto.v1.FetchRequest;
 import io.gq.proto.v1.FetchResponse;
 import io.gq.proto.v1.LeaseRequest;
 import io.gq.proto.v1.LeaseResponse;
+import io.gq.proto.v1.LoadRecordsRequest;
 import io.gq.proto.v1.PrepareHalfMessageRequest;
 import io.gq.proto.v1.ProduceRequest;
 import io.gq.proto.v1.ProduceResponse;
@@ -101,6 +102,10 @@ final class ThrottledCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
             RateLimiter bytes = limiters.apply(QuotaKey.PRODUCER_BYTE_RATE);
             bytes.charge(produce.getBatch().size());
             delay = bytes.reserve(0).and(limiters.apply(QuotaKey.REQUEST_RATE).reserve(1));
+        } else if (request instanceof LoadRecordsRequest load) {
+            RateLimiter bytes = limiters.apply(QuotaKey.PRODUCER_BYTE_RATE);
+            bytes.charge(load.getBatches().size());
+            delay = bytes.reserve(0);
         } else if (request instanceof PrepareHalfMessageRequest prepare) {
             limiters.apply(QuotaKey.PRODUCER_BYTE_RATE)
                     .charge(prepare.getBatch().size());

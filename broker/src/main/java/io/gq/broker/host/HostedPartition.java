@@ -17,6 +17,7 @@ import io.gq.partition.PartitionStateMachine;
 import io.gq.partition.PartitionView;
 import io.gq.partition.append.CompactionProposer;
 import io.gq.partition.append.IdMaintenance;
+import io.gq.partition.append.LoadProposer;
 import io.gq.partition.append.PartitionAppender;
 import io.gq.partition.append.RetentionProposer;
 import io.gq.partition.delay.leader.DelayedDispatcher;
@@ -49,6 +50,7 @@ public final class HostedPartition implements ScrubTarget, CompactionDuty.Target
     private final DelayedDispatcher deliveries;
     private final HalfMessageLeader halfMessages;
     private final IdMaintenance ids;
+    private final LoadProposer loads;
     private final CommitWaiters waiters;
     private final ReplicaTraffic traffic = new ReplicaTraffic();
     private volatile boolean serving;
@@ -64,6 +66,7 @@ public final class HostedPartition implements ScrubTarget, CompactionDuty.Target
             CompactionProposer compaction,
             DelayedDispatcher deliveries,
             HalfMessageLeader halfMessages,
+            LoadProposer loads,
             CommitWaiters waiters) {
         this.id = id;
         this.name = name;
@@ -75,6 +78,7 @@ public final class HostedPartition implements ScrubTarget, CompactionDuty.Target
         this.deliveries = deliveries;
         this.halfMessages = halfMessages;
         this.ids = new IdMaintenance(machine, group);
+        this.loads = loads;
         this.waiters = waiters;
     }
 
@@ -179,6 +183,10 @@ public final class HostedPartition implements ScrubTarget, CompactionDuty.Target
     /** Gives delayed records to readers when they are due. */
     public DelayedDispatcher deliveries() {
         return deliveries;
+    }
+
+    public LoadProposer loads() {
+        return loads;
     }
 
     public HalfMessageLeader halfMessages() {

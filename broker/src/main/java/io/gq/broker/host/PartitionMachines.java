@@ -25,6 +25,7 @@ import io.gq.partition.ReplicaListener;
 import io.gq.partition.TimestampType;
 import io.gq.partition.append.AppenderConfig;
 import io.gq.partition.append.CompactionProposer;
+import io.gq.partition.append.LoadProposer;
 import io.gq.partition.append.PartitionAppender;
 import io.gq.partition.append.RetentionProposer;
 import io.gq.partition.delay.leader.DelayedDispatcher;
@@ -161,6 +162,7 @@ public final class PartitionMachines implements StateMachineFactory, PayloadExam
                 new CompactionProposer(machine, group, clock, settings.trimBytes()),
                 new DelayedDispatcher(machine, group, appender, deliveries, factory.metrics()),
                 new HalfMessageLeader(machine, group, appender, clock, factory.metrics()),
+                new LoadProposer(machine, group, appender, clock),
                 waiters);
     }
 
@@ -186,7 +188,8 @@ public final class PartitionMachines implements StateMachineFactory, PayloadExam
                 settings.producersMax(),
                 topic.timestampType() == TopicConfig.TimestampType.APPEND ? TimestampType.APPEND : TimestampType.CREATE,
                 deduplicates && images.has(Feature.DEDUPLICATION) ? topic.deduplicationWindowMs() : 0,
-                cleanup.compacts() ? compaction(cleanup) : null);
+                cleanup.compacts() ? compaction(cleanup) : null,
+                assigned.topic().loading());
     }
 
     private static CompactionPolicy compaction(Cleanup cleanup) {

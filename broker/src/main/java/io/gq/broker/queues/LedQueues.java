@@ -199,7 +199,7 @@ public final class LedQueues {
             TopicImage topic = image.group(replica.id())
                     .map(ClusterImage.GroupImage::topic)
                     .orElse(null);
-            if (topic == null || replica.leaderTerm() == PartitionStateMachine.NOT_LEADING) {
+            if (topic == null || topic.loading() || replica.leaderTerm() == PartitionStateMachine.NOT_LEADING) {
                 continue;
             }
             Set<QueueId> deleted = new HashSet<>(replica.queues());

@@ -1,5 +1,6 @@
 package io.gq.broker.security;
 
+import io.gq.controller.NewTopic;
 import io.gq.core.NodeId;
 import io.gq.core.TopicId;
 import io.gq.core.security.Authorizer;
@@ -20,13 +21,13 @@ record AuthorizedTopics(Permissions permissions, TopicService service) implement
 
     @Override
     public CompletableFuture<TopicDescription> create(Principal principal, NewTopic topic, Duration waitMax) {
-        checkCreate(principal, topic.name());
+        checkCreate(permissions, principal, topic.name());
         return service.create(principal, topic, waitMax);
     }
 
     @Override
     public TopicDescription preview(Principal principal, NewTopic topic) {
-        checkCreate(principal, topic.name());
+        checkCreate(permissions, principal, topic.name());
         return service.preview(principal, topic);
     }
 
@@ -85,7 +86,7 @@ record AuthorizedTopics(Permissions permissions, TopicService service) implement
     }
 
     /** As in Kafka, Create on the cluster covers every topic. */
-    private void checkCreate(Principal principal, String topic) {
+    static void checkCreate(Permissions permissions, Principal principal, String topic) {
         Authorizer authorizer = permissions.authorizer();
         boolean byCluster = !permissions.allows(principal, Operation.CREATE, topic)
                 && authorizer.allows(principal, Operation.CREATE, Resource.CLUSTER);

@@ -5,6 +5,7 @@ import io.gq.core.security.Operation;
 import io.gq.core.security.Resource;
 import io.gq.core.security.ResourceType;
 import io.gq.core.service.GroupProtocols;
+import io.gq.core.service.LoadService;
 import io.gq.core.service.Services;
 import io.gq.core.service.TopicService;
 
@@ -16,6 +17,11 @@ public final class AuthorizingServices {
     /** The same service, for callers who may do what they ask to the topics they name. */
     public static TopicService topics(Authorizer authorizer, ResourceNames names, TopicService service) {
         return new AuthorizedTopics(new Permissions(authorizer, names), service);
+    }
+
+    /** The same service, for callers who may load the topics they name. */
+    public static LoadService loads(Authorizer authorizer, ResourceNames names, LoadService service) {
+        return new AuthorizedLoads(new Permissions(authorizer, names), service);
     }
 
     /** The same services, for callers who may do what they ask to the topics they name. */

@@ -4,6 +4,7 @@ import io.gq.broker.metadata.ImageHolder;
 import io.gq.broker.metadata.LeaderTable;
 import io.gq.controller.ControllerProposals;
 import io.gq.controller.ManualPlacement;
+import io.gq.controller.NewTopic;
 import io.gq.controller.Proposal;
 import io.gq.controller.ReplicaCapacity;
 import io.gq.controller.image.BrokerImage;
@@ -79,6 +80,18 @@ public final class ControllerTopicService implements TopicService {
     @Override
     public TopicDescription preview(Principal principal, NewTopic topic) {
         return previewOf(creation(topic), topic.name());
+    }
+
+    /** Like {@link #create}, for a topic in state {@code loading}. Also succeeds if another call has just created it with this source. */
+    CompletableFuture<TopicDescription> createLoading(NewTopic topic, String source, Duration waitMax) {
+        return changes.propose(
+                        proposals.loading(images.ready(), creation(topic), source),
+                        ErrorCode.TOPIC_EXISTS,
+                        image -> image.topic(topic.name())
+                                .filter(found -> found.source().equals(source))
+                                .isPresent())
+                .thenCompose(image ->
+                        writable(router.topic(TopicSpec.named(topic.name())).id(), waitMax));
     }
 
     private Proposal creation(NewTopic topic) {

@@ -57,7 +57,9 @@ public final class Descriptions {
                 topic.name(),
                 configInForce.apply(topic).values(),
                 topic.config(),
-                topic.partitions().stream().map(p -> partition(topic.name(), p)).toList());
+                topic.partitions().stream().map(p -> partition(topic.name(), p)).toList(),
+                topic.loading(),
+                topic.source());
     }
 
     private TopicDescription.Partition partition(String topic, PartitionImage partition) {

@@ -9,6 +9,7 @@ import io.gq.client.internal.AnyBroker.Reply;
 import io.gq.client.internal.ClientRuntime;
 import io.gq.client.internal.Errors;
 import io.gq.client.internal.MaintenanceCalls;
+import io.gq.client.internal.TopicDescriptions;
 import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;
 import io.gq.proto.v1.AddPartitionsRequest;
@@ -86,7 +87,7 @@ public final class Admin implements AutoCloseable {
                 .build();
         long started = runtime.outside().nanoTime().getAsLong();
         try {
-            return Descriptions.topic(
+            return TopicDescriptions.of(
                     call(AdminCalls.CREATE_TOPIC, request).value().getTopic());
         } catch (CallFailed e) {
             // made by an earlier try of this call, whose answer was lost or came before all its leaders
@@ -148,7 +149,7 @@ public final class Admin implements AutoCloseable {
     /** Returns all topics, sorted by name. */
     public List<TopicDescription> listTopics() {
         return plain(AdminCalls.LIST_TOPICS, ListTopicsRequest.getDefaultInstance()).getTopicsList().stream()
-                .map(Descriptions::topic)
+                .map(TopicDescriptions::of)
                 .sorted((a, b) -> a.name().compareTo(b.name()))
                 .toList();
     }
@@ -170,7 +171,7 @@ public final class Admin implements AutoCloseable {
                         .addAllPartitions(partitions)
                         .build());
         return new TopicDetails(
-                Descriptions.topic(answer.getTopic()),
+                TopicDescriptions.of(answer.getTopic()),
                 answer.getReplicasList().stream().map(Descriptions::replica).toList());
     }
 
@@ -186,7 +187,7 @@ public final class Admin implements AutoCloseable {
                 .putAllSet(set)
                 .addAllUnset(unset)
                 .build();
-        return Descriptions.topic(plain(AdminCalls.ALTER_TOPIC, request).getTopic());
+        return TopicDescriptions.of(plain(AdminCalls.ALTER_TOPIC, request).getTopic());
     }
 
     /**
@@ -202,7 +203,7 @@ public final class Admin implements AutoCloseable {
                 .build();
         long started = runtime.outside().nanoTime().getAsLong();
         try {
-            return Descriptions.topic(
+            return TopicDescriptions.of(
                     call(AdminCalls.ADD_PARTITIONS, request).value().getTopic());
         } catch (CallFailed e) {
             if (e.uncertain() && e.reason().code() == ErrorCode.INVALID_PARTITIONS) {

@@ -1,6 +1,5 @@
 package io.gq.client.admin;
 
-import com.google.protobuf.ByteString;
 import io.gq.client.internal.Errors;
 import io.gq.core.TopicPartition;
 import io.gq.proto.v1.BrokerInfo;
@@ -8,28 +7,16 @@ import io.gq.proto.v1.DescribeClusterResponse;
 import io.gq.proto.v1.Endpoint;
 import io.gq.proto.v1.FinalizeUpgradeResponse;
 import io.gq.proto.v1.MeshPeer;
-import io.gq.proto.v1.PartitionInfo;
 import io.gq.proto.v1.RecoverPartitionResponse;
 import io.gq.proto.v1.ReplicaStatus;
-import io.gq.proto.v1.TopicInfo;
 import io.gq.proto.v1.VerifyPartitionResponse;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 
 /** Turns messages of the wire into what users see. */
 final class Descriptions {
 
     private Descriptions() {}
-
-    static TopicDescription topic(TopicInfo info) {
-        return new TopicDescription(
-                info.getName(),
-                uuid(info.getId()),
-                info.getPartitionsList().stream().map(Descriptions::partition).toList(),
-                info.getConfigMap());
-    }
 
     static ReplicaDescription replica(ReplicaStatus status) {
         return new ReplicaDescription(
@@ -115,11 +102,6 @@ final class Descriptions {
                 peer.getDeaths());
     }
 
-    private static PartitionDescription partition(PartitionInfo info) {
-        return new PartitionDescription(
-                info.getPartition(), info.getLeader(), info.getLeaderTerm(), info.getReplicasList(), info.getGroupId());
-    }
-
     private static BrokerDescription broker(BrokerInfo info) {
         return new BrokerDescription(
                 info.getNodeId(),
@@ -150,13 +132,5 @@ final class Descriptions {
             return "";
         }
         return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + endpoint.getPort();
-    }
-
-    private static UUID uuid(ByteString bytes) {
-        if (bytes.size() != 16) {
-            return new UUID(0, 0);
-        }
-        ByteBuffer id = bytes.asReadOnlyByteBuffer();
-        return new UUID(id.getLong(), id.getLong());
     }
 }

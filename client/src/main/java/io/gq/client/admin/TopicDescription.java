@@ -8,12 +8,24 @@ import java.util.UUID;
  * The metadata of a topic.
  *
  * @param config the effective settings, including defaults
+ * @param loading whether the topic is being restored, imported or mirrored, and therefore rejects producers
+ * @param source what the topic was loaded from; empty for an ordinary topic
  */
 public record TopicDescription(
-        String name, UUID id, List<PartitionDescription> partitions, Map<String, String> config) {
+        String name,
+        UUID id,
+        List<PartitionDescription> partitions,
+        Map<String, String> config,
+        boolean loading,
+        String source) {
 
     public TopicDescription {
         partitions = List.copyOf(partitions);
         config = Map.copyOf(config);
+    }
+
+    /** Describes an ordinary topic. */
+    public TopicDescription(String name, UUID id, List<PartitionDescription> partitions, Map<String, String> config) {
+        this(name, id, partitions, config, false, "");
     }
 }

@@ -143,6 +143,8 @@ public final class ClusterImageCodec {
                 .setName(topic.name())
                 .setTopicId(Wire.topicId(topic.id()))
                 .setCreatedMs(topic.createdMs())
+                .setLoading(topic.loading())
+                .setSource(topic.source())
                 .putAllConfig(topic.config());
         topic.partitions().forEach(partition -> builder.addPartitions(Wire.partition(partition)));
         topic.queues().forEach(queue -> builder.addQueues(Wire.queue(queue)));
@@ -156,6 +158,7 @@ public final class ClusterImageCodec {
                         stored.getCreatedMs(),
                         stored.getConfigMap(),
                         Wire.partitions(stored.getPartitionsList()))
+                .withSource(stored.getSource(), stored.getLoading())
                 .withQueues(stored.getQueuesList().stream().map(Wire::queue).toList());
     }
 

@@ -16,6 +16,8 @@ import java.util.TreeMap;
  * @param config only what differs from the defaults, as text; see {@link io.gq.controller.topic.TopicConfig}
  * @param partitions numbered from 0 without gaps
  * @param queues over its records, by name
+ * @param loading whether it is being restored, imported or mirrored; it then has no queues and rejects producers
+ * @param source what it was loaded from; empty for an ordinary topic
  */
 public record TopicImage(
         TopicId id,
@@ -23,7 +25,9 @@ public record TopicImage(
         long createdMs,
         SortedMap<String, String> config,
         List<PartitionImage> partitions,
-        List<QueueImage> queues) {
+        List<QueueImage> queues,
+        boolean loading,
+        String source) {
 
     public TopicImage {
         config = Collections.unmodifiableSortedMap(new TreeMap<>(config));
@@ -39,19 +43,23 @@ public record TopicImage(
 
     public TopicImage(
             TopicId id, String name, long createdMs, Map<String, String> config, List<PartitionImage> partitions) {
-        this(id, name, createdMs, new TreeMap<>(config), partitions, List.of());
+        this(id, name, createdMs, new TreeMap<>(config), partitions, List.of(), false, "");
     }
 
     public TopicImage withConfig(SortedMap<String, String> changed) {
-        return new TopicImage(id, name, createdMs, changed, partitions, queues);
+        return new TopicImage(id, name, createdMs, changed, partitions, queues, loading, source);
     }
 
     public TopicImage withPartitions(List<PartitionImage> all) {
-        return new TopicImage(id, name, createdMs, config, all, queues);
+        return new TopicImage(id, name, createdMs, config, all, queues, loading, source);
     }
 
     public TopicImage withQueues(List<QueueImage> all) {
-        return new TopicImage(id, name, createdMs, config, partitions, all);
+        return new TopicImage(id, name, createdMs, config, partitions, all, loading, source);
+    }
+
+    public TopicImage withSource(String origin, boolean stillLoading) {
+        return new TopicImage(id, name, createdMs, config, partitions, queues, stillLoading, origin);
     }
 
     public Optional<PartitionImage> partition(int partition) {

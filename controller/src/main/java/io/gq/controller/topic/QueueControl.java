@@ -39,6 +39,12 @@ public final class QueueControl {
             return Decision.refused(
                     image, ErrorCode.UNKNOWN_TOPIC, "the topic of queue '" + queue.name() + "' does not exist");
         }
+        if (topic.loading()) {
+            return Decision.refused(
+                    image,
+                    ErrorCode.TOPIC_LOADING,
+                    "Topic '" + topic.name() + "' cannot have queues while it is loading.");
+        }
         PlacedQueue present = image.queue(queue.name()).orElse(null);
         if (present != null && !present.queue().id().equals(queue.id())) {
             List<QueueImage> others = new ArrayList<>(topic.queues());

@@ -52,11 +52,12 @@ public final class TopicControl {
         TopicImage topic;
         try {
             topic = new TopicImage(
-                    Wire.topicId(command.getTopicId()),
-                    TopicName.checkAny(command.getName()),
-                    Math.max(timestampMs, image.lastTimestampMs()),
-                    command.getConfigMap(),
-                    Wire.partitions(command.getPartitionsList()));
+                            Wire.topicId(command.getTopicId()),
+                            TopicName.checkAny(command.getName()),
+                            Math.max(timestampMs, image.lastTimestampMs()),
+                            command.getConfigMap(),
+                            Wire.partitions(command.getPartitionsList()))
+                    .withSource(command.getSource(), !command.getSource().isEmpty());
         } catch (BrokerException e) {
             return Decision.refused(image, e.code(), e.getMessage());
         } catch (IllegalArgumentException e) {

@@ -16,18 +16,31 @@ import org.jspecify.annotations.Nullable;
  * @param config every setting in force, in documented order
  * @param overrides the settings that were set on this topic
  * @param partitions numbered from 0 without gaps
+ * @param loading whether it is being restored, imported or mirrored
+ * @param source what it was loaded from; empty for an ordinary topic
  */
 public record TopicDescription(
         TopicId id,
         String name,
         Map<String, String> config,
         Map<String, String> overrides,
-        List<Partition> partitions) {
+        List<Partition> partitions,
+        boolean loading,
+        String source) {
 
     public TopicDescription {
         config = Collections.unmodifiableMap(new LinkedHashMap<>(config));
         overrides = Map.copyOf(overrides);
         partitions = List.copyOf(partitions);
+    }
+
+    public TopicDescription(
+            TopicId id,
+            String name,
+            Map<String, String> config,
+            Map<String, String> overrides,
+            List<Partition> partitions) {
+        this(id, name, config, overrides, partitions, false, "");
     }
 
     /**

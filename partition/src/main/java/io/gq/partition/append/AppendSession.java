@@ -80,6 +80,11 @@ final class AppendSession {
         return bytes;
     }
 
+    /** The offset that the next accepted batch will get. */
+    long endOffset() {
+        return nextOffset + waiting.stream().mapToLong(WaitingBatch::offsets).sum();
+    }
+
     int inFlight() {
         return inFlight.size();
     }

@@ -47,6 +47,7 @@ public final class CompactionProposer {
     public Optional<CompletableFuture<Outcome>> run(OptionalLong nowMs, LongConsumer relocate) {
         CompactionPolicy policy = machine.config().compaction();
         if (policy == null
+                || machine.loading()
                 || machine.leaderTerm() == PartitionStateMachine.NOT_LEADING
                 || !machine.level3()
                 || machine.cleaning().cleanedTo() < machine.cleanTo()) {

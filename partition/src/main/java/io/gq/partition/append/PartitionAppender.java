@@ -22,8 +22,10 @@ import io.gq.partition.producer.AppendedBatch;
 import io.gq.partition.producer.SequenceCheck;
 import io.gq.partition.transaction.TransactionTag;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -49,6 +51,8 @@ public final class PartitionAppender implements AutoCloseable {
 
     /** Raft allows 256 KB beside the payload. */
     private static final int COMMAND_BYTES_MAX = 250 << 10;
+
+    private static final Duration BARRIER_TIMEOUT = Duration.ofSeconds(5);
 
     private static final Logger LOG = LoggerFactory.getLogger(PartitionAppender.class);
 
@@ -167,8 +171,30 @@ public final class PartitionAppender implements AutoCloseable {
 
     /** Ends the producer's open transaction, unless that has a higher number. Safe to repeat, and never throttled. Needs feature level 3. */
     public CompletableFuture<Appended> appendMarker(long producerId, long number, boolean commit) {
+        if (machine.loading() && !machine.loadState().complete()) {
+            // No transaction has records here, and a marker would take an offset that belongs to the source.
+            return group.readBarrier(BARRIER_TIMEOUT)
+                    .thenCompose(
+                            current -> machine.loading() && !machine.loadState().complete()
+                                    ? CompletableFuture.completedFuture(new Appended(
+                                            machine.appliedOffset(), machine.leaderTerm(), true, Appended.NO_TIME))
+                                    : appendMarker(producerId, number, commit));
+        }
         TransactionTag tag = TransactionTag.marker(producerId, number, commit);
         return append(WaitingBatch.marker(tag, !machine.queues().ids().isEmpty()), this::checkLevel3);
+    }
+
+    /** Appends contiguous batches without a producer at the offsets that they carry, which must continue the log. */
+    CompletableFuture<Appended> load(ByteBuffer batches) {
+        long baseOffset = RecordBatch.at(batches, batches.position()).baseOffset();
+        return append(WaitingBatch.loaded(batches), () -> {
+            LoadProposer.checkTakesRecords(machine);
+            long endOffset = Objects.requireNonNull(session).endOffset();
+            if (baseOffset != endOffset) {
+                throw new BrokerException(
+                        ErrorCode.LOAD_MISMATCH, "expected_end: " + baseOffset + " (expected: " + endOffset + ")");
+            }
+        });
     }
 
     /** See {@link SessionTransactions#admit}. */
@@ -176,6 +202,7 @@ public final class PartitionAppender implements AutoCloseable {
         synchronized (lock) {
             AppendSession s = session;
             if (s != null && !s.isBroken()) {
+                LoadProposer.checkOpen(machine);
                 return s.transactions().admit(batch);
             }
         }
@@ -353,6 +380,9 @@ public final class PartitionAppender implements AutoCloseable {
 
     private CompletableFuture<Appended> accept(AppendSession s, WaitingBatch batch, Runnable check) {
         int bytes = batch.sizeInBytes();
+        if (!batch.isLoaded()) {
+            LoadProposer.checkOpen(machine);
+        }
         if (batch.header().hasProducerId()) {
             WaitingBatch original = s.duplicateOf(batch);
             if (original != null) {

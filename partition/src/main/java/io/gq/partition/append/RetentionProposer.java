@@ -49,6 +49,9 @@ public final class RetentionProposer {
      * @param relocate receives the offset up to which the log could be trimmed but for delayed records
      */
     public Optional<CompletableFuture<Outcome>> run(ClockAgreement agreed, LongConsumer relocate) {
+        if (machine.loading()) {
+            return Optional.empty(); // no append time is noted either, so ages count from the opening
+        }
         PartitionConfig config = machine.config();
         long tooOldEnd = 0;
         long producersBeforeMs = Long.MIN_VALUE;

@@ -47,6 +47,7 @@ final class WaitingBatch {
     private final @Nullable LongSupplier original;
 
     private boolean deadLetter;
+    private boolean loaded;
     private @Nullable DelayChanges delayChanges;
     private @Nullable HalfChange halfChange;
     private int changeBytes;
@@ -136,6 +137,17 @@ final class WaitingBatch {
 
     boolean isSkippedByQueues() {
         return skippedByQueues;
+    }
+
+    /** Contiguous batches from another log, which keep their offsets and timestamps. */
+    static WaitingBatch loaded(ByteBuffer bytes) {
+        WaitingBatch batch = new WaitingBatch(bytes, null, List.of());
+        batch.loaded = true;
+        return batch;
+    }
+
+    boolean isLoaded() {
+        return loaded;
     }
 
     /** A dead letter, which is appended once per identity. */
@@ -261,7 +273,7 @@ final class WaitingBatch {
         long maxTimestampMs = RecordBatch.NO_TIMESTAMP;
         for (RecordBatch part : RecordBatches.in(bytes)) {
             part.assign(offset, (int) term);
-            if (appendTimeMs != Appended.NO_TIME && !part.delayed()) {
+            if (appendTimeMs != Appended.NO_TIME && !part.delayed() && !loaded) {
                 part.withLogAppendTime(appendTimeMs);
             }
             offset = part.nextOffset();

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.LongPredicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +44,11 @@ public final class IdTable implements KnownIds {
         this.rows = rows;
         this.jobs = jobs;
         this.skipped = new SkippedOffsets(rows);
+    }
+
+    /** Replaces the queue id in a row of this table that has one. Returns other rows unchanged. */
+    public static Row restored(Row row, UnaryOperator<QueueId> queueIds) {
+        return SkippedOffsets.restored(row, queueIds);
     }
 
     /** Rereads what is cached of the rows, after they were loaded or replaced. */

@@ -5,7 +5,9 @@ import io.gq.partition.table.Decoder;
 import io.gq.partition.table.Encoder;
 import io.gq.partition.table.Row;
 import io.gq.partition.table.Rows;
+import java.util.Arrays;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +38,19 @@ final class SkippedOffsets {
 
     SkippedOffsets(Rows rows) {
         this.rows = rows;
+    }
+
+    static Row restored(Row row, UnaryOperator<QueueId> queueIds) {
+        int ownerAt = 2 * Long.BYTES + 1;
+        if (row.key()[0] != HEAD[0] || row.value().length <= ownerAt) {
+            return row;
+        }
+        QueueId owner = queueIds.apply(new QueueId(new Decoder(row.value(), ownerAt).uuid()));
+        return new Row(
+                row.key(),
+                new Encoder(Arrays.copyOf(row.value(), ownerAt))
+                        .uuid(owner.value())
+                        .toArray());
     }
 
     void reload() {

@@ -5,6 +5,7 @@ import io.gq.partition.table.Decoder;
 import io.gq.partition.table.Encoder;
 import io.gq.partition.table.Row;
 import io.gq.partition.table.Rows;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -46,6 +47,11 @@ public final class TransactionTable {
 
     public TransactionTable(Rows rows) {
         this.rows = rows;
+    }
+
+    /** Whether the row is that of an open transaction. */
+    public static boolean describesOpen(Row row) {
+        return row.key().length > OPEN.length && Arrays.equals(row.key(), 0, OPEN.length, OPEN, 0, OPEN.length);
     }
 
     /** Rereads what is cached of the rows, after they were loaded or replaced. */

@@ -73,6 +73,7 @@ public final class DelayedDispatcher {
     /** Whether {@link #deliverDue} has work on this replica. */
     public boolean due(long nowMs) {
         return machine.leaderTerm() != PartitionStateMachine.NOT_LEADING
+                && !machine.loading()
                 && pausedUntilMs <= nowMs
                 && (machine.delays().nextDueMs() <= nowMs
                         || relocation.isActive()

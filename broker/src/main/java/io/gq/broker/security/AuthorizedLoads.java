@@ -1,0 +1,79 @@
+package io.gq.broker.security;
+
+import io.gq.core.security.Operation;
+import io.gq.core.security.Resource;
+import io.gq.core.service.LoadService;
+import io.gq.core.service.Principal;
+import io.gq.core.service.TopicDescription;
+import io.gq.core.service.TopicService;
+import io.gq.core.service.TopicSpec;
+import io.gq.partition.table.Rows;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Loading needs Alter on the topic, because it chooses offsets and bypasses the checks of a produce request. Table rows and queue
+ * definitions need Alter on the cluster: the broker trusts them, and they can refer to any dead-letter topic.
+ */
+record AuthorizedLoads(Permissions permissions, LoadService service) implements LoadService {
+
+    @Override
+    public CompletableFuture<TopicDescription> create(Principal principal, TopicService.NewTopic topic, String source) {
+        AuthorizedTopics.checkCreate(permissions, principal, topic.name());
+        checkLoad(principal, TopicSpec.named(topic.name()));
+        return service.create(principal, topic, source);
+    }
+
+    @Override
+    public CompletableFuture<Progress> progress(Principal principal, TopicSpec topic, int partition) {
+        permissions.check(principal, Operation.DESCRIBE, topic);
+        return service.progress(principal, topic, partition);
+    }
+
+    @Override
+    public CompletableFuture<Void> append(Principal principal, TopicSpec topic, int partition, Records records) {
+        checkLoad(principal, topic);
+        return service.append(principal, topic, partition, records);
+    }
+
+    @Override
+    public CompletableFuture<Progress> advanceStart(
+            Principal principal, TopicSpec topic, int partition, long startOffset) {
+        checkLoad(principal, topic);
+        return service.advanceStart(principal, topic, partition, startOffset);
+    }
+
+    @Override
+    public CompletableFuture<Progress> putRows(Principal principal, TopicSpec topic, int partition, Rows rows) {
+        checkLoad(principal, topic);
+        if (rows.rows().hasRemaining()
+                && (rows.firstRow() == 0
+                        || !permissions.authorizer().allows(principal, Operation.ALTER, Resource.CLUSTER))) {
+            permissions.authorizer().check(principal, Operation.ALTER, Resource.CLUSTER);
+        }
+        return service.putRows(principal, topic, partition, rows);
+    }
+
+    @Override
+    public CompletableFuture<Void> putGroupSettings(Principal principal, String group, Map<String, String> settings) {
+        permissions.checkGroup(principal, Operation.ALTER_CONFIGS, group);
+        return service.putGroupSettings(principal, group, settings);
+    }
+
+    @Override
+    public CompletableFuture<TopicDescription> open(Principal principal, TopicSpec topic, List<Queue> queues) {
+        permissions.check(principal, Operation.ALTER, topic);
+        if (!queues.isEmpty()) {
+            permissions.authorizer().check(principal, Operation.ALTER, Resource.CLUSTER);
+        }
+        return service.open(principal, topic, queues);
+    }
+
+    /** Audits only denials, because a mirror makes these calls for as long as it runs. */
+    private void checkLoad(Principal principal, TopicSpec topic) {
+        if (!permissions.allows(principal, Operation.ALTER, topic)) {
+            permissions.check(principal, Operation.ALTER, topic);
+        }
+    }
+}

@@ -1,0 +1,129 @@
+package io.gq.client.load;
+
+import com.google.protobuf.ByteString;
+import io.gq.client.GqException;
+import io.gq.client.admin.NewTopic;
+import io.gq.client.admin.TopicDescription;
+import io.gq.client.internal.ClientRuntime;
+import io.gq.client.internal.Errors;
+import io.gq.client.internal.LoadCalls;
+import io.gq.client.internal.TopicDescriptions;
+import io.gq.core.ErrorCode;
+import io.gq.proto.v1.CreateLoadingTopicRequest;
+import io.gq.proto.v1.LoadGroupSettingsRequest;
+import io.gq.proto.v1.LoadProgress;
+import io.gq.proto.v1.LoadRowsRequest;
+import io.gq.proto.v1.LoadingPartition;
+import io.gq.proto.v1.OpenTopicRequest;
+import io.gq.proto.v1.TopicRef;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Creates topics in state {@code loading}, fills them with records at their original offsets, and opens them. Until then consumers can read
+ * a topic, but producers cannot write to it. Thread-safe. Calls block, retry through leader changes for a minute by default, and are safe
+ * to repeat. They fail with UNSUPPORTED_VERSION below feature level 3.
+ */
+public final class Loads {
+
+    private final LoadCalls calls;
+
+    /** Use {@link io.gq.client.GqClient#loads()} instead. */
+    public Loads(ClientRuntime runtime) {
+        this(new LoadCalls(runtime, Duration.ofMinutes(1)));
+    }
+
+    private Loads(LoadCalls calls) {
+        this.calls = calls;
+    }
+
+    /** Returns a copy with another limit on how long a call, or one of its loaders, may make no progress. */
+    public Loads within(Duration limit) {
+        return new Loads(new LoadCalls(calls.runtime(), limit));
+    }
+
+    /**
+     * Creates a loading topic. An existing topic with the same source is returned unchanged, even if it is open.
+     *
+     * @param source identifies the data, in at most 1,024 characters; the topic keeps it after it is opened
+     * @throws GqException TOPIC_EXISTS if another topic has the name
+     */
+    public TopicDescription create(NewTopic topic, String source) {
+        CreateLoadingTopicRequest request = CreateLoadingTopicRequest.newBuilder()
+                .setName(Errors.checkTopic(topic.name()))
+                .setPartitions(topic.partitions())
+                .setReplicas(topic.replicas())
+                .putAllConfig(topic.config())
+                .setSource(source)
+                .build();
+        return TopicDescriptions.of(calls.create(request).getTopic());
+    }
+
+    /** Returns a loader that continues at the partition's current end. */
+    public PartitionLoader partition(TopicDescription topic, int partition) {
+        return new PartitionLoader(calls, target(topic, partition));
+    }
+
+    /** Sets settings of a group, such as {@code share.record.lock.duration.ms}. */
+    public void putGroupSettings(String group, Map<String, String> settings) {
+        calls.putGroupSettings(LoadGroupSettingsRequest.newBuilder()
+                .setGroup(group)
+                .putAllSettings(settings)
+                .build());
+    }
+
+    /**
+     * Completes every partition, which stops its other loaders, and then opens the topic. Flush loaders and commit group offsets first.
+     *
+     * @param queues their state comes from {@link PartitionLoader#loadTables}; the state of other queues is deleted
+     * @throws GqException QUEUE_EXISTS, or TOPIC_LOADING if a partition has received only some of its tables
+     */
+    public TopicDescription open(TopicDescription topic, List<LoadedQueue> queues) {
+        int partitions = Math.max(topic.partitions().size(), calls.partitions(topic.name()));
+        for (int partition = 0; partition < partitions; partition++) {
+            complete(target(topic, partition));
+        }
+        OpenTopicRequest.Builder request = OpenTopicRequest.newBuilder().setTopic(ref(topic));
+        for (LoadedQueue queue : queues) {
+            request.addQueuesBuilder()
+                    .setDefinition(ByteString.copyFrom(queue.definition().duplicate()))
+                    .setName(queue.name())
+                    .setDeadLetterTopic(queue.deadLetterTopic());
+        }
+        return TopicDescriptions.of(calls.open(request.build()).getTopic());
+    }
+
+    private void complete(LoadingPartition target) {
+        var unused = calls.retry(() -> {
+            LoadProgress progress = calls.progress(target);
+            if (progress.getComplete()) {
+                return progress;
+            }
+            if (progress.getRows() > 0) {
+                throw new GqException(
+                        ErrorCode.TOPIC_LOADING,
+                        LoadCalls.name(target) + " has only some of its tables; run the restore again to finish it.");
+            }
+            return calls.putRows(LoadRowsRequest.newBuilder()
+                    .setPartition(target)
+                    .setEndOffset(progress.getEndOffset())
+                    .setLast(true)
+                    .build());
+        });
+    }
+
+    private static LoadingPartition target(TopicDescription topic, int partition) {
+        return LoadingPartition.newBuilder()
+                .setTopic(ref(topic))
+                .setPartition(partition)
+                .build();
+    }
+
+    private static TopicRef ref(TopicDescription topic) {
+        return TopicRef.newBuilder()
+                .setName(topic.name())
+                .setId(LoadCalls.bytes(topic.id()))
+                .build();
+    }
+}

@@ -1,0 +1,65 @@
+package io.gq.controller.topic;
+
+import io.gq.controller.image.ClusterImage;
+import io.gq.controller.image.Decision;
+import io.gq.controller.image.QueueImage;
+import io.gq.controller.image.TopicImage;
+import io.gq.controller.image.Wire;
+import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
+import io.gq.proto.v1.OpenTopicCommand;
+import java.util.List;
+import java.util.Optional;
+
+/** Decides the commands of topics that are restored or imported. */
+public final class LoadControl {
+
+    private static final int SOURCE_LENGTH_MAX = 1024;
+
+    private LoadControl() {}
+
+    /** @throws BrokerException INVALID_REQUEST */
+    public static String checkSource(String source) {
+        if (source.isEmpty() || source.length() > SOURCE_LENGTH_MAX) {
+            throw new BrokerException(
+                    ErrorCode.INVALID_REQUEST,
+                    "source: " + source.length() + " characters (expected: 1 to " + SOURCE_LENGTH_MAX + ")");
+        }
+        return source;
+    }
+
+    /** Opens a topic together with its queues, because a leader drops the state of queues that an open topic does not have. */
+    public static Decision open(ClusterImage image, OpenTopicCommand command, long timestampMs) {
+        TopicImage topic;
+        List<QueueImage> queues;
+        try {
+            topic = image.topic(Wire.topicId(command.getTopicId())).orElse(null);
+            queues = command.getQueuesList().stream().map(Wire::queue).toList();
+        } catch (IllegalArgumentException e) {
+            return Decision.refused(image, ErrorCode.INVALID_REQUEST, "open topic: " + e.getMessage());
+        }
+        if (topic == null) {
+            return Decision.refused(image, ErrorCode.UNKNOWN_TOPIC, "The topic was deleted before it was opened.");
+        }
+        if (!topic.loading()) {
+            return Decision.accepted(image);
+        }
+        if (queues.stream().map(QueueImage::name).distinct().count() < queues.size()
+                || queues.stream().map(QueueImage::id).distinct().count() < queues.size()) {
+            return Decision.refused(image, ErrorCode.INVALID_REQUEST, "Two of the queues have the same name or id.");
+        }
+        for (QueueImage queue : queues) {
+            Optional<String> nameError = QueueControl.nameError(queue.name());
+            if (nameError.isPresent()) {
+                return Decision.refused(image, ErrorCode.INVALID_REQUEST, nameError.get());
+            }
+            Optional<String> taken = image.queue(queue.name()).map(QueueControl::existsMessage);
+            if (taken.isPresent()) {
+                return Decision.refused(image, ErrorCode.QUEUE_EXISTS, taken.get());
+            }
+        }
+        return Decision.accepted(image.change(timestampMs)
+                .topic(topic.withSource(topic.source(), false).withQueues(queues))
+                .build());
+    }
+}

@@ -1,0 +1,128 @@
+package io.gq.partition.append;
+
+import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
+import io.gq.core.TopicId;
+import io.gq.core.record.LoadedBatches;
+import io.gq.core.record.RecordBatch;
+import io.gq.core.record.RecordBatches;
+import io.gq.core.replication.ReplicatedGroup;
+import io.gq.core.service.LoadService;
+import io.gq.partition.CommandCodec;
+import io.gq.partition.PartitionCommand;
+import io.gq.partition.PartitionStateMachine;
+import io.gq.partition.load.LoadState;
+import io.gq.partition.load.RowTranslation;
+import java.nio.ByteBuffer;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Proposes the records and table rows that are loaded into a partition which this replica leads. Thread-safe; never blocks. */
+public record LoadProposer(
+        PartitionStateMachine machine, ReplicatedGroup group, PartitionAppender appender, InstantSource clock) {
+
+    /** An entry is read and checked as a whole, so loaded entries are no larger than produced ones. */
+    private static final int RUN_BYTES = AppenderConfig.DEFAULT.entryBytesMax();
+
+    /**
+     * As {@link LoadService#append}.
+     *
+     * @throws BrokerException if the batches are invalid, in which case none is appended
+     */
+    public CompletableFuture<Void> append(LoadService.Records records) {
+        ByteBuffer batches = LoadedBatches.contiguous(
+                records.batches(),
+                records.expectedEnd(),
+                records.endOffset(),
+                PartitionAppender.BROKER_BATCH_BYTES_MAX);
+        CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
+        for (ByteBuffer run : runs(batches)) {
+            // Composed in order, because the first failure causes the mismatches after it.
+            CompletableFuture<Appended> appended = appender.load(run);
+            all = all.thenCompose(earlier -> appended).thenAccept(done -> {});
+        }
+        return all;
+    }
+
+    /** Splits the batches into runs that each fit one entry and one {@link io.gq.partition.BatchDescriptor}. */
+    private static List<ByteBuffer> runs(ByteBuffer batches) {
+        List<ByteBuffer> runs = new ArrayList<>();
+        int start = batches.position();
+        int bytes = 0;
+        long offsets = 0;
+        for (RecordBatch batch : RecordBatches.in(batches)) {
+            long more = batch.lastOffsetDelta() + 1L;
+            if (bytes > 0 && (bytes + batch.sizeInBytes() > RUN_BYTES || offsets + more > Integer.MAX_VALUE)) {
+                runs.add(batches.slice(start, bytes));
+                start += bytes;
+                bytes = 0;
+                offsets = 0;
+            }
+            bytes += batch.sizeInBytes();
+            offsets += more;
+        }
+        runs.add(batches.slice(start, bytes));
+        return runs;
+    }
+
+    /**
+     * As {@link LoadService#putRows}.
+     *
+     * @param topic the partition's own
+     */
+    public CompletableFuture<Void> putRows(LoadService.Rows rows, TopicId topic) {
+        if (machine.loadState().complete()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        if (!machine.loading()) {
+            throw notLoading();
+        }
+        long timestampMs = Math.max(machine.lastTimestampMs(), clock.millis());
+        PartitionCommand command = new PartitionCommand.Load(timestampMs, RowTranslation.translate(rows, topic));
+        return group.propose(CommandCodec.encode(command), null).thenAccept(outcome -> {
+            if (outcome.error() != null) {
+                throw new BrokerException(outcome.error(), outcome.message());
+            }
+        });
+    }
+
+    public LoadService.Progress progress() {
+        LoadState state = machine.loadState();
+        return new LoadService.Progress(
+                machine.logStartOffset(),
+                machine.appliedOffset(),
+                state.rows(),
+                state.complete() || !machine.loading());
+    }
+
+    /** @throws BrokerException unless records may still be loaded or trimmed */
+    public static void checkTakesRecords(PartitionStateMachine machine) {
+        if (!machine.loading() || machine.loadState().complete()) {
+            throw notLoading();
+        }
+        if (machine.loadState().partial()) {
+            throw new BrokerException(
+                    ErrorCode.LOAD_MISMATCH, "The partition has all of its records and is receiving its tables.");
+        }
+    }
+
+    /** @throws BrokerException while the partition accepts only loaded records */
+    static void checkOpen(PartitionStateMachine machine) {
+        if (machine.loading()) {
+            // The topic may be open already, in metadata that this broker has yet to apply.
+            throw machine.loadState().complete()
+                    ? new BrokerException(ErrorCode.NOT_READY, "The topic has been loaded and is about to open.")
+                    : new BrokerException(
+                            ErrorCode.TOPIC_LOADING,
+                            "The topic is read-only while it is restored, imported or mirrored.");
+        }
+    }
+
+    private static BrokerException notLoading() {
+        return new BrokerException(
+                ErrorCode.TOPIC_NOT_LOADING,
+                "The topic is open or is being opened, so nothing more can be loaded into it.");
+    }
+}
