@@ -30,6 +30,7 @@ import io.gq.cli.queue.PurgeQueueCommand;
 import io.gq.cli.queue.ResumeQueueCommand;
 import io.gq.cli.restore.ListBackupsCommand;
 import io.gq.cli.restore.PruneBackupsCommand;
+import io.gq.cli.restore.RestoreCommand;
 import io.gq.cli.restore.VerifyBackupCommand;
 import io.gq.cli.scaling.DrainCommand;
 import io.gq.cli.scaling.ListBrokersCommand;
@@ -126,6 +127,7 @@ public final class GqAdmin {
                 .addSubcommand(new WhyNoLeaderCommand(terminal))
                 .addSubcommand(new RecoverPartitionsCommand(terminal))
                 .addSubcommand(new VerifyCommand(terminal))
+                .addSubcommand(new RestoreCommand(terminal))
                 .addSubcommand(new ListBackupsCommand(terminal))
                 .addSubcommand(new VerifyBackupCommand(terminal))
                 .addSubcommand(new PruneBackupsCommand(terminal))

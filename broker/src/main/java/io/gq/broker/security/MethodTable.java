@@ -45,6 +45,7 @@ public final class MethodTable {
             "gq.v1.Security/PutTenant",
             "gq.v1.Security/DeleteTenant",
             "gq.v1.Security/ListTenants",
+            "gq.v1.Security/Restore",
             "grpc.reflection.v1.ServerReflection/ServerReflectionInfo",
             "gq.v1.Broker/Hello",
             "gq.v1.Broker/Metadata",

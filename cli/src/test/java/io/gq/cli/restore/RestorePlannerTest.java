@@ -1,0 +1,134 @@
+package io.gq.cli.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.gq.cli.backup.format.Manifest;
+import io.gq.cli.restore.RestorePlan.Action;
+import io.gq.client.load.BackupMetadata;
+import io.gq.client.load.BackupSecurity;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
+
+class RestorePlannerTest {
+
+    private static final ByteBuffer OPAQUE = ByteBuffer.allocate(0);
+    private static final BackupMetadata METADATA = new BackupMetadata(
+            Map.of(
+                    "logs", new BackupMetadata.Topic(1, Map.of(), List.of()),
+                    "mail-dead", new BackupMetadata.Topic(3, Map.of(), List.of()),
+                    "mail",
+                            new BackupMetadata.Topic(
+                                    3,
+                                    Map.of("retention_ms", "5"),
+                                    List.of(
+                                            new BackupMetadata.Queue("mail", "mail-dead", OPAQUE),
+                                            new BackupMetadata.Queue("audit", "", OPAQUE)))),
+            List.of(new BackupMetadata.Route("copy", Set.of("logs", "mail"), OPAQUE)),
+            Map.of(),
+            BackupSecurity.NONE);
+
+    private final Map<String, TargetCluster.Existing> topics = new HashMap<>();
+    private final Map<String, String> queues = new HashMap<>();
+    private final TargetCluster cluster = new TargetCluster(2, topics, queues);
+
+    private static Manifest point(long sequence) {
+        Manifest.Partition empty = new Manifest.Partition(0, 7, 7, 0, SampleBackup.SOURCE, List.of(), List.of());
+        return new Manifest(
+                sequence,
+                0,
+                "east",
+                3,
+                List.of(),
+                List.of(),
+                Stream.of("logs", "mail", "mail-dead")
+                        .map(name -> new Manifest.Topic(name, "id-" + name, List.of(empty)))
+                        .toList());
+    }
+
+    private static RestoreScope scope(String options) {
+        return CommandLine.populateCommand(new RestoreScope(), options.isEmpty() ? new String[0] : options.split(" "));
+    }
+
+    private RestorePlan plan(long point, String options) {
+        return RestorePlanner.plan(scope(options), point(point), METADATA, cluster);
+    }
+
+    @Test
+    void shouldCapReplicasWithANoticeUnlessTheUserChoseThem() {
+        RestorePlan plan = plan(1, "");
+
+        assertThat(plan.topics()).map(topic -> topic.target().replicas()).containsExactly(1, 2, 2);
+        assertThat(plan.notices()).singleElement().asString().contains("2 brokers", "mail, mail-dead");
+        assertThat(plan.routes()).hasSize(1);
+        assertThat(plan(1, "--replicas 2").notices()).isEmpty();
+    }
+
+    @Test
+    void shouldRenameQueuesAndDeadLetterTopicsAndDropTheRoute() {
+        RestorePlan plan = plan(1, "--topics mail* --rename mail=m --rename mail-dead=d --rename-queue audit=a");
+
+        assertThat(plan.topics()).map(RestorePlan.Topic::name).containsExactly("m", "d");
+        assertThat(plan.topics().get(0).queues())
+                .map(queue -> queue.name() + ">" + queue.deadLetterTopic())
+                .containsExactly("m>d", "a>");
+        assertThat(plan.routes()).isEmpty();
+        assertThat(plan.notices()).anyMatch(notice -> notice.startsWith("Route copy is not restored"));
+    }
+
+    @Test
+    void shouldContinueOnlyTopicsWithTheSameData() {
+        List<RestorePlan.Topic> first = plan(4, "").topics();
+        topics.put("logs", new TargetCluster.Existing(first.get(0).source(), false));
+        topics.put("mail", new TargetCluster.Existing(first.get(1).source(), true));
+
+        assertThat(plan(4, "").topics())
+                .map(RestorePlan.Topic::action)
+                .containsExactly(Action.NONE, Action.RESUME, Action.CREATE);
+        assertThat(RestorePlanner.interruptedPoint(scope(""), "east", cluster)).hasValue(4);
+        assertThat(RestorePlanner.interruptedPoint(scope(""), "west", cluster)).isEmpty();
+        assertThat(RestorePlanner.interruptedPoint(scope("--topics logs"), "east", cluster))
+                .isEmpty();
+        assertThatThrownBy(() -> plan(5, "")).hasMessageContainingAll("never overwrites", "logs, mail", "point 4");
+        assertThatThrownBy(() -> plan(4, "--topics mail --end-offset 0=7")).hasMessageContaining("never overwrites");
+    }
+
+    @Test
+    void shouldRejectOrSkipExistingTopicsAndRejectExistingQueues() {
+        topics.put("logs", new TargetCluster.Existing("", false));
+        assertThatThrownBy(() -> plan(1, "")).hasMessageContaining("these exist: logs.");
+        assertThat(plan(1, "--skip-existing").topics())
+                .map(RestorePlan.Topic::name)
+                .containsExactly("mail", "mail-dead");
+
+        queues.put("audit", "other");
+        assertThatThrownBy(() -> plan(1, "--topics mail")).hasMessage("Queue audit already exists, on topic other.");
+        assertThat(plan(1, "--topics mail --end-offset 0=7").topics().get(0).queues())
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--topics mai., No topic matches 'mai.'",
+        "--topics logs --rename mail=m, --rename: mail",
+        "--rename mail=logs, Two topics would be restored as logs",
+        "--rename mail=a/b, a/b",
+        "--rename-queue audit=mail, Two queues would be restored as mail",
+        "--rename-queue logs=l, --rename-queue: logs",
+        "--replicas 3, expected: 1 to 2",
+        "--end-offset 0=7, exactly one topic",
+        "--topics logs --end-offset 1=7, partition 1",
+        "--topics logs --end-offset 0=8, from 7 to 7"
+    })
+    void shouldRejectOptionsThatCannotBeApplied(String options, String message) {
+        assertThatThrownBy(() -> plan(1, options)).hasMessageContaining(message);
+    }
+}
