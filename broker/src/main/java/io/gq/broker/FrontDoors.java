@@ -120,6 +120,7 @@ final class FrontDoors {
                                 node.loads(), node.services().budgets().produce()),
                         new SchedulesEndpoint(node.services().schedules()),
                         node.transactions().endpoint(),
+                        node.backups(),
                         forwarding,
                         peers),
                 Map.of(

@@ -5,9 +5,11 @@ import io.gq.broker.admin.PartitionRecovery;
 import io.gq.broker.admin.PartitionVerification;
 import io.gq.broker.admin.ReplicaAdmin;
 import io.gq.broker.admin.UpgradeFinalization;
+import io.gq.broker.backup.HostedBackupSource;
 import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.config.LiveConfig;
 import io.gq.broker.groups.ShardedGroupService;
+import io.gq.broker.grpc.BackupsEndpoint;
 import io.gq.broker.host.ControllerHost;
 import io.gq.broker.host.KnownRoster;
 import io.gq.broker.letters.ClusterLetterTopic;
@@ -95,6 +97,7 @@ final class NodeServices {
     private final QueuePeer queuePeer;
     private final LoadService loads;
     private final NodeTransactions transactions;
+    private final BackupsEndpoint backups;
 
     /** @param stopping whether this node is in a graceful stop */
     NodeServices(
@@ -142,6 +145,17 @@ final class NodeServices {
         ProducerIds producerIds = producerIds();
         transactions = new NodeTransactions(runtime, state, router, groups, clients, producerIds);
         groups.start(transactions.cluster());
+        backups = NodeBackups.start(
+                runtime,
+                state,
+                new HostedBackupSource(
+                        state.images(),
+                        state.hosted(),
+                        groups,
+                        proposals,
+                        changes,
+                        config.cluster().requestTimeout()),
+                authorizer);
         NodeQueues queues = queues(clients, topics);
         queuePeer = queues.peer(groups);
         ResourceNames names = new ImageNames(state.images()::image);
@@ -211,6 +225,10 @@ final class NodeServices {
 
     NodeTransactions transactions() {
         return transactions;
+    }
+
+    BackupsEndpoint backups() {
+        return backups;
     }
 
     QueuePeer queuePeer() {

@@ -1,5 +1,6 @@
 package io.gq.cli;
 
+import io.gq.cli.backup.BackupCommand;
 import io.gq.cli.cluster.BalanceLeadersCommand;
 import io.gq.cli.cluster.DescribeClusterCommand;
 import io.gq.cli.cluster.FinalizeUpgradeCommand;
@@ -127,6 +128,7 @@ public final class GqAdmin {
                 .addSubcommand(new WhyNoLeaderCommand(terminal))
                 .addSubcommand(new RecoverPartitionsCommand(terminal))
                 .addSubcommand(new VerifyCommand(terminal))
+                .addSubcommand(new BackupCommand(terminal))
                 .addSubcommand(new RestoreCommand(terminal))
                 .addSubcommand(new ListBackupsCommand(terminal))
                 .addSubcommand(new VerifyBackupCommand(terminal))

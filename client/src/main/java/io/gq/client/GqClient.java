@@ -3,6 +3,7 @@ package io.gq.client;
 import io.gq.client.admin.Admin;
 import io.gq.client.admin.Scaling;
 import io.gq.client.admin.Security;
+import io.gq.client.backup.Backups;
 import io.gq.client.consumer.Consumer;
 import io.gq.client.group.Groups;
 import io.gq.client.half.HalfMessages;
@@ -75,6 +76,11 @@ public final class GqClient implements AutoCloseable {
     /** Returns the API for draining, removing and rebalancing brokers. */
     public Scaling scaling() {
         return new Scaling(runtime);
+    }
+
+    /** Returns the API for capturing restore points, which {@code gq-admin backup} uses. */
+    public Backups backups() {
+        return new Backups(runtime);
     }
 
     /** Returns the API for managing users, tokens, ACLs, quotas and tenants. */

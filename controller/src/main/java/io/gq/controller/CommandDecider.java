@@ -57,9 +57,23 @@ final class CommandDecider {
                 MoveControl.confirmDeletion(image, command.getConfirmReplicaDeletion(), timestampMs);
             case CHANGE_ROSTER -> RosterControl.change(image, command.getChangeRoster(), timestampMs);
             case CHANGE_SECURITY -> SecurityControl.decide(image, command.getChangeSecurity(), timestampMs);
+            case RECORD_BACKUP_MS -> recordBackup(image, command.getRecordBackupMs(), timestampMs);
             case COMMAND_NOT_SET ->
                 Decision.refused(image, ErrorCode.INVALID_REQUEST, "the controller command is empty");
         };
+    }
+
+    private static Decision recordBackup(ClusterImage image, long timeMs, long timestampMs) {
+        if (image.featureLevel() < Feature.BACKUPS.level()) {
+            return Decision.refused(
+                    image,
+                    ErrorCode.UNSUPPORTED_VERSION,
+                    "Backups need feature level " + Feature.BACKUPS.level() + ".");
+        }
+        return Decision.accepted(
+                timeMs > image.lastBackupMs()
+                        ? image.change(timestampMs).lastBackupMs(timeMs).build()
+                        : image);
     }
 
     /** Gives the cluster its id, once. */

@@ -134,6 +134,13 @@ public final class ControllerProposals {
                 : new Proposal(command.build(), image);
     }
 
+    /** @throws BrokerException UNSUPPORTED_VERSION below feature level 3 */
+    public Proposal recordBackup(ClusterImage image, long timeMs) {
+        return propose(
+                image,
+                command(image).setNeedsFeatureLevel(Feature.BACKUPS.level()).setRecordBackupMs(timeMs));
+    }
+
     /** @param change as {@link BrokerSessions#tick} says */
     public Proposal setBrokerState(ClusterImage image, SetBrokerState change) {
         return propose(image, command(image).setSetBrokerState(change));

@@ -42,6 +42,8 @@ public enum Feature {
     TRANSACTIONS(3),
     /** Users, credentials, ACLs, quotas, tenants and the security mode in the controller's log. */
     SECURITY(3),
+    /** Backups: the time of the last restore point in the controller's log, and the calls that export partitions. */
+    BACKUPS(3),
     /** Half messages: their changes in appends, the command for their checks, and their rows. */
     HALF_MESSAGES(3),
     /** Topics that are restored or imported: their state in the controller's log, and the command that loads a partition's tables. */

@@ -10,11 +10,13 @@ import io.gq.partition.delay.DelayChanges;
 import io.gq.partition.delay.DelayedBatch;
 import io.gq.partition.half.HalfChange;
 import io.gq.partition.log.CommittedEntries;
+import io.gq.partition.log.HeldLog;
 import io.gq.partition.log.SegmentedLog;
 import io.gq.partition.producer.AppendedBatch;
 import io.gq.partition.producer.ProducerStateTable;
 import io.gq.partition.queue.QueueCommand;
 import io.gq.partition.queue.QueueResult;
+import io.gq.partition.table.FrozenRows;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -245,6 +247,27 @@ final class AppliedState {
             return new PartitionSnapshot(
                     whole.from(fromOffset), tables.snapshot(), new CommittedEntries(log, fromOffset, committedOffset));
         }
+    }
+
+    /** Freezes this state and the log for a backup. Reads no disk. */
+    synchronized PartitionExport export(SegmentedLog log) {
+        FrozenRows rows = tables.rows().freeze();
+        HeldLog held = log.hold();
+        long start = log.startOffset();
+        long stable =
+                Math.max(start, Math.min(committedOffset, tables.transactions().firstOpenOffset()));
+        return new PartitionExport(
+                new PartitionExport.State(
+                        position,
+                        lastTimestampMs,
+                        start,
+                        stable,
+                        committedOffset,
+                        tables.cleanTo(),
+                        held.cleaning().tombstonesRemovedTo(),
+                        log.bytes()),
+                rows,
+                held);
     }
 
     /** Goes on from what a snapshot brought. */

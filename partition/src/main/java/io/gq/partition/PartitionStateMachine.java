@@ -1,5 +1,7 @@
 package io.gq.partition;
 
+import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
 import io.gq.core.Feature;
 import io.gq.core.Features;
 import io.gq.core.GroupId;
@@ -419,6 +421,29 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
     @Override
     public LogPosition install(SnapshotReader snapshot) throws IOException {
         return durable.install(snapshot);
+    }
+
+    // ---- backups
+
+    /** @throws BrokerException NOT_READY while tables of feature level 2, which a backup cannot hold, are being migrated */
+    public void checkExportable() {
+        boolean awaitsUpgrade = !upgraded() && (!queues().ids().isEmpty() || config.deduplicationMs() > 0);
+        if (awaitsUpgrade || tables.level2Delays().records() > 0) {
+            throw new BrokerException(
+                    ErrorCode.NOT_READY,
+                    "The tables of group " + group + " are still being migrated to feature level 3.");
+        }
+    }
+
+    /** The heap size of the row changes that {@link #export} has to copy; a checkpoint resets it. */
+    public long changedRowBytes() {
+        return tables.rows().changedBytes();
+    }
+
+    /** @throws BrokerException as {@link #checkExportable}; THROTTLED if other exports and snapshots use up the memory budget */
+    public PartitionExport export() {
+        checkExportable();
+        return applied.export(log());
     }
 
     // ---- the readers' view

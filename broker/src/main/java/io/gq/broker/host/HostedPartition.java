@@ -13,6 +13,7 @@ import io.gq.core.replication.Outcome;
 import io.gq.core.time.ClockAgreement;
 import io.gq.partition.LeadershipListener;
 import io.gq.partition.PartitionConfig;
+import io.gq.partition.PartitionExport;
 import io.gq.partition.PartitionStateMachine;
 import io.gq.partition.PartitionView;
 import io.gq.partition.append.CompactionProposer;
@@ -38,6 +39,7 @@ import java.util.concurrent.CompletableFuture;
 public final class HostedPartition implements ScrubTarget, CompactionDuty.Target {
 
     private static final long APPLIED_ANEW_MAX = 50_000;
+    private static final long EXPORT_COPY_BYTES_MAX = 128 << 10;
     private static final Duration CHECKPOINT_TIMEOUT = Duration.ofSeconds(30);
 
     private final GroupId id;
@@ -165,6 +167,19 @@ public final class HostedPartition implements ScrubTarget, CompactionDuty.Target
         if (machine.sinceCheckpoint() > APPLIED_ANEW_MAX) {
             group.checkpoint(timeout).join();
         }
+    }
+
+    /** Takes a checkpoint if {@link #export}, which runs during a backup's pause, would otherwise copy many changed rows. */
+    public CompletableFuture<?> prepareExport(Duration timeout) {
+        machine.checkExportable();
+        return machine.changedRowBytes() > EXPORT_COPY_BYTES_MAX
+                ? group.checkpoint(timeout)
+                : CompletableFuture.completedFuture(null);
+    }
+
+    public PartitionExport export() {
+        checkServing();
+        return machine.export();
     }
 
     /** The error to report for a failed read. A replica that was closed meanwhile, as after a move, sends the client elsewhere. */

@@ -46,6 +46,11 @@ public final class ClusterImage {
         return parts.nextProducerId;
     }
 
+    /** The time of the newest restore point that a backup has stored, in milliseconds since 1970; 0 if there is none. */
+    public long lastBackupMs() {
+        return parts.lastBackupMs;
+    }
+
     /** Time of the newest change, milliseconds since 1970; never goes back. */
     public long lastTimestampMs() {
         return parts.lastTimestampMs;
@@ -214,6 +219,7 @@ public final class ClusterImage {
         int featureLevel = Feature.LEVEL_FIRST;
         long nextProducerId;
         long lastTimestampMs;
+        long lastBackupMs;
         Roster roster = Roster.EMPTY;
         SecurityImage security = SecurityImage.EMPTY;
         PersistentMap<NodeId, BrokerImage> brokers = PersistentMap.empty(Comparator.naturalOrder());
@@ -231,6 +237,7 @@ public final class ClusterImage {
             copy.featureLevel = featureLevel;
             copy.nextProducerId = nextProducerId;
             copy.lastTimestampMs = lastTimestampMs;
+            copy.lastBackupMs = lastBackupMs;
             copy.brokers = brokers;
             copy.roster = roster;
             copy.security = security;

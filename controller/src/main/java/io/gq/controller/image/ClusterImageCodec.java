@@ -62,6 +62,7 @@ public final class ClusterImageCodec {
                 .setClusterId(image.clusterId())
                 .setFeatureLevel(image.featureLevel())
                 .setNextProducerId(image.nextProducerId())
+                .setLastBackupMs(image.lastBackupMs())
                 .setLastTimestampMs(image.lastTimestampMs());
         if (!image.roster().equals(Roster.EMPTY)) {
             builder.setRoster(image.roster().toRecord());
@@ -92,6 +93,7 @@ public final class ClusterImageCodec {
         parts.clusterId = stored.getClusterId();
         parts.featureLevel = stored.getFeatureLevel();
         parts.nextProducerId = stored.getNextProducerId();
+        parts.lastBackupMs = stored.getLastBackupMs();
         parts.roster = Roster.fromRecord(stored.getRoster());
         parts.lastTimestampMs = stored.getLastTimestampMs();
         ClusterImageDelta delta = new ClusterImageDelta(parts);

@@ -54,6 +54,11 @@ public final class ClusterImageDelta {
         return this;
     }
 
+    public ClusterImageDelta lastBackupMs(long timeMs) {
+        parts.lastBackupMs = timeMs;
+        return this;
+    }
+
     /** Adds the broker or replaces what is known of its node. */
     public ClusterImageDelta broker(BrokerImage broker) {
         parts.brokers = parts.brokers.with(broker.node(), broker);

@@ -53,7 +53,7 @@ class ModuleArrowsTest {
             List.of("letters", "limits"),
             List.of("queues"),
             List.of("groups"),
-            List.of("admin", "scaling", "transactions"),
+            List.of("admin", "backup", "scaling", "transactions"),
             List.of("grpc"),
             List.of("metrics"));
 

@@ -1,0 +1,214 @@
+package io.gq.broker.backup;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.gq.broker.security.BackupAccess;
+import io.gq.controller.image.ClusterImage;
+import io.gq.controller.image.TopicImage;
+import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
+import io.gq.core.Feature;
+import io.gq.core.backup.PauseGate;
+import io.gq.core.service.Principal;
+import io.gq.core.time.Scheduler;
+import io.gq.partition.table.FrozenRows;
+import io.gq.proto.v1.BackupBytes;
+import io.gq.proto.v1.BackupOffsets;
+import io.gq.proto.v1.BackupPageRequest;
+import io.gq.proto.v1.BackupRecordsRequest;
+import io.gq.proto.v1.BackupRows;
+import io.gq.proto.v1.BackupRowsRequest;
+import io.gq.proto.v1.BeginBackupResponse;
+import io.gq.proto.v1.ReleaseBackupRequest;
+import io.gq.proto.v1.ResumeBackupResponse;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps this broker's backup sessions, and serves the calls that backups.proto describes. Thread-safe; no method blocks. */
+public final class BackupService {
+
+    private static final Logger LOG = LoggerFactory.getLogger(BackupService.class);
+
+    static final Duration IDLE_MAX = Duration.ofSeconds(20);
+    static final int SESSIONS_MAX = 8;
+
+    /**
+     * @param clock the cluster's wall time
+     * @param control runs the steps of a capture, which must not wait behind reads
+     * @param reads may wait for disks
+     */
+    public record Environment(
+            BackupSource source,
+            BackupAccess access,
+            PauseGate gate,
+            Scheduler scheduler,
+            Executor control,
+            Executor reads,
+            InstantSource clock,
+            LongSupplier nanoTime,
+            RandomGenerator random) {}
+
+    private record Open(BackupSession session, String owner, long usedNs) {}
+
+    private final Environment env;
+    private final Map<String, Open> sessions = new ConcurrentHashMap<>();
+
+    /** Expires sessions until the scheduler stops. */
+    public BackupService(Environment env) {
+        this.env = env;
+        env.scheduler().every(Duration.ofSeconds(1), this::expire);
+    }
+
+    public CompletableFuture<BeginBackupResponse> begin(Principal principal, boolean withMetadata) {
+        env.access().check(principal);
+        ClusterImage known = env.source().image();
+        if (known.featureLevel() < Feature.BACKUPS.level()) {
+            throw new BrokerException(
+                    ErrorCode.UNSUPPORTED_VERSION,
+                    "Backups need feature level " + Feature.BACKUPS.level()
+                            + ". Upgrade all brokers and run gq-admin finalize-upgrade.");
+        }
+        checkCapacity();
+        List<BackupSource.Partition> partitions = env.source().partitions();
+        return CompletableFuture.allOf(
+                        partitions.stream().map(BackupSource.Partition::prepare).toArray(CompletableFuture[]::new))
+                .thenCompose(prepared -> withMetadata
+                        ? env.source().latestImage()
+                        : CompletableFuture.completedFuture(env.source().image()))
+                .thenApplyAsync(image -> open(principal, image, partitions, withMetadata), env.control());
+    }
+
+    private synchronized BeginBackupResponse open(
+            Principal principal, ClusterImage image, List<BackupSource.Partition> partitions, boolean withMetadata) {
+        checkCapacity();
+        env.access()
+                .begin(
+                        principal,
+                        image.topics().stream()
+                                .filter(BackupMetadata::includes)
+                                .map(TopicImage::name)
+                                .toList());
+        BackupSession session = new BackupSession(
+                env.source(), partitions, env.source().shards(), withMetadata ? BackupMetadata.of(image) : null);
+        String id = new UUID(env.random().nextLong(), env.random().nextLong()).toString();
+        sessions.put(id, new Open(session, principal.toString(), env.nanoTime().getAsLong()));
+        BeginBackupResponse.Builder response = BeginBackupResponse.newBuilder().setSession(id);
+        session.led().forEach(group -> response.addLedGroups(group.id().toString()));
+        if (withMetadata) {
+            BackupMetadata.describe(image, response);
+        }
+        return response.build();
+    }
+
+    private void checkCapacity() {
+        if (sessions.size() >= SESSIONS_MAX) {
+            throw new BrokerException(
+                    ErrorCode.THROTTLED, "The broker already serves " + SESSIONS_MAX + " backups; try again later.");
+        }
+    }
+
+    public CompletableFuture<Void> pause(Principal principal, String id) {
+        return use(principal, id).pause(() -> TimedPause.start(env.gate(), env.scheduler(), env.nanoTime()));
+    }
+
+    public CompletableFuture<Void> captureOffsets(Principal principal, String id) {
+        return CompletableFuture.runAsync(use(principal, id)::captureOffsets, env.control());
+    }
+
+    public CompletableFuture<Void> capturePartitions(Principal principal, String id) {
+        BackupSession session = use(principal, id);
+        return CompletableFuture.runAsync(
+                () -> session.capturePartitions(env.clock().millis()), env.control());
+    }
+
+    public CompletableFuture<ResumeBackupResponse> resume(Principal principal, String id) {
+        return CompletableFuture.completedFuture(use(principal, id))
+                .thenComposeAsync(BackupSession::resume, env.control());
+    }
+
+    public CompletableFuture<BackupBytes> metadata(Principal principal, BackupPageRequest request) {
+        return read(principal, request.getSession(), session -> bytes(session.metadata(request.getFrom())));
+    }
+
+    public CompletableFuture<BackupOffsets> offsets(Principal principal, BackupPageRequest request) {
+        return read(principal, request.getSession(), session -> session.offsets(request.getFrom()));
+    }
+
+    public CompletableFuture<BackupRows> rows(Principal principal, BackupRowsRequest request) {
+        return read(principal, request.getSession(), session -> {
+            FrozenRows.Page page = session.partition(request.getGroupId())
+                    .rows(request.getFromKey().toByteArray(), BackupSession.PAGE_BYTES / 2);
+            return BackupRows.newBuilder()
+                    .setRows(UnsafeByteOperations.unsafeWrap(page.rows()))
+                    .setNextKey(UnsafeByteOperations.unsafeWrap(page.nextKey()))
+                    .build();
+        });
+    }
+
+    public CompletableFuture<BackupBytes> records(Principal principal, BackupRecordsRequest request) {
+        return read(
+                principal,
+                request.getSession(),
+                session -> bytes(UnsafeByteOperations.unsafeWrap(session.partition(request.getGroupId())
+                        .records(request.getFromOffset(), request.getToOffset(), BackupSession.PAGE_BYTES))));
+    }
+
+    public CompletableFuture<Void> release(Principal principal, ReleaseBackupRequest request) {
+        BackupSession session = use(principal, request.getSession());
+        if (request.getAll()) {
+            sessions.remove(request.getSession());
+            return CompletableFuture.runAsync(session::close, env.control());
+        }
+        return CompletableFuture.runAsync(() -> request.getGroupIdsList().forEach(session::release), env.control());
+    }
+
+    public CompletableFuture<?> complete(Principal principal, long timeMs) {
+        env.access().complete(principal, timeMs);
+        // A time in the future would silence the alert.
+        return env.source().recordBackup(Math.min(timeMs, env.clock().millis()));
+    }
+
+    private <T> CompletableFuture<T> read(Principal principal, String id, Function<BackupSession, T> read) {
+        BackupSession session = use(principal, id);
+        return CompletableFuture.supplyAsync(() -> read.apply(session), env.reads());
+    }
+
+    private BackupSession use(Principal principal, String id) {
+        env.access().check(principal);
+        String caller = principal.toString();
+        Open open = sessions.computeIfPresent(
+                id,
+                (key, found) -> found.owner().equals(caller)
+                        ? new Open(found.session(), caller, env.nanoTime().getAsLong())
+                        : found);
+        if (open == null || !open.owner().equals(caller)) {
+            throw BackupSession.expired();
+        }
+        return open.session();
+    }
+
+    private void expire() {
+        long nowNs = env.nanoTime().getAsLong();
+        sessions.forEach((id, open) -> {
+            if (nowNs - open.usedNs() > IDLE_MAX.toNanos() && sessions.remove(id, open)) {
+                LOG.info("backup session expired principal={} idleSeconds={}", open.owner(), IDLE_MAX.toSeconds());
+                env.control().execute(open.session()::close);
+            }
+        });
+    }
+
+    private static BackupBytes bytes(ByteString content) {
+        return BackupBytes.newBuilder().setContent(content).build();
+    }
+}

@@ -1,0 +1,46 @@
+package io.gq.broker.backup;
+
+import io.gq.controller.image.ClusterImage;
+import io.gq.core.GroupId;
+import io.gq.core.service.GroupService;
+import io.gq.partition.PartitionExport;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/** What a backup reads on one broker. Every result completes within a timeout. Thread-safe. */
+public interface BackupSource {
+
+    /** A Raft group in the term in which this broker led it when the session began. */
+    interface Led {
+        GroupId id();
+
+        /** Fails unless a majority confirms that this broker still leads the group in that term. */
+        CompletableFuture<Void> confirm();
+    }
+
+    interface Partition extends Led {
+
+        /** Does the slow part of {@link #export} ahead of the pause. Fails if the partition cannot be exported yet. */
+        CompletableFuture<?> prepare();
+
+        PartitionExport export();
+    }
+
+    /** A coordinator shard that has already started to deliver the markers that earlier leaders left. */
+    interface Shard extends Led {
+        Map<String, List<GroupService.Offset>> offsets();
+    }
+
+    /** This broker's metadata, which may lag. */
+    ClusterImage image();
+
+    /** Metadata that hold every change made before the call. */
+    CompletableFuture<ClusterImage> latestImage();
+
+    List<Partition> partitions();
+
+    List<Shard> shards();
+
+    CompletableFuture<?> recordBackup(long timeMs);
+}

@@ -1,0 +1,77 @@
+package io.gq.cli.backup;
+
+import io.gq.cli.backup.format.Manifest;
+import io.gq.cli.restore.BackupText;
+import io.gq.cli.support.Commands;
+import io.gq.core.BrokerException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/** What the command prints for each restore point. */
+record BackupReport(
+        Manifest manifest,
+        long bytesWritten,
+        Duration pause,
+        Duration elapsed,
+        boolean verified,
+        int prunedPoints,
+        List<String> skippedTopics) {
+
+    /** A failure after which {@code --follow} continues. */
+    static Map<String, Object> failure(Exception cause) {
+        return Map.of(
+                "failed",
+                cause instanceof BrokerException known
+                        ? Commands.error(known)
+                        : Map.of("code", "IO", "message", String.valueOf(cause.getMessage())));
+    }
+
+    Map<String, Object> json() {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("point", manifest.sequence());
+        json.put("time_ms", manifest.timeMs());
+        json.put("topics", manifest.topics().size());
+        json.put("partitions", partitions());
+        json.put("bytes", manifest.bytes());
+        json.put("written_bytes", bytesWritten);
+        json.put("pause_ms", pause.toNanos() / 1e6);
+        json.put("elapsed_ms", elapsed.toMillis());
+        json.put("verified", verified);
+        json.put("pruned_points", prunedPoints);
+        json.put("skipped_topics", skippedTopics);
+        return json;
+    }
+
+    String text() {
+        StringBuilder text = new StringBuilder(String.format(
+                Locale.ROOT,
+                "restore point %d at %s: %s, %s, %s; wrote %s in %.1f s; queues paused for %d ms",
+                manifest.sequence(),
+                BackupText.time(manifest),
+                BackupText.count(manifest.topics().size(), "topic"),
+                BackupText.count(partitions(), "partition"),
+                BackupText.size(manifest.bytes()),
+                BackupText.size(bytesWritten),
+                elapsed.toMillis() / 1000.0,
+                pause.toMillis()));
+        if (verified) {
+            text.append("; verified");
+        }
+        if (prunedPoints > 0) {
+            text.append("; pruned ").append(BackupText.count(prunedPoints, "restore point"));
+        }
+        if (!skippedTopics.isEmpty()) {
+            text.append("\nnot included, because they are still loading: ").append(String.join(", ", skippedTopics));
+        }
+        return text.append('\n').toString();
+    }
+
+    private int partitions() {
+        return manifest.topics().stream()
+                .mapToInt(topic -> topic.partitions().size())
+                .sum();
+    }
+}

@@ -1,0 +1,72 @@
+package io.gq.cli.backup;
+
+import io.gq.cli.backup.format.Manifest.Records;
+import io.gq.client.backup.CapturedPartition;
+import io.gq.core.record.RecordBatch;
+import java.util.List;
+import java.util.function.LongFunction;
+
+/** Decides which of a partition's stored objects a new restore point reuses. Everything after them is copied from the broker. */
+final class Increment {
+
+    /** This many small objects at the end are copied again as one, so that frequent backups do not inflate the manifest. */
+    static final int MERGE_OBJECTS = 8;
+
+    private Increment() {}
+
+    /**
+     * @param saved contiguous objects below the last stable offset of their restore point
+     * @param batchAt reads the broker's batch that contains an offset
+     * @return contiguous objects from the log start on; none if the partition needs a full copy
+     */
+    static List<Records> reusable(
+            List<Records> saved, CapturedPartition.State now, int objectBytes, LongFunction<RecordBatch> batchAt) {
+        List<Records> live = saved.stream()
+                .filter(object -> object.endOffset() > now.startOffset())
+                .toList();
+        if (live.isEmpty()) {
+            return live;
+        }
+        Records last = live.get(live.size() - 1);
+        boolean continues = live.get(0).firstOffset() <= now.startOffset()
+                && last.endOffset() <= now.stableOffset()
+                && last.endOffset() >= now.tombstonesRemovedTo()
+                && !isMostlySuperseded(live, now)
+                && hasSameHistory(last, batchAt.apply(last.endOffset() - 1), now);
+        return continues ? live.subList(0, mergeFrom(live, now, objectBytes)) : List.of();
+    }
+
+    /** Increments keep what compaction removes, so the copy of a compacted partition would grow without limit. */
+    private static boolean isMostlySuperseded(List<Records> live, CapturedPartition.State now) {
+        long bytes = live.stream().mapToLong(object -> object.object().bytes()).sum();
+        return now.cleanTo() > 0 && bytes > 2 * now.storedBytes();
+    }
+
+    /** A recovery that loses records reuses their offsets in a later term. Compaction keeps a batch's term, but not its CRC. */
+    private static boolean hasSameHistory(Records last, RecordBatch batch, CapturedPartition.State now) {
+        boolean mayBeCompacted = batch.baseOffset() < now.cleanTo();
+        boolean ends = batch.nextOffset() == last.endOffset()
+                || (mayBeCompacted && batch.sizeInBytes() == RecordBatch.HEADER_BYTES);
+        return ends && batch.leaderEpoch() == last.lastTerm() && (mayBeCompacted || batch.crc() == last.lastCrc());
+    }
+
+    /** An object joins a merge only if that grows it by half, so a byte is copied again only a few times. */
+    private static int mergeFrom(List<Records> live, CapturedPartition.State now, int objectBytes) {
+        int best = live.size();
+        long bytes = 0;
+        long largest = 0;
+        for (int from = live.size() - 1; from >= 0; from--) {
+            Records object = live.get(from);
+            bytes += object.object().bytes();
+            largest = Math.max(largest, object.object().bytes());
+            boolean keepsTombstones = from == 0 || object.firstOffset() >= now.tombstonesRemovedTo();
+            if (bytes > objectBytes || !keepsTombstones) {
+                break;
+            }
+            if (live.size() - from >= MERGE_OBJECTS && 2 * bytes >= 3 * largest) {
+                best = from;
+            }
+        }
+        return best;
+    }
+}
