@@ -171,6 +171,16 @@ final class RestorePlanner {
                         topicName(queue.deadLetterTopic()),
                         queue.definition()))
                 .toList();
+        for (int i = 0; i < queues.size(); i++) {
+            BackupMetadata.Queue original = settings.queues().get(i);
+            boolean renamed =
+                    !name.equals(saved.name()) || !queues.get(i).name().equals(original.name());
+            if (renamed && metadata.topics().containsKey(original.deadLetterTopic())) {
+                notices.add("Queue " + queues.get(i).name()
+                        + " cannot list or redrive its earlier dead letters, because they"
+                        + " name the original queue and topic.");
+            }
+        }
         return new RestorePlan.Topic(
                 saved,
                 new NewTopic(name, saved.partitions().size(), replicas, settings.config()),

@@ -82,6 +82,7 @@ class RestorePlannerTest {
                 .containsExactly("m>d", "a>");
         assertThat(plan.routes()).isEmpty();
         assertThat(plan.notices()).anyMatch(notice -> notice.startsWith("Route copy is not restored"));
+        assertThat(plan.notices()).anyMatch(notice -> notice.startsWith("Queue m cannot list"));
     }
 
     @Test
