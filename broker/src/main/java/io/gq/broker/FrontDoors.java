@@ -12,6 +12,7 @@ import io.gq.broker.grpc.LoginEndpoint;
 import io.gq.broker.grpc.MovesEndpoint;
 import io.gq.broker.grpc.QueuesEndpoint;
 import io.gq.broker.grpc.QuotaInterceptor;
+import io.gq.broker.grpc.RoutesEndpoint;
 import io.gq.broker.grpc.ScalingEndpoint;
 import io.gq.broker.grpc.SchedulesEndpoint;
 import io.gq.broker.grpc.SecurityEndpoint;
@@ -120,6 +121,8 @@ final class FrontDoors {
                                 node.loads(), node.services().budgets().produce()),
                         new SchedulesEndpoint(node.services().schedules()),
                         node.transactions().endpoint(),
+                        new RoutesEndpoint(node.services().routes()),
+                        node.routes().endpoint(),
                         node.backups(),
                         forwarding,
                         peers),

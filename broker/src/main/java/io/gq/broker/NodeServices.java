@@ -97,6 +97,7 @@ final class NodeServices {
     private final QueuePeer queuePeer;
     private final LoadService loads;
     private final NodeTransactions transactions;
+    private final NodeRoutes routes;
     private final BackupsEndpoint backups;
 
     /** @param stopping whether this node is in a graceful stop */
@@ -165,6 +166,14 @@ final class NodeServices {
         TransactionService transactionService = transactions.service(produce(), proposals);
         TransactionMeters.register(
                 runtime.metrics(), runtime.clock(), () -> transactionService.list(Principal.ANONYMOUS));
+        routes = new NodeRoutes(
+                runtime,
+                state,
+                router,
+                clients,
+                proposals,
+                new DiskRoom(runtime.node(), storage.guard()::refusal, state.peers()),
+                quotas.tenants());
         services = AuthorizingServices.of(
                 authorizer,
                 names,
@@ -183,6 +192,7 @@ final class NodeServices {
                         halfMessages(budgets),
                         moves(),
                         transactionService,
+                        routes.service(authorizer, changes, AuthorizingServices.topics(authorizer, names, topics)),
                         budgets));
     }
 
@@ -229,6 +239,10 @@ final class NodeServices {
 
     BackupsEndpoint backups() {
         return backups;
+    }
+
+    NodeRoutes routes() {
+        return routes;
     }
 
     QueuePeer queuePeer() {

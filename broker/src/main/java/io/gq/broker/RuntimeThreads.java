@@ -26,6 +26,8 @@ final class RuntimeThreads implements AutoCloseable {
     private static final int PASSWORDS_QUEUED_MAX = 64;
     /** Also bounds the memory of dead-letter work, since each thread holds one page of letters. */
     private static final int LETTER_THREADS = 4;
+    /** Also bounds the memory of routing, since each thread holds one decompressed batch. */
+    private static final int ROUTE_THREADS_MAX = 8;
 
     private final ScheduledThreadPoolExecutor timer;
     private final ScheduledThreadPoolExecutor mesh;
@@ -37,6 +39,7 @@ final class RuntimeThreads implements AutoCloseable {
     private final ExecutorService calls;
     private final ExecutorService letters;
     private final ExecutorService letterScans;
+    private final ExecutorService routes;
     private final ExecutorService api;
     private final ExecutorService candidates;
     private final ExecutorService disk;
@@ -60,6 +63,7 @@ final class RuntimeThreads implements AutoCloseable {
         deleting = idling(DELETING, named("gq-deleting"));
         reads = Executors.newFixedThreadPool(Math.max(4, 2 * cores), named("gq-reads"));
         letters = idling(LETTER_THREADS, named("gq-letters"));
+        routes = idling(Math.min(ROUTE_THREADS_MAX, Math.max(2, cores)), named("gq-routes"));
         api = idling(callThreads, named("gq-api"));
         letterScans = idling(LETTER_THREADS, named("gq-letter-scans"));
         disk = Executors.newFixedThreadPool(diskThreads, named("gq-disk"));
@@ -162,6 +166,11 @@ final class RuntimeThreads implements AutoCloseable {
         return letters;
     }
 
+    /** Reads and sorts the records that routes copy; a task may wait on disks. */
+    ExecutorService routes() {
+        return routes;
+    }
+
     /** Lists, redrives and discards dead letters, without queueing behind {@link #letters}. */
     ExecutorService letterScans() {
         return letterScans;
@@ -250,6 +259,7 @@ final class RuntimeThreads implements AutoCloseable {
             hosting,
             deleting,
             reads,
+            routes,
             calls,
             candidates,
             serving,

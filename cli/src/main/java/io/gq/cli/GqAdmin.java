@@ -33,6 +33,13 @@ import io.gq.cli.restore.ListBackupsCommand;
 import io.gq.cli.restore.PruneBackupsCommand;
 import io.gq.cli.restore.RestoreCommand;
 import io.gq.cli.restore.VerifyBackupCommand;
+import io.gq.cli.route.AlterRouteCommand;
+import io.gq.cli.route.CreateRouteCommand;
+import io.gq.cli.route.DeleteRouteCommand;
+import io.gq.cli.route.DescribeRouteCommand;
+import io.gq.cli.route.ListRoutesCommand;
+import io.gq.cli.route.PauseRouteCommand;
+import io.gq.cli.route.ResumeRouteCommand;
 import io.gq.cli.scaling.DrainCommand;
 import io.gq.cli.scaling.ListBrokersCommand;
 import io.gq.cli.scaling.RebalanceCommand;
@@ -110,6 +117,13 @@ public final class GqAdmin {
                 .addSubcommand(new AddPartitionsCommand(terminal))
                 .addSubcommand(new ListHalfMessagesCommand(terminal))
                 .addSubcommand(new ResolveHalfMessagesCommand(terminal))
+                .addSubcommand(new CreateRouteCommand(terminal))
+                .addSubcommand(new ListRoutesCommand(terminal))
+                .addSubcommand(new DescribeRouteCommand(terminal))
+                .addSubcommand(new AlterRouteCommand(terminal))
+                .addSubcommand(new PauseRouteCommand(terminal))
+                .addSubcommand(new ResumeRouteCommand(terminal))
+                .addSubcommand(new DeleteRouteCommand(terminal))
                 .addSubcommand(new DescribeClusterCommand(terminal))
                 .addSubcommand(new ListBrokersCommand(terminal))
                 .addSubcommand(new DrainCommand(terminal))

@@ -11,6 +11,7 @@ import io.gq.controller.producer.ProducerIdBlocks;
 import io.gq.controller.security.SecurityControl;
 import io.gq.controller.topic.LoadControl;
 import io.gq.controller.topic.QueueControl;
+import io.gq.controller.topic.RouteControl;
 import io.gq.controller.topic.TopicControl;
 import io.gq.core.ErrorCode;
 import io.gq.core.Feature;
@@ -58,6 +59,7 @@ final class CommandDecider {
             case CHANGE_ROSTER -> RosterControl.change(image, command.getChangeRoster(), timestampMs);
             case CHANGE_SECURITY -> SecurityControl.decide(image, command.getChangeSecurity(), timestampMs);
             case RECORD_BACKUP_MS -> recordBackup(image, command.getRecordBackupMs(), timestampMs);
+            case CHANGE_ROUTE -> RouteControl.decide(image, command.getChangeRoute(), timestampMs);
             case COMMAND_NOT_SET ->
                 Decision.refused(image, ErrorCode.INVALID_REQUEST, "the controller command is empty");
         };

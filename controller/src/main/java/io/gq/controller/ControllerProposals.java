@@ -23,6 +23,7 @@ import io.gq.core.QueueId;
 import io.gq.core.TopicId;
 import io.gq.core.TopicName;
 import io.gq.core.queue.QueuePolicy;
+import io.gq.core.route.RouteId;
 import io.gq.core.service.TopicService;
 import io.gq.core.service.TopicSpec;
 import io.gq.proto.v1.AddPartitionsCommand;
@@ -32,6 +33,7 @@ import io.gq.proto.v1.AlterQueueCommand;
 import io.gq.proto.v1.AlterTopicCommand;
 import io.gq.proto.v1.BrokerRun;
 import io.gq.proto.v1.ChangeRoster;
+import io.gq.proto.v1.ChangeRoute;
 import io.gq.proto.v1.ConfirmDeletion;
 import io.gq.proto.v1.ControllerCommand;
 import io.gq.proto.v1.CreateTopicCommand;
@@ -139,6 +141,17 @@ public final class ControllerProposals {
         return propose(
                 image,
                 command(image).setNeedsFeatureLevel(Feature.BACKUPS.level()).setRecordBackupMs(timeMs));
+    }
+
+    /** @throws BrokerException UNKNOWN_ROUTE, ROUTE_EXISTS, INVALID_ROUTE, UNKNOWN_TOPIC */
+    public Proposal changeRoute(ClusterImage image, ChangeRoute change) {
+        return propose(
+                image,
+                command(image).setNeedsFeatureLevel(Feature.ROUTES.level()).setChangeRoute(change));
+    }
+
+    public RouteId newRouteId() {
+        return new RouteId(uuid());
     }
 
     /** @param change as {@link BrokerSessions#tick} says */

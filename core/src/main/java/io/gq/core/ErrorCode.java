@@ -137,6 +137,12 @@ public enum ErrorCode {
     TOPIC_NOT_LOADING(2601, Kind.FATAL, "load into a new topic; an open topic is never overwritten"),
     LOAD_MISMATCH(2602, Kind.RETRIABLE, "request the partition's progress and continue from there"),
 
+    // 2800: content routing.
+    UNKNOWN_ROUTE(2800, Kind.NOT_FOUND, "see gq-admin list-routes"),
+    ROUTE_EXISTS(2801, Kind.FATAL, "choose another name, or see gq-admin alter-route"),
+    INVALID_ROUTE(2802, Kind.FATAL, "correct the route; see docs/routing.md"),
+    TOPIC_IN_USE(2803, Kind.FATAL, "alter or delete the route first; see gq-admin list-routes"),
+
     // 1900: defects of ours.
     INTERNAL(1900, Kind.UNKNOWN_OUTCOME, "check the broker's log and report the error as a bug");
 

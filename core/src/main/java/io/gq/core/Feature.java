@@ -46,6 +46,8 @@ public enum Feature {
     BACKUPS(3),
     /** Half messages: their changes in appends, the command for their checks, and their rows. */
     HALF_MESSAGES(3),
+    /** Content routes: their command in the controller's log, and their commands and rows in partitions. */
+    ROUTES(3),
     /** Topics that are restored or imported: their state in the controller's log, and the command that loads a partition's tables. */
     LOADING(3),
     /** Queue, job and delay tables that are read from the state store, and the commands and queue operations that depend on them. */

@@ -107,6 +107,11 @@ final class AppliedState {
             }
             case DELAY -> changeDelays(((PartitionCommand.Delay) command).changes(), log.startOffset());
             case HALF -> Outcome.done(tables.halfMessages().apply(((PartitionCommand.Half) command).command()));
+            case ROUTING -> {
+                tables.routes()
+                        .apply(((PartitionCommand.Routing) command).command(), log.startOffset(), committedOffset);
+                yield Outcome.DONE;
+            }
             case IDS -> {
                 tables.ids().apply(((PartitionCommand.Ids) command).command(), lastTimestampMs, log.startOffset());
                 yield Outcome.DONE;
@@ -143,6 +148,7 @@ final class AppliedState {
         append.delayChanges().forEach(changes -> tables.delays().apply(changes, logStart));
         delay(append);
         append.halfChanges().forEach(this::changeHalfMessage);
+        append.routeMarks().forEach(tables.routes()::apply);
         if (tables.upgraded()) {
             tables.ids().adopt(append.contents().batches(), append.timestampMs()); // in flight during the upgrade
             tables.ids().apply(append.ids(), append.baseOffset(), append.timestampMs());
@@ -185,7 +191,7 @@ final class AppliedState {
         if (trim.guarded() && trim.startOffset() > holdOffset()) {
             return Outcome.rejected(
                     ErrorCode.RECORDS_IN_USE,
-                    "A queue, an open transaction, a delayed delivery or a half message still needs the record at offset "
+                    "A queue, a route, an open transaction, a delayed delivery or a half message still needs the record at offset "
                             + holdOffset() + ".");
         }
         log.trim(trim.startOffset());
@@ -194,11 +200,12 @@ final class AppliedState {
         return Outcome.done(ByteBuffer.allocate(Long.BYTES).putLong(0, log.startOffset()));
     }
 
-    /** Returns the first offset that a queue has not settled, or that stores an open transaction, a delayed record or a half message. */
+    /** Returns the first offset that a queue or a route still needs, or that stores an open transaction, a delayed record or a half message. */
     synchronized long holdOffset() {
         return Stream.of(
                         OptionalLong.of(tables.transactions().firstOpenOffset()),
                         tables.queues().firstUnsettled(),
+                        tables.routes().firstOffset(),
                         tables.delays().firstOffset(),
                         tables.halfMessages().firstOffset())
                 .flatMapToLong(OptionalLong::stream)

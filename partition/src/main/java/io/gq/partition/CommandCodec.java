@@ -12,6 +12,8 @@ import io.gq.partition.half.HalfCommand;
 import io.gq.partition.level2.QueueCommands;
 import io.gq.partition.load.LoadRows;
 import io.gq.partition.queue.QueueCommand;
+import io.gq.partition.route.RouteCommand;
+import io.gq.partition.route.RouteMark;
 import io.gq.partition.table.Decoder;
 import io.gq.partition.table.Encoder;
 import io.gq.partition.transaction.TransactionTag;
@@ -48,6 +50,8 @@ import org.jspecify.annotations.Nullable;
  *   APPEND_QUEUES (20), APPEND_QUEUES_INLINE (21): as APPEND_3, with a list of {@link QueueCommand} before the payload
  *   HALF (30): timestampMs i64, {@link HalfCommand}
  *   LOAD (40): timestampMs i64, {@link LoadRows}
+ *   ROUTING (50): timestampMs i64, {@link RouteCommand}
+ *   APPEND_ROUTED (51), APPEND_ROUTED_INLINE (52): as APPEND_QUEUES, with a list of {@link RouteMark} before the payload
  * </pre>
  */
 public final class CommandCodec {
@@ -84,7 +88,10 @@ public final class CommandCodec {
         APPEND_QUEUES(20),
         APPEND_QUEUES_INLINE(21),
         HALF(30),
-        LOAD(40);
+        LOAD(40),
+        ROUTING(50),
+        APPEND_ROUTED(51),
+        APPEND_ROUTED_INLINE(52);
 
         private final byte code;
 
@@ -93,6 +100,9 @@ public final class CommandCodec {
         }
 
         static Form of(PartitionCommand.Append append) {
+            if (!append.routeMarks().isEmpty()) {
+                return append.payload() == null ? APPEND_ROUTED : APPEND_ROUTED_INLINE;
+            }
             if (!append.queueCommands().isEmpty()) {
                 return append.payload() == null ? APPEND_QUEUES : APPEND_QUEUES_INLINE;
             }
@@ -161,6 +171,7 @@ public final class CommandCodec {
             case DELAY -> encode(Form.DELAY, command, ((PartitionCommand.Delay) command).changes()::encode);
             case HALF -> encode(Form.HALF, command, ((PartitionCommand.Half) command).command()::encode);
             case LOAD -> encode(Form.LOAD, command, ((PartitionCommand.Load) command).rows()::encode);
+            case ROUTING -> encode(Form.ROUTING, command, ((PartitionCommand.Routing) command).command()::encode);
             case IDS -> encode(Form.IDS, command, ((PartitionCommand.Ids) command).command()::encode);
         };
     }
@@ -217,8 +228,11 @@ public final class CommandCodec {
             append.ids().encode(ids);
             ids.list(append.delayChanges(), DelayChanges::encode);
             ids.list(append.halfChanges(), HalfChange::encode);
-            if (!append.queueCommands().isEmpty()) {
+            if (!append.queueCommands().isEmpty() || !append.routeMarks().isEmpty()) {
                 ids.list(append.queueCommands(), QueueCommand::encode);
+            }
+            if (!append.routeMarks().isEmpty()) {
+                ids.list(append.routeMarks(), RouteMark::encode);
             }
             bytes += append.delays().sizeInBytes() + ids.size();
         } else if (append.more()) {
@@ -287,6 +301,9 @@ public final class CommandCodec {
                 case APPEND_3_INLINE -> inline(level3(append(in), in), in);
                 case APPEND_QUEUES -> withQueues(append(in), in);
                 case APPEND_QUEUES_INLINE -> inline(withQueues(append(in), in), in);
+                case APPEND_ROUTED -> routed(append(in), in);
+                case APPEND_ROUTED_INLINE -> inline(routed(append(in), in), in);
+                case ROUTING -> new PartitionCommand.Routing(in.getLong(), RouteCommand.decode(new Decoder(in)));
                 case ASSIGN -> new PartitionCommand.Assign(in.getLong(), LoggedAssignment.decode(new Decoder(in)));
                 case DELAY -> new PartitionCommand.Delay(in.getLong(), DelayChanges.decode(new Decoder(in)));
                 case HALF -> new PartitionCommand.Half(in.getLong(), HalfCommand.decode(new Decoder(in)));
@@ -332,6 +349,16 @@ public final class CommandCodec {
                 withTables(append, in).withQueueCommands(new Decoder(in).list(QueueCommand::decode));
         if (extended.queueCommands().isEmpty()) {
             throw new IllegalArgumentException("an append for queues without their commands");
+        }
+        return extended;
+    }
+
+    private static PartitionCommand.Append routed(PartitionCommand.Append append, ByteBuffer in) {
+        PartitionCommand.Append extended = withTables(append, in)
+                .withQueueCommands(new Decoder(in).list(QueueCommand::decode))
+                .withRouteMarks(new Decoder(in).list(RouteMark::decode));
+        if (extended.routeMarks().isEmpty()) {
+            throw new IllegalArgumentException("a routed append without marks");
         }
         return extended;
     }

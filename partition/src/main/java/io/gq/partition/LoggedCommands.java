@@ -47,7 +47,8 @@ final class LoggedCommands {
             PartitionCommand decoded = CommandCodec.decode(command);
             return switch (decoded.kind()) {
                 case APPEND -> verify(term, (PartitionCommand.Append) decoded, endOffset);
-                case ASSIGN, TRIM, QUEUE, CANCEL, DELAY, IDS, COMPACT, LOAD, HALF -> null; // holds wherever it lands
+                case ASSIGN, ROUTING, TRIM, QUEUE, CANCEL, DELAY, IDS, COMPACT, LOAD, HALF ->
+                    null; // holds wherever it lands
             };
         } catch (MalformedCommandException e) {
             return e.getMessage();
@@ -78,7 +79,7 @@ final class LoggedCommands {
                     PartitionCommand command = CommandCodec.decode(entry.command());
                     StoredEntry payload = switch (command.kind()) {
                         case APPEND -> ((PartitionCommand.Append) command).stored(entry.term(), entry.index());
-                        case ASSIGN, TRIM, QUEUE, CANCEL, DELAY, IDS, COMPACT, LOAD, HALF -> null;
+                        case ASSIGN, ROUTING, TRIM, QUEUE, CANCEL, DELAY, IDS, COMPACT, LOAD, HALF -> null;
                     };
                     if (payload != null) {
                         stored.add(payload);

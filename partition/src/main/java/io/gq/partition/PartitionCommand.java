@@ -10,6 +10,8 @@ import io.gq.partition.half.HalfCommand;
 import io.gq.partition.load.LoadRows;
 import io.gq.partition.log.StoredEntry;
 import io.gq.partition.queue.QueueCommand;
+import io.gq.partition.route.RouteCommand;
+import io.gq.partition.route.RouteMark;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +33,8 @@ public sealed interface PartitionCommand {
         IDS,
         COMPACT,
         LOAD,
-        HALF
+        HALF,
+        ROUTING
     }
 
     Kind kind();
@@ -61,6 +64,7 @@ public sealed interface PartitionCommand {
      * @param delayChanges what the leader's own batches change in the delay index, at feature level 3
      * @param halfChanges which batches prepare or decide half messages, at feature level 3
      * @param queueCommands what queues do once the batches are appended, at feature level 3
+     * @param routeMarks which batches were routed here, and up to which source offsets, at feature level 3
      * @param payload where the command carries it; null where it is stored beside the Raft log
      */
     record Append(
@@ -78,6 +82,7 @@ public sealed interface PartitionCommand {
             List<DelayChanges> delayChanges,
             List<HalfChange> halfChanges,
             List<QueueCommand> queueCommands,
+            List<RouteMark> routeMarks,
             @Nullable ByteBuffer payload)
             implements PartitionCommand {
 
@@ -86,6 +91,7 @@ public sealed interface PartitionCommand {
             delayChanges = List.copyOf(delayChanges);
             halfChanges = List.copyOf(halfChanges);
             queueCommands = List.copyOf(queueCommands);
+            routeMarks = List.copyOf(routeMarks);
         }
 
         @Override
@@ -118,6 +124,7 @@ public sealed interface PartitionCommand {
                     List.of(),
                     List.of(),
                     List.of(),
+                    List.of(),
                     null);
         }
 
@@ -146,6 +153,29 @@ public sealed interface PartitionCommand {
             return with(delays, contents, ids, delayChanges, changes, queueCommands, payload);
         }
 
+        /** Adds the marks of routed batches at feature level 3. */
+        public Append withRouteMarks(List<RouteMark> marks) {
+            return marks.isEmpty()
+                    ? this
+                    : new Append(
+                            timestampMs,
+                            term,
+                            baseOffset,
+                            endOffset,
+                            payloadBytes,
+                            payloadCrc,
+                            producersMax,
+                            batches,
+                            delays,
+                            contents,
+                            ids,
+                            delayChanges,
+                            halfChanges,
+                            queueCommands,
+                            marks,
+                            payload);
+        }
+
         /** Adds the steps of queues at feature level 3. */
         public Append withQueueCommands(List<QueueCommand> commands) {
             return with(delays, contents, ids, delayChanges, halfChanges, commands, payload);
@@ -157,7 +187,8 @@ public sealed interface PartitionCommand {
                     || !ids.isEmpty()
                     || !delayChanges.isEmpty()
                     || !halfChanges.isEmpty()
-                    || !queueCommands.isEmpty();
+                    || !queueCommands.isEmpty()
+                    || !routeMarks.isEmpty();
         }
 
         private Append with(
@@ -183,6 +214,7 @@ public sealed interface PartitionCommand {
                     changes,
                     halves,
                     commands,
+                    routeMarks,
                     bytes);
         }
 
@@ -341,6 +373,19 @@ public sealed interface PartitionCommand {
         @Override
         public Kind kind() {
             return Kind.DELAY;
+        }
+
+        @Override
+        public boolean level3() {
+            return true;
+        }
+    }
+
+    /** Changes the cursor or the versions of a route that reads this partition, or drops a deleted route. */
+    record Routing(long timestampMs, RouteCommand command) implements PartitionCommand {
+        @Override
+        public Kind kind() {
+            return Kind.ROUTING;
         }
 
         @Override

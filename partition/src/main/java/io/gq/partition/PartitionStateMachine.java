@@ -38,6 +38,7 @@ import io.gq.partition.log.Slice;
 import io.gq.partition.log.TimestampOffset;
 import io.gq.partition.producer.ProducerStateTable;
 import io.gq.partition.queue.QueueTable;
+import io.gq.partition.route.RouteTable;
 import io.gq.partition.transaction.CommittedReader;
 import io.gq.partition.transaction.TransactionTable;
 import java.io.IOException;
@@ -305,6 +306,11 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
     /** Records that wait for their time, as of the applied state. */
     public DelayTable delays() {
         return tables.delays();
+    }
+
+    /** The cursors and marks of routes as of the applied state. */
+    public RouteTable routes() {
+        return tables.routes();
     }
 
     /** Half messages as of the applied state. */

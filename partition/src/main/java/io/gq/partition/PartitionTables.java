@@ -16,6 +16,7 @@ import io.gq.partition.load.LoadState;
 import io.gq.partition.producer.ProducerStateTable;
 import io.gq.partition.producer.StoredProducers;
 import io.gq.partition.queue.QueueTable;
+import io.gq.partition.route.RouteTable;
 import io.gq.partition.table.Decoder;
 import io.gq.partition.table.Encoder;
 import io.gq.partition.table.Frames;
@@ -58,6 +59,7 @@ final class PartitionTables {
     private final JobStates jobs = new PartitionJobs(this);
     private final IdTable ids;
     private final HalfMessageTable halfMessages;
+    private final RouteTable routes;
     private final List<PartitionTable> all = new ArrayList<>();
     private volatile boolean upgraded;
     private volatile long cleanTo;
@@ -89,6 +91,7 @@ final class PartitionTables {
         add(contents);
         ids = new IdTable(rows, jobs);
         halfMessages = new HalfMessageTable(rows);
+        routes = new RouteTable(rows);
         for (PartitionTable table : more) {
             add(table);
         }
@@ -134,6 +137,10 @@ final class PartitionTables {
 
     HalfMessageTable halfMessages() {
         return halfMessages;
+    }
+
+    RouteTable routes() {
+        return routes;
     }
 
     KnownIds contents() {
@@ -203,6 +210,7 @@ final class PartitionTables {
         level2Contents().trimmed(logStart);
         ids().trimmed(logStart);
         transactions().trimmed(logStart);
+        routes().trimmed(logStart);
     }
 
     boolean upgraded() {
@@ -241,6 +249,7 @@ final class PartitionTables {
         ids.reload();
         transactions.reload();
         halfMessages.reload();
+        routes.reload();
         if (upgraded) {
             queues.reload(rows);
         }

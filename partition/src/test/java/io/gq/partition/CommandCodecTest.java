@@ -17,6 +17,7 @@ import io.gq.partition.load.LoadRows;
 import io.gq.partition.queue.OffsetRange;
 import io.gq.partition.queue.QueueCommand;
 import io.gq.partition.queue.QueueStep;
+import io.gq.partition.route.RouteCommand;
 import io.gq.testing.Seeds;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
@@ -98,6 +99,7 @@ class CommandCodecTest {
     @EnumSource
     void shouldKeepTheKindOfEveryCommand(PartitionCommand.Kind kind) throws Exception {
         PartitionCommand command = switch (kind) {
+            case ROUTING -> new PartitionCommand.Routing(9, new RouteCommand.Advance(RoutedPartitions.ID, 3));
             case APPEND -> APPEND;
             case TRIM -> TRIM;
             case QUEUE -> QUEUE;

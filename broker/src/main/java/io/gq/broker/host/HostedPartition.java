@@ -27,6 +27,7 @@ import io.gq.partition.log.LogCleaner;
 import io.gq.partition.log.LogScrub;
 import io.gq.partition.producer.ProducerState;
 import io.gq.partition.queue.leader.QueueLeader;
+import io.gq.partition.route.leader.RouteLedger;
 import io.gq.partition.transaction.TransactionTable;
 import io.gq.raft.RatisGroup;
 import java.time.Duration;
@@ -51,6 +52,7 @@ public final class HostedPartition implements ScrubTarget, CompactionDuty.Target
     private final CompactionProposer compaction;
     private final DelayedDispatcher deliveries;
     private final HalfMessageLeader halfMessages;
+    private final RouteLedger routes;
     private final IdMaintenance ids;
     private final LoadProposer loads;
     private final CommitWaiters waiters;
@@ -68,6 +70,7 @@ public final class HostedPartition implements ScrubTarget, CompactionDuty.Target
             CompactionProposer compaction,
             DelayedDispatcher deliveries,
             HalfMessageLeader halfMessages,
+            RouteLedger routes,
             LoadProposer loads,
             CommitWaiters waiters) {
         this.id = id;
@@ -79,6 +82,7 @@ public final class HostedPartition implements ScrubTarget, CompactionDuty.Target
         this.compaction = compaction;
         this.deliveries = deliveries;
         this.halfMessages = halfMessages;
+        this.routes = routes;
         this.ids = new IdMaintenance(machine, group);
         this.loads = loads;
         this.waiters = waiters;
@@ -202,6 +206,10 @@ public final class HostedPartition implements ScrubTarget, CompactionDuty.Target
 
     public LoadProposer loads() {
         return loads;
+    }
+
+    public RouteLedger routes() {
+        return routes;
     }
 
     public HalfMessageLeader halfMessages() {

@@ -32,6 +32,7 @@ import io.gq.partition.delay.leader.DelayedDispatcher;
 import io.gq.partition.half.leader.HalfMessageLeader;
 import io.gq.partition.log.LogConfig;
 import io.gq.partition.log.RetentionPolicy;
+import io.gq.partition.route.leader.RouteLedger;
 import io.gq.raft.PayloadExamination;
 import io.gq.raft.RatisGroup;
 import io.gq.raft.StateMachineFactory;
@@ -162,6 +163,7 @@ public final class PartitionMachines implements StateMachineFactory, PayloadExam
                 new CompactionProposer(machine, group, clock, settings.trimBytes()),
                 new DelayedDispatcher(machine, group, appender, deliveries, factory.metrics()),
                 new HalfMessageLeader(machine, group, appender, clock, factory.metrics()),
+                new RouteLedger(machine, group, appender, clock),
                 new LoadProposer(machine, group, appender, clock),
                 waiters);
     }

@@ -53,6 +53,7 @@ public final class AuthorizingServices {
                 new AuthorizedHalfMessages(permissions, services.halfMessages()),
                 new AuthorizedMoves(authorizer, services.moves()),
                 new AuthorizedTransactions(permissions, services.transactions()),
+                services.routes(), // an AuthorizedRoutes, which also needs the audit log
                 services.budgets());
     }
 }

@@ -85,6 +85,7 @@ final class FrontDoorFixture implements AutoCloseable {
                                 null, // this fixture has no endpoint for half messages
                                 new FakeMoves(),
                                 null, // this fixture has no transactions endpoint
+                                null, // nor one for routes
                                 ProcessBudgets.limited(
                                         config.produce().processBytesMax().bytes(),
                                         config.produce().partitionBytesMax().bytes(),

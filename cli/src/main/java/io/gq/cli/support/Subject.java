@@ -4,6 +4,7 @@ package io.gq.cli.support;
 public enum Subject {
     RECORDS("Records"),
     TOPICS("Topics"),
+    ROUTES("Content routing"),
     GROUPS("Consumer groups"),
     TRANSACTIONS("Transactions"),
     QUEUES("Queues"),

@@ -306,6 +306,11 @@ public final class Admin implements AutoCloseable {
                         .build()));
     }
 
+    /** Returns the operations on content routes, with this client's timeout. */
+    public Routes routes() {
+        return new Routes(this);
+    }
+
     /** Returns the operations that move replicas between brokers, with this client's timeout. */
     public Moves moves() {
         return new Moves(this);
@@ -406,7 +411,7 @@ public final class Admin implements AutoCloseable {
         }
     }
 
-    private <Q, R> Reply<R> call(MethodDescriptor<Q, R> method, Q request) {
+    <Q, R> Reply<R> call(MethodDescriptor<Q, R> method, Q request) {
         try {
             return runtime.metadata()
                     .anyBroker()

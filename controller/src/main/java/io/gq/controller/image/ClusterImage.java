@@ -6,6 +6,7 @@ import io.gq.core.GroupSettings;
 import io.gq.core.NodeId;
 import io.gq.core.PeerId;
 import io.gq.core.TopicId;
+import io.gq.core.route.Route;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -133,6 +134,15 @@ public final class ClusterImage {
                 .findFirst();
     }
 
+    /** All routes, by name. */
+    public List<Route> routes() {
+        return parts.routes.values();
+    }
+
+    public Optional<Route> route(String name) {
+        return Optional.ofNullable(parts.routes.get(name));
+    }
+
     /** The settings of a consumer or share group. */
     public GroupSettings groupSettings(String group) {
         ConfiguredGroup configured = parts.configuredGroups.get(group);
@@ -227,6 +237,7 @@ public final class ClusterImage {
         PersistentMap<TopicId, String> names = PersistentMap.empty(Comparator.comparing(TopicId::value));
         PersistentMap<TopicId, DeletedTopicImage> deleted = PersistentMap.empty(Comparator.comparing(TopicId::value));
         PersistentMap<String, ConfiguredGroup> configuredGroups = PersistentMap.empty(Comparator.naturalOrder());
+        PersistentMap<String, Route> routes = PersistentMap.empty(Comparator.naturalOrder());
         /** Groups of topics and of tombstones. */
         PersistentMap<GroupId, GroupPlace> groups = PersistentMap.empty(Comparator.comparing(GroupId::value));
 
@@ -246,6 +257,7 @@ public final class ClusterImage {
             copy.deleted = deleted;
             copy.configuredGroups = configuredGroups;
             copy.groups = groups;
+            copy.routes = routes;
             return copy;
         }
 

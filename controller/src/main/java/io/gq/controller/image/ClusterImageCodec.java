@@ -72,6 +72,7 @@ public final class ClusterImageCodec {
         }
         image.brokers().forEach(broker -> builder.addBrokers(toRecord(broker)));
         image.topics().forEach(topic -> builder.addTopics(toRecord(topic)));
+        image.routes().forEach(route -> builder.addRoutes(RouteWire.toRecord(route)));
         image.configuredGroups()
                 .forEach(group -> builder.addGroupSettings(GroupSettingsRecord.newBuilder()
                         .setGroup(group.name())
@@ -114,6 +115,7 @@ public final class ClusterImageCodec {
                     .forEach(
                             group -> delta.groupSettings(group.getGroup(), new GroupSettings(group.getOverridesMap())));
             stored.getDeletedTopicsList().forEach(deleted -> delta.tombstone(fromRecord(deleted)));
+            stored.getRoutesList().forEach(route -> delta.route(RouteWire.fromRecord(route)));
             return delta.build();
         } catch (Invariant.Violation | BrokerException e) { // bytes that contradict themselves are no defect of ours
             throw new IllegalArgumentException("cluster image: " + e.getMessage(), e);

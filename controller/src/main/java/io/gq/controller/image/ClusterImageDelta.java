@@ -4,6 +4,7 @@ import io.gq.core.GroupSettings;
 import io.gq.core.Invariant;
 import io.gq.core.NodeId;
 import io.gq.core.TopicId;
+import io.gq.core.route.Route;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -83,6 +84,11 @@ public final class ClusterImageDelta {
         Invariant.check(sameName == null || sameName.id().equals(topic.id()), "topic %s replaced", topic.name());
         parts.topics = parts.topics.with(topic.name(), topic);
         parts.names = parts.names.with(topic.id(), topic.name());
+        if (sameName != null
+                && (sameName.partitions().size() != topic.partitions().size()
+                        || !sameName.config().equals(topic.config()))) {
+            reviseRoutesTo(topic.name());
+        }
         int known = sameName == null ? 0 : sameName.partitions().size();
         for (PartitionImage partition :
                 topic.partitions().subList(known, topic.partitions().size())) {
@@ -91,6 +97,24 @@ public final class ClusterImageDelta {
                     partition.group(), new ClusterImage.GroupPlace(topic.id(), partition.partition()));
         }
         return this;
+    }
+
+    /** Adds the route or replaces the one with its name. */
+    public ClusterImageDelta route(Route route) {
+        parts.routes = parts.routes.with(route.name(), route);
+        return this;
+    }
+
+    public ClusterImageDelta deleteRoute(String name) {
+        parts.routes = parts.routes.without(name);
+        return this;
+    }
+
+    /** The partitions and settings of a topic decide where a routed record goes, so the sources must log a new version. */
+    private void reviseRoutesTo(String topic) {
+        parts.routes.values().stream()
+                .filter(route -> route.definition().destinations().contains(topic))
+                .forEach(route -> route(route.revised(route.definition())));
     }
 
     /** Replaces partitions of existing topics, which are identified by their groups. */
@@ -120,7 +144,7 @@ public final class ClusterImageDelta {
         return Objects.requireNonNull(parts.topic(id));
     }
 
-    /** Turns the topic into a tombstone that waits for every node with a replica. */
+    /** Turns the topic into a tombstone that waits for every node with a replica, and deletes the routes that read it. */
     public ClusterImageDelta deleteTopic(TopicId id) {
         TopicImage topic = parts.topic(id);
         Invariant.check(topic != null, "topic %s not there", id);
@@ -132,6 +156,9 @@ public final class ClusterImageDelta {
             }
             parts.topics = parts.topics.without(topic.name());
             parts.names = parts.names.without(id);
+            parts.routes.values().stream()
+                    .filter(route -> route.source().equals(topic.name()))
+                    .forEach(route -> deleteRoute(route.name()));
             parts.deleted =
                     parts.deleted.with(id, new DeletedTopicImage(id, topic.name(), topic.partitions(), pending));
         }

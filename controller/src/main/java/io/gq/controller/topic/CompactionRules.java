@@ -6,6 +6,7 @@ import io.gq.controller.image.TopicImage;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.Feature;
+import io.gq.core.route.Route;
 import java.util.Map;
 
 /** What cannot be combined with log compaction. Each check throws a {@link BrokerException}. */
@@ -32,6 +33,12 @@ public final class CompactionRules {
         if (config.deduplicationEnabled()) {
             throw invalid("Topic '" + topic + "' cannot be both compacted and deduplicated, because a key could not"
                     + " return to an earlier value. Turn one of them off.");
+        }
+        for (Route route : image.routes()) {
+            if (route.definition().deadLetterTopic().equals(topic)) {
+                throw invalid("Topic '" + topic + "' cannot be compacted, because it stores the dead letters of route '"
+                        + route.name() + "'.");
+            }
         }
         for (TopicImage source : image.topics()) {
             for (QueueImage queue : source.queues()) {

@@ -88,6 +88,10 @@ public final class TopicControl {
         if (found.refusal() != null) {
             return found.refusal().decision(image);
         }
+        Optional<String> inUse = RouteControl.userOf(image, found.topic().name());
+        if (inUse.isPresent()) {
+            return Decision.refused(image, ErrorCode.TOPIC_IN_USE, inUse.get());
+        }
         return Decision.accepted(
                 image.change(timestampMs).deleteTopic(found.topic().id()).build());
     }

@@ -16,4 +16,5 @@ public record Services(
         HalfMessageService halfMessages,
         MoveService moves,
         TransactionService transactions,
+        RouteService routes,
         ProcessBudgets budgets) {}

@@ -140,7 +140,7 @@ public final class KafkaErrors {
             case PROTOCOL_MISMATCH -> Errors.INCONSISTENT_GROUP_PROTOCOL;
             case REBALANCE_IN_PROGRESS -> Errors.REBALANCE_IN_PROGRESS;
             case STALE_GENERATION -> Errors.ILLEGAL_GENERATION;
-            case RECORDS_IN_USE, TENANT_LIMIT_EXCEEDED, TOPIC_LOADING -> Errors.POLICY_VIOLATION;
+            case RECORDS_IN_USE, TOPIC_IN_USE, TENANT_LIMIT_EXCEEDED, TOPIC_LOADING -> Errors.POLICY_VIOLATION;
             case LEASE_LOST -> Errors.INVALID_RECORD_STATE;
             default ->
                 switch (code.kind()) {

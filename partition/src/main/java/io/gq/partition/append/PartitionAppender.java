@@ -20,6 +20,7 @@ import io.gq.partition.delay.TimedBatch;
 import io.gq.partition.half.HalfChange;
 import io.gq.partition.producer.AppendedBatch;
 import io.gq.partition.producer.SequenceCheck;
+import io.gq.partition.route.RouteMark;
 import io.gq.partition.transaction.TransactionTag;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -318,6 +319,20 @@ public final class PartitionAppender implements AutoCloseable {
      */
     public CompletableFuture<Appended> changeHalfMessage(ByteBuffer batch, HalfChange change, Runnable check) {
         return append(WaitingBatch.changingHalfMessage(batch, change), () -> {
+            checkBrokerBatch(batch);
+            check.run();
+        });
+    }
+
+    /**
+     * Appends records that a route copies here, and moves the route's mark in the same entry. Needs feature level 3.
+     *
+     * @param batch without a producer id; exempt from the topic's size limit, which the sender has checked
+     * @param check throws unless the mark may move; runs when the batch gets its place
+     */
+    public CompletableFuture<Appended> appendRouted(ByteBuffer batch, RouteMark mark, Runnable check) {
+        List<RecordIds.Id> ids = compares() ? RecordIds.in(RecordBatch.at(batch, batch.position())) : List.of();
+        return append(WaitingBatch.routed(batch, ids, mark), () -> {
             checkBrokerBatch(batch);
             check.run();
         });

@@ -10,6 +10,7 @@ import io.gq.partition.delay.DelayChanges;
 import io.gq.partition.delay.DelayedBatch;
 import io.gq.partition.delay.Delays;
 import io.gq.partition.half.HalfChange;
+import io.gq.partition.route.RouteMark;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,6 +69,7 @@ final class ProposedEntry {
         List<DelayChanges> delayChanges = new ArrayList<>();
 
         List<HalfChange> halfChanges = new ArrayList<>();
+        List<RouteMark> routeMarks = new ArrayList<>();
         long offset = baseOffset;
         int bytes = 0;
         int commandBytes = 0;
@@ -76,6 +78,7 @@ final class ProposedEntry {
             batch.changes(offset, ended, begun);
             batch.delayChanges().ifPresent(delayChanges::add);
             batch.halfChange().ifPresent(halfChanges::add);
+            batch.routeMark().ifPresent(routeMarks::add);
             offset += batch.offsets();
             bytes += batch.sizeInBytes();
             commandBytes += batch.commandBytes();
@@ -97,6 +100,7 @@ final class ProposedEntry {
                 ? append.with(delays, EntryIds.changes(batches))
                         .with(delayChanges)
                         .withHalfChanges(halfChanges)
+                        .withRouteMarks(routeMarks)
                 : append.with(delays, new Contents(forgetBeforeMs, EntryIds.level2Contents(batches)));
         append = attachments.attach(append, payload, commandBytes + Math.min(bytes, inlineBytesMax));
         return bytes > inlineBytesMax

@@ -82,7 +82,7 @@ public final class RetentionProposer {
                 .whenComplete((outcome, failure) -> inFlight.set(false)));
     }
 
-    /** Keeps open transactions, what a queue has not settled, undecided half messages, and delayed records until they are relocated. */
+    /** Keeps open transactions, what a queue or a route still needs, undecided half messages, and delayed records until they are relocated. */
     private OptionalLong kept(OptionalLong start, LongConsumer relocate) {
         if (start.isEmpty()) {
             return start;
@@ -90,6 +90,7 @@ public final class RetentionProposer {
         long stable = Math.min(start.getAsLong(), machine.lastStableOffset());
         long settled = Math.min(stable, machine.queues().firstUnsettled().orElse(Long.MAX_VALUE));
         settled = Math.min(settled, machine.halfMessages().firstOffset().orElse(Long.MAX_VALUE));
+        settled = Math.min(settled, machine.routes().firstOffset().orElse(Long.MAX_VALUE));
         long first = Math.min(settled, machine.delays().firstOffset().orElse(Long.MAX_VALUE));
         if (first < settled) {
             relocate.accept(settled);

@@ -13,6 +13,7 @@ import io.gq.partition.delay.Delays;
 import io.gq.partition.delay.TimedBatch;
 import io.gq.partition.half.HalfChange;
 import io.gq.partition.producer.AppendedBatch;
+import io.gq.partition.route.RouteMark;
 import io.gq.partition.table.Encoder;
 import io.gq.partition.transaction.TransactionTag;
 import java.nio.ByteBuffer;
@@ -50,6 +51,7 @@ final class WaitingBatch {
     private boolean loaded;
     private @Nullable DelayChanges delayChanges;
     private @Nullable HalfChange halfChange;
+    private @Nullable RouteMark routeMark;
     private int changeBytes;
     private IdChanges.@Nullable Redrive redrive;
     private @Nullable TransactionTag transaction;
@@ -113,6 +115,18 @@ final class WaitingBatch {
         return batch;
     }
 
+    /** Records that a route copies here, with the mark that they move. */
+    static WaitingBatch routed(ByteBuffer bytes, List<RecordIds.Id> ids, RouteMark mark) {
+        WaitingBatch batch = new WaitingBatch(bytes, null, ids);
+        batch.routeMark = mark;
+        batch.changeBytes = RouteMark.BYTES;
+        return batch;
+    }
+
+    Optional<RouteMark> routeMark() {
+        return Optional.ofNullable(routeMark);
+    }
+
     static WaitingBatch inTransaction(ByteBuffer bytes, TransactionTag tag) {
         WaitingBatch batch = new WaitingBatch(bytes, null, List.of());
         batch.transaction = tag;
@@ -169,6 +183,8 @@ final class WaitingBatch {
         WaitingBatch emptied =
                 new WaitingBatch(RecordBatches.emptied(bytes, offsets), List.of(), Delays.NONE, null, List.of(), where);
         emptied.repeats = ids.stream().map(RecordIds.Id::offset).toList();
+        emptied.routeMark = routeMark;
+        emptied.changeBytes = changeBytes;
         return emptied;
     }
 

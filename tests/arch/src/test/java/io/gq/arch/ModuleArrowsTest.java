@@ -51,7 +51,7 @@ class ModuleArrowsTest {
             List.of("host"),
             List.of("service", "verify"),
             List.of("letters", "limits"),
-            List.of("queues"),
+            List.of("queues", "routes"),
             List.of("groups"),
             List.of("admin", "backup", "scaling", "transactions"),
             List.of("grpc"),

@@ -167,7 +167,8 @@ class RestApiBenchmark {
                 List::of);
         return new Backend(
                 new Services(
-                        null, null, null, topics, cluster, null, null, null, null, null, null, null, null, null, null),
+                        null, null, null, topics, cluster, null, null, null, null, null, null, null, null, null, null,
+                        null),
                 null,
                 new BrokerOperations(
                         (principal, operation, resource) -> true, images, hosted, null, null, 0, null, null),

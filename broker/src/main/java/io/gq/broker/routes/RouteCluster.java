@@ -1,0 +1,81 @@
+package io.gq.broker.routes;
+
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.gq.broker.host.HostedPartitions;
+import io.gq.broker.host.LocalMember;
+import io.gq.broker.metadata.ImageHolder;
+import io.gq.broker.metadata.LeaderTable;
+import io.gq.broker.peer.PeerClients;
+import io.gq.broker.service.Router;
+import io.gq.controller.image.ClusterImage;
+import io.gq.controller.image.TopicImage;
+import io.gq.controller.topic.TopicConfig;
+import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
+import io.gq.core.NodeId;
+import io.gq.core.time.Scheduler;
+import io.gq.partition.route.RouteVersion;
+import io.gq.proto.v1.RoutePeerGrpc;
+import io.grpc.stub.StreamObserver;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * What routing needs of its broker and of the cluster.
+ *
+ * @param alive whether a broker was heard from recently
+ * @param timeout for a call to another broker
+ */
+public record RouteCluster(
+        NodeId self,
+        ImageHolder images,
+        LeaderTable leaders,
+        HostedPartitions hosted,
+        Router router,
+        LocalMember member,
+        Predicate<NodeId> alive,
+        Function<TopicImage, TopicConfig> configs,
+        PeerClients clients,
+        Scheduler scheduler,
+        Duration timeout) {
+
+    /** Completes with metadata that contains every change that was acknowledged before the call. */
+    CompletableFuture<ClusterImage> latestImage() {
+        return member.controllerReplica()
+                .map(controller -> controller.readBarrier(timeout).thenApply(done -> images.ready()))
+                .orElseGet(() -> failedFuture(
+                        new BrokerException(ErrorCode.NOT_READY, "This broker has not joined its cluster yet.")));
+    }
+
+    RouteVersion.Destination destination(TopicImage topic) {
+        TopicConfig config = configs.apply(topic);
+        return new RouteVersion.Destination(
+                topic.partitions().size(),
+                config.maxMessageSize(),
+                config.cleanup().compacts());
+    }
+
+    /** @throws BrokerException LEADER_NOT_AVAILABLE */
+    NodeId leader(TopicImage topic, int partition) {
+        return leaders.leaderOf(Router.partition(topic, partition).group())
+                .orElseThrow(() -> new BrokerException(
+                        ErrorCode.LEADER_NOT_AVAILABLE,
+                        "Partition " + partition + " of topic '" + topic.name() + "' has no leader."))
+                .node();
+    }
+
+    <T> CompletableFuture<T> call(
+            NodeId node, Duration limit, BiConsumer<RoutePeerGrpc.RoutePeerStub, StreamObserver<T>> call) {
+        return clients.call(
+                node,
+                limit.toMillis(),
+                (stub, out) -> call.accept(
+                        RoutePeerGrpc.newStub(stub.getChannel())
+                                .withDeadline(stub.getCallOptions().getDeadline()),
+                        out));
+    }
+}

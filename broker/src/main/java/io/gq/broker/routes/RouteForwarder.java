@@ -1,0 +1,108 @@
+package io.gq.broker.routes;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.google.protobuf.UnsafeByteOperations;
+import io.gq.broker.host.HostedPartition;
+import io.gq.broker.service.DiskRoom;
+import io.gq.broker.service.TenantStorage;
+import io.gq.broker.wire.ErrorMapping;
+import io.gq.controller.image.ClusterImage;
+import io.gq.controller.image.RouteWire;
+import io.gq.controller.image.TopicImage;
+import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
+import io.gq.core.NodeId;
+import io.gq.core.TopicName;
+import io.gq.core.TopicPartition;
+import io.gq.core.record.RecordBatches;
+import io.gq.core.service.TopicSpec;
+import io.gq.core.time.Scheduler;
+import io.gq.partition.append.PartitionAppender;
+import io.gq.partition.route.RouteMark;
+import io.gq.partition.route.leader.Forward;
+import io.gq.proto.v1.ForwardRoutedRequest;
+import io.gq.proto.v1.ForwardRoutedResponse;
+import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
+
+/** Carries routed records to the leader of their target partition, and appends those that arrive here. Thread-safe. */
+public record RouteForwarder(RouteCluster cluster, DiskRoom room, TenantStorage tenants) implements Forward.Sender {
+
+    @Override
+    public CompletableFuture<Forward.Result> send(Forward forward, int targetPartitions) {
+        return completedFuture(forward)
+                .thenCompose(batch -> deliver(batch, targetPartitions))
+                .exceptionally(failure -> {
+                    BrokerException cause = ErrorMapping.toBrokerException(failure);
+                    throw new BrokerException(
+                            cause.code(), "Cannot write to " + forward.target() + ": " + cause.getMessage(), cause);
+                });
+    }
+
+    private CompletableFuture<Forward.Result> deliver(Forward forward, int targetPartitions) {
+        ClusterImage image = cluster.images().image();
+        TopicImage topic = image.topic(forward.target().topic()).orElse(null);
+        if (topic == null || topic.partitions().size() < targetPartitions) {
+            // A pump's metadata is at least as new as its versions, so this target was removed from the route and then
+            // deleted.
+            return completedFuture(new Forward.Result(false, forward.mark().nextOffset()));
+        }
+        NodeId leader = cluster.leader(topic, forward.target().partition());
+        if (leader.equals(cluster.self())) {
+            return append(forward);
+        }
+        ForwardRoutedRequest request = ForwardRoutedRequest.newBuilder()
+                .setClusterId(image.clusterId())
+                .setRouteId(forward.mark().route().toString())
+                .setSourcePartition(forward.mark().sourcePartition())
+                .setFromOffset(forward.fromOffset())
+                .setNextOffset(forward.mark().nextOffset())
+                .setTopic(topic.name())
+                .setPartition(forward.target().partition())
+                .setBatch(UnsafeByteOperations.unsafeWrap(forward.batch()))
+                .build();
+        return cluster.<ForwardRoutedResponse>call(leader, cluster.timeout(), (stub, out) -> stub.forward(request, out))
+                .thenApply(response -> new Forward.Result(response.getAppended(), response.getMark()));
+    }
+
+    /** Serves {@code RoutePeer.Forward}. */
+    public CompletableFuture<ForwardRoutedResponse> receive(ForwardRoutedRequest request) {
+        if (request.getPartition() < 0
+                || request.getFromOffset() < 0
+                || request.getNextOffset() <= request.getFromOffset()) {
+            throw new BrokerException(
+                    ErrorCode.INVALID_REQUEST, "The routed batch has an invalid partition or offset range.");
+        }
+        ByteBuffer batch = ByteBuffer.wrap(request.getBatch().toByteArray());
+        RecordBatches.checkProduced(batch, PartitionAppender.BROKER_BATCH_BYTES_MAX);
+        RouteMark mark = new RouteMark(
+                RouteWire.id(request.getRouteId()), request.getSourcePartition(), request.getNextOffset());
+        return append(new Forward(
+                        new TopicPartition(TopicName.check(request.getTopic()), request.getPartition()),
+                        request.getFromOffset(),
+                        mark,
+                        batch))
+                .thenApply(result -> ForwardRoutedResponse.newBuilder()
+                        .setAppended(result.appended())
+                        .setMark(result.mark())
+                        .build());
+    }
+
+    private CompletableFuture<Forward.Result> append(Forward forward) {
+        TopicSpec topic = TopicSpec.named(forward.target().topic());
+        HostedPartition replica =
+                cluster.router().leader(topic, forward.target().partition());
+        tenants.checkRoom(topic.name());
+        room.check(cluster.router().topic(topic), forward.target().partition());
+        // A copy, so that the timeout does not end the ledger's record of the batch in flight.
+        CompletableFuture<Forward.Result> result =
+                replica.routes().receive(forward).copy();
+        Scheduler.Cancellable timer = cluster.scheduler()
+                .after(
+                        cluster.timeout(),
+                        () -> result.completeExceptionally(new BrokerException(
+                                ErrorCode.TIMEOUT, "A majority of the replicas did not commit the records in time.")));
+        return result.whenComplete((done, failure) -> timer.cancel());
+    }
+}

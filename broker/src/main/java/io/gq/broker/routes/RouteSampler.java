@@ -1,0 +1,206 @@
+package io.gq.broker.routes;
+
+import io.gq.broker.routes.rules.RuleSet;
+import io.gq.controller.image.RouteWire;
+import io.gq.controller.image.TopicImage;
+import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
+import io.gq.core.TopicName;
+import io.gq.core.record.BrokerHeaders;
+import io.gq.core.record.Compression;
+import io.gq.core.record.CorruptBatchException;
+import io.gq.core.record.Record;
+import io.gq.core.record.RecordBatch;
+import io.gq.core.record.RecordBatches;
+import io.gq.core.route.RouteDefinition;
+import io.gq.core.service.RouteService;
+import io.gq.core.service.RouteService.Sample;
+import io.gq.core.service.TopicSpec;
+import io.gq.partition.PartitionView;
+import io.gq.partition.log.Slice;
+import io.gq.partition.route.RouteVersion;
+import io.gq.partition.route.leader.RouteMatcher;
+import io.gq.partition.route.leader.RoutedRecords;
+import io.gq.proto.v1.PreviewRouteRequest;
+import io.gq.proto.v1.RouteSpec;
+import io.gq.proto.v1.SampleRouteRequest;
+import io.gq.proto.v1.SampleRouteResponse;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Evaluates a definition on the most recent records of a topic, at the leaders of its partitions. Thread-safe.
+ *
+ * @param reads runs the evaluation, which blocks on the disk
+ */
+public record RouteSampler(RouteCluster cluster, Executor reads) {
+    private static final int READ_BYTES = 1 << 20;
+    private static final int SHOWN_BYTES = 200;
+    private static final Comparator<Sample> OLDEST_FIRST = Comparator.comparingLong(Sample::timestampMs)
+            .thenComparingInt(Sample::partition)
+            .thenComparingLong(Sample::offset);
+
+    CompletableFuture<List<Sample>> preview(String source, RouteDefinition definition, int recordsMax) {
+        checkCount(recordsMax);
+        TopicImage topic = cluster.router().topic(TopicSpec.named(TopicName.check(source)));
+        SampleRouteRequest request = SampleRouteRequest.newBuilder()
+                .setClusterId(cluster.images().ready().clusterId())
+                .setPreview(PreviewRouteRequest.newBuilder()
+                        .setSpec(RouteWire.toSpec(source, definition))
+                        .setRecordsMax(recordsMax))
+                .build();
+        List<CompletableFuture<SampleRouteResponse>> calls = new ArrayList<>();
+        IntStream.range(0, topic.partitions().size())
+                .boxed()
+                .collect(Collectors.groupingBy(partition -> cluster.leader(topic, partition)))
+                .forEach((leader, partitions) -> calls.add(cluster.call(
+                        leader,
+                        cluster.timeout(),
+                        (stub, out) -> stub.sample(
+                                request.toBuilder().addAllPartitions(partitions).build(), out))));
+        return CompletableFuture.allOf(calls.toArray(CompletableFuture[]::new)).thenApply(done -> {
+            List<Sample> all = calls.stream()
+                    .flatMap(call -> call.join().getRecordsList().stream())
+                    .map(RouteMessages::fromProto)
+                    .sorted(OLDEST_FIRST)
+                    .toList();
+            return all.subList(Math.max(0, all.size() - recordsMax), all.size());
+        });
+    }
+
+    /** Serves {@code RoutePeer.Sample}. */
+    public CompletableFuture<SampleRouteResponse> sample(SampleRouteRequest request) {
+        int recordsMax = checkCount(request.getPreview().getRecordsMax());
+        RouteSpec spec = request.getPreview().getSpec();
+        Newest newest = new Newest(RouteWire.definition(spec), recordsMax);
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    for (int partition : request.getPartitionsList()) {
+                        newest.read(
+                                partition,
+                                cluster.router()
+                                        .leader(TopicSpec.named(spec.getSource()), partition)
+                                        .view());
+                    }
+                    return SampleRouteResponse.newBuilder()
+                            .addAllRecords(newest.samples.stream()
+                                    .map(RouteMessages::toProto)
+                                    .toList())
+                            .build();
+                },
+                reads);
+    }
+
+    private static int checkCount(int recordsMax) {
+        if (recordsMax < 1 || recordsMax > RouteService.PREVIEW_RECORDS_MAX) {
+            throw new BrokerException(
+                    ErrorCode.INVALID_REQUEST,
+                    "records: " + recordsMax + " (expected: 1 to " + RouteService.PREVIEW_RECORDS_MAX + ")");
+        }
+        return recordsMax;
+    }
+
+    private static @Nullable String shown(@Nullable ByteBuffer bytes) {
+        return bytes == null
+                ? null
+                : BrokerHeaders.text(bytes.slice(bytes.position(), Math.min(SHOWN_BYTES, bytes.remaining())));
+    }
+
+    /** The newest samples of the partitions read so far. */
+    private final class Newest {
+        /** How far back to look for each record wanted, since markers, aborted and delayed records also take offsets. */
+        private static final int OFFSETS_PER_RECORD = 4;
+
+        private final PriorityQueue<Sample> samples = new PriorityQueue<>(OLDEST_FIRST);
+        private final Map<String, RouteVersion.Destination> destinations = new HashMap<>();
+        private final RuleSet rules;
+        private final int recordsMax;
+
+        Newest(RouteDefinition definition, int recordsMax) {
+            this.rules = new RuleSet(definition);
+            this.recordsMax = recordsMax;
+            definition
+                    .targets()
+                    .forEach(target -> cluster.images()
+                            .image()
+                            .topic(target)
+                            .ifPresent(topic -> destinations.put(target, cluster.destination(topic))));
+        }
+
+        void read(int partition, PartitionView log) {
+            long endOffset = log.lastStableOffset();
+            long offset = Math.max(log.logStartOffset(), endOffset - (long) OFFSETS_PER_RECORD * recordsMax);
+            while (offset < endOffset) {
+                Slice slice = log.readCommitted(offset, READ_BYTES);
+                for (RecordBatch batch : RecordBatches.in(slice.batches())) {
+                    if (!batch.control()) {
+                        add(partition, batch, offset);
+                    }
+                }
+                offset = Math.max(offset + 1, slice.nextOffset());
+            }
+        }
+
+        private void add(int partition, RecordBatch batch, long fromOffset) {
+            try {
+                for (Record record : batch.records()) {
+                    if (record.offset() >= fromOffset) {
+                        keep(evaluate(partition, record, batch.compression()));
+                    }
+                }
+            } catch (CorruptBatchException e) {
+                keep(new Sample(
+                        partition,
+                        batch.lastOffset(),
+                        batch.maxTimestamp(),
+                        null,
+                        null,
+                        List.of(),
+                        false,
+                        "The batch cannot be decoded: " + e.getMessage()));
+            }
+        }
+
+        private Sample evaluate(int partition, Record record, Compression codec) {
+            RouteMatcher.Match match = rules.match(record);
+            List<String> targets = new ArrayList<>();
+            List<String> rejections = new ArrayList<>();
+            for (String target : match.targets()) {
+                RouteVersion.Destination destination = destinations.get(target);
+                String rejection =
+                        destination == null ? null : RoutedRecords.rejection(record, codec, target, destination);
+                if (rejection == null) {
+                    targets.add(target);
+                } else {
+                    rejections.add(rejection);
+                }
+            }
+            return new Sample(
+                    partition,
+                    record.offset(),
+                    record.timestampMs(),
+                    shown(record.key()),
+                    shown(record.value()),
+                    targets,
+                    match.unparsable(),
+                    String.join(" ", rejections));
+        }
+
+        private void keep(Sample sample) {
+            samples.add(sample);
+            if (samples.size() > recordsMax) {
+                samples.remove();
+            }
+        }
+    }
+}

@@ -1,0 +1,40 @@
+package io.gq.cli.route;
+
+import io.gq.cli.support.AdminCommand;
+import io.gq.cli.support.CommandHelp;
+import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.Subject;
+import io.gq.cli.support.Terminal;
+import io.gq.client.admin.Admin;
+import java.time.Duration;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code gq-admin delete-route}. */
+@Command(
+        name = "delete-route",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = {
+            "Delete a route.",
+            "Records that it has not copied yet are not copied. Its topics are kept. To change its rules, use alter-route instead."
+        })
+@CommandHelp(
+        subject = Subject.ROUTES,
+        examples = {"gq-admin delete-route eu"})
+public final class DeleteRouteCommand extends AdminCommand {
+    @Parameters(paramLabel = "ROUTE", description = "Name of the route.")
+    String name = "";
+
+    public DeleteRouteCommand(Terminal terminal) {
+        super(terminal, Duration.ofMinutes(1));
+    }
+
+    @Override
+    protected int run(Admin admin) {
+        admin.routes().delete(name);
+        done(Map.of("deleted", name), "deleted route " + name);
+        return ExitCodes.OK;
+    }
+}

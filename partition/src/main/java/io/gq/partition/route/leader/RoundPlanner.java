@@ -1,0 +1,152 @@
+package io.gq.partition.route.leader;
+
+import io.gq.core.QueueId;
+import io.gq.core.TopicPartition;
+import io.gq.core.record.Compression;
+import io.gq.core.record.CorruptBatchException;
+import io.gq.core.record.Murmur2;
+import io.gq.core.record.Record;
+import io.gq.core.record.RecordBatch;
+import io.gq.core.record.RecordBatches;
+import io.gq.core.route.RouteId;
+import io.gq.partition.content.KnownIds;
+import io.gq.partition.log.Slice;
+import io.gq.partition.route.RouteVersion;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Sorts the records of one read into batches for their target partitions. Used once, by one thread. */
+final class RoundPlanner {
+    /** A round ends with the record that takes its batches beyond this size, before compression. */
+    private static final int ROUND_BYTES = 4 << 20;
+
+    private final RouteId route;
+    private final int sourcePartition;
+    private final RouteVersion version;
+    private final RouteMatcher matcher;
+    private final RoutedRecords records;
+    private final Map<TopicPartition, Long> marks;
+    private final Map<TopicPartition, Lane> lanes = new LinkedHashMap<>();
+    private int laneBytes;
+    private long bytes;
+    private long unparsable;
+
+    /**
+     * @param lanes the batches of each target partition, which must be sent in order
+     * @param nextOffset where the next round starts
+     * @param bytes the heap that the batches occupy
+     */
+    record Round(RouteVersion version, List<List<Forward>> lanes, long nextOffset, long bytes, long unparsable) {}
+
+    /** @param marks of the target partitions that are known to be ahead */
+    RoundPlanner(
+            RouteId route,
+            int sourcePartition,
+            RouteVersion version,
+            RouteMatcher matcher,
+            RoutedRecords records,
+            Map<TopicPartition, Long> marks) {
+        this.route = route;
+        this.sourcePartition = sourcePartition;
+        this.version = version;
+        this.matcher = matcher;
+        this.records = records;
+        this.marks = marks;
+    }
+
+    /**
+     * Plans the records from {@code fromOffset} to at most {@code endOffset}, which must be a batch boundary.
+     *
+     * @param ids tells which records are duplicates, or were redriven for one queue
+     */
+    Round plan(Slice slice, long fromOffset, long endOffset, KnownIds ids) {
+        laneBytes = slice.batches().remaining()
+                / version.destinations().values().stream()
+                        .mapToInt(RouteVersion.Destination::partitions)
+                        .sum();
+        QueueId reader = new QueueId(route.value());
+        long wantedFrom = fromOffset;
+        long skipFrom = ids.nextSkipped(fromOffset);
+        for (RecordBatch batch : RecordBatches.in(slice.batches())) {
+            if (batch.baseOffset() >= endOffset) {
+                break;
+            }
+            if (batch.control() || batch.recordsCount() == 0) {
+                continue;
+            }
+            try {
+                for (Record record : batch.records()) {
+                    if (record.offset() >= skipFrom) {
+                        wantedFrom = ids.nextDelivered(reader, record.offset());
+                        skipFrom = ids.nextSkipped(wantedFrom);
+                    }
+                    if (record.offset() >= wantedFrom) {
+                        add(record, batch.compression());
+                        if (bytes >= ROUND_BYTES) {
+                            return finish(record.offset() + 1);
+                        }
+                    }
+                }
+            } catch (CorruptBatchException e) {
+                // The log has verified the checksum, so the producer encoded these records incorrectly.
+                Record whole = new Record(batch.lastOffset(), batch.maxTimestamp(), null, batch.bytes(), List.of());
+                addDeadLetter(
+                        whole, Compression.NONE, "The value is a batch that cannot be decoded: " + e.getMessage());
+            }
+        }
+        return finish(Math.min(slice.nextOffset(), endOffset));
+    }
+
+    private void add(Record record, Compression codec) {
+        RouteMatcher.Match match = matcher.match(record);
+        unparsable += match.unparsable() ? 1 : 0;
+        if (match.targets().isEmpty()) {
+            return;
+        }
+        Record copy = records.copy(record);
+        String error = null;
+        for (String target : match.targets()) {
+            RouteVersion.Destination destination = version.destination(target);
+            String rejection = RoutedRecords.rejection(record, codec, target, destination);
+            if (rejection == null) {
+                int partition = record.key() == null
+                        ? sourcePartition % destination.partitions()
+                        : Murmur2.partition(record.key(), destination.partitions());
+                bytes += lane(target, partition).add(copy, codec);
+            } else {
+                error = error == null ? rejection : error + " " + rejection;
+            }
+        }
+        if (error != null) {
+            addDeadLetter(record, codec, error);
+        }
+    }
+
+    private void addDeadLetter(Record record, Compression codec, String error) {
+        String topic = version.definition().deadLetterTopic();
+        bytes += lane(topic, sourcePartition % version.destination(topic).partitions())
+                .add(records.deadLetter(record, codec, error), codec);
+    }
+
+    private Lane lane(String topic, int partition) {
+        return lanes.computeIfAbsent(
+                new TopicPartition(topic, partition),
+                target -> new Lane(
+                        route,
+                        sourcePartition,
+                        target,
+                        version.destination(topic).batchBytesMax(),
+                        marks.getOrDefault(target, 0L),
+                        laneBytes));
+    }
+
+    private Round finish(long nextOffset) {
+        List<List<Forward>> all = lanes.values().stream().map(Lane::finish).toList();
+        long heap = all.stream()
+                .flatMap(List::stream)
+                .mapToLong(forward -> forward.batch().array().length)
+                .sum();
+        return new Round(version, all, nextOffset, heap, unparsable);
+    }
+}
