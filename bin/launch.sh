@@ -141,7 +141,7 @@ case $main in
     copies=false
     if [ "$main" = io.gq.cli.GqAdmin ]; then
       for argument; do
-        case $argument in backup | restore | verify-backup | import-kafka) copies=true ;; esac
+        case $argument in backup | restore | verify-backup | import-kafka | promote) copies=true ;; esac
       done
       $copies || set -- -Dio.grpc.netty.shaded.io.grpc.netty.useCustomAllocator=false -Dio.grpc.netty.shaded.io.netty.allocator.type=unpooled "$@"
     fi

@@ -15,6 +15,16 @@
   </properties>
   <dependencies>
     <dependency><groupId>io.gq</groupId><artifactId>gq-client-unshaded</artifactId></dependency>
+    <dependency>
+      <!-- Only import-kafka and promote load it, as a service. They use nothing of the listener. -->
+      <groupId>io.gq</groupId>
+      <artifactId>gq-kafka</artifactId>
+      <scope>runtime</scope>
+      <exclusions>
+        <exclusion><groupId>io.netty</groupId><artifactId>*</artifactId></exclusion>
+        <exclusion><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId></exclusion>
+      </exclusions>
+    </dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>me.tongfei</groupId><artifactId>progressbar</artifactId></dependency>
     <dependency><groupId>org.jline</groupId><artifactId>jline-terminal</artifactId></dependency>

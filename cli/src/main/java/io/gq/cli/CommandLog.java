@@ -38,6 +38,7 @@ public final class CommandLog extends ContextAwareBase implements Configurator {
         stderr.setEncoder(encoder);
         stderr.start();
         context.getLogger("io.grpc").setLevel(Level.ERROR);
+        context.getLogger("org.apache.kafka").setLevel(Level.toLevel(System.getProperty("gq.log"), Level.OFF));
         Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
         root.setLevel(Level.toLevel(System.getProperty("gq.log"), Level.WARN));
         root.addAppender(stderr);

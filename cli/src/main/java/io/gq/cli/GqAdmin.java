@@ -17,6 +17,8 @@ import io.gq.cli.group.ListGroupsCommand;
 import io.gq.cli.group.ResetOffsetsCommand;
 import io.gq.cli.half.ListHalfMessagesCommand;
 import io.gq.cli.half.ResolveHalfMessagesCommand;
+import io.gq.cli.mirror.ImportKafkaCommand;
+import io.gq.cli.mirror.PromoteCommand;
 import io.gq.cli.move.CancelMovesCommand;
 import io.gq.cli.move.ListMovesCommand;
 import io.gq.cli.move.MoveReplicaCommand;
@@ -182,6 +184,8 @@ public final class GqAdmin {
                 .addSubcommand(new DeleteTenantCommand(terminal))
                 .addSubcommand(new DescribeSecurityCommand(terminal))
                 .addSubcommand(new SetSecurityModeCommand(terminal))
+                .addSubcommand(new ImportKafkaCommand(terminal))
+                .addSubcommand(new PromoteCommand(terminal))
                 .addSubcommand(new FinalizeUpgradeCommand(terminal))
                 .addSubcommand(new GenerateCompletion());
         return new Commands(root, terminal);

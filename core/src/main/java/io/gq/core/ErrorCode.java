@@ -136,6 +136,23 @@ public enum ErrorCode {
     TOPIC_LOADING(2600, Kind.FATAL, "wait for the restore or import to finish, or run gq-admin promote for a mirror"),
     TOPIC_NOT_LOADING(2601, Kind.FATAL, "load into a new topic; an open topic is never overwritten"),
     LOAD_MISMATCH(2602, Kind.RETRIABLE, "request the partition's progress and continue from there"),
+    SOURCE_UNAVAILABLE(
+            2650,
+            Kind.RETRIABLE,
+            "check that the source is running, that --from names its Kafka listener, and that --source-config has its security.protocol"),
+    SOURCE_REJECTED(
+            2651,
+            Kind.FATAL,
+            "check the credentials and certificates in --source-config, and the permissions in the source"),
+    SOURCE_INCOMPATIBLE(2652, Kind.FATAL, "see docs/migration.md"),
+    SOURCE_DIVERGED(
+            2653,
+            Kind.FATAL,
+            "delete the copy to start it again, keep it with gq-admin promote --source-lost, or leave it out with --exclude"),
+    SOURCE_ACTIVE(
+            2654,
+            Kind.FATAL,
+            "stop the source's producers and consumers and run the command again, or use --allow-active"),
 
     // 2800: content routing.
     UNKNOWN_ROUTE(2800, Kind.NOT_FOUND, "see gq-admin list-routes"),

@@ -174,7 +174,8 @@ public final class PartitionLoader implements AutoCloseable {
         }
     }
 
-    private void submit() {
+    /** Sends what is buffered without waiting for it, so that several partitions can commit at the same time. */
+    public void submit() {
         if (acceptedEnd > submittedEnd) {
             ByteBuffer batches = filling.flip();
             filling = ByteBuffer.allocate(0);

@@ -1,6 +1,7 @@
 package io.gq.controller.topic;
 
 import io.gq.core.BrokerException;
+import io.gq.core.record.RecordLimits;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.Locale;
@@ -42,8 +43,7 @@ public record TopicConfig(
     /** Positions in a segment are 32 bits. */
     public static final long SEGMENT_BYTES_MAX = 1 << 30;
 
-    /** An entry with its header must fit into Ratis' append limit of 2 MiB; 64 KiB are left for headers. */
-    public static final int MESSAGE_BYTES_MAX = (2 << 20) - (64 << 10);
+    public static final int MESSAGE_BYTES_MAX = RecordLimits.BATCH_BYTES_MAX;
 
     /** What holds where neither the topic nor the cluster says anything. */
     public static final TopicConfig DEFAULTS = merge(new EnumMap<>(TopicSetting.class));

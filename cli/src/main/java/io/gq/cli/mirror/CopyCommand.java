@@ -1,0 +1,60 @@
+package io.gq.cli.mirror;
+
+import io.gq.cli.support.ClientCommand;
+import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.JsonText;
+import io.gq.cli.support.Terminal;
+import io.gq.client.GqClient;
+import io.gq.core.source.SourceCluster;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** What {@code import-kafka} and {@code promote} share. */
+abstract class CopyCommand extends ClientCommand {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration STATUS_INTERVAL = Duration.ofSeconds(2);
+
+    @Mixin
+    CopyOptions options = new CopyOptions();
+
+    @Option(names = "--dry-run", description = "Show what would be done, and change nothing.")
+    boolean dryRun;
+
+    CopyCommand(Terminal terminal) {
+        super(terminal, TIMEOUT);
+    }
+
+    /** With {@code -o json}, notices are JSON lines on stderr. */
+    final Clusters clusters(SourceCluster source, GqClient target, Duration limit) {
+        Clusters clusters = new Clusters(
+                source,
+                target,
+                options,
+                limit,
+                notice -> terminal.say(common.json() ? JsonText.of(Map.of("notice", notice)) : notice));
+        List<String> shareGroups =
+                source.shareGroups().stream().filter(options.groupPattern()).toList();
+        if (!shareGroups.isEmpty()) {
+            clusters.notice("The progress of share groups is not copied: " + String.join(", ", shareGroups) + ".");
+        }
+        return clusters;
+    }
+
+    final int cutOver(
+            Clusters clusters, TargetTopics targets, Supplier<List<TopicPlan>> planner, Verification.Scope scope) {
+        if (dryRun) {
+            DryRun plan = DryRun.of(clusters, targets, planner.get());
+            reply(plan.json(), plan.text());
+            return plan.possible() ? ExitCodes.OK : ExitCodes.ERROR;
+        }
+        StatusLine status = new StatusLine(STATUS_INTERVAL, line -> common.remark(terminal, line));
+        CutoverReport report = new Cutover(clusters, targets, scope, status).run(planner);
+        reply(report.json(), report.text());
+        return ExitCodes.OK;
+    }
+}

@@ -1,0 +1,84 @@
+package io.gq.cli.mirror;
+
+import io.gq.cli.support.UsageException;
+import io.gq.core.source.SourceCluster;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.ServiceLoader;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options that {@code import-kafka} and {@code promote} share. */
+final class CopyOptions {
+
+    private static final int PARALLEL_MAX = 64;
+
+    @Option(
+            names = "--from",
+            paramLabel = "HOST:PORT,...",
+            description = "Brokers of the source: Kafka, or the Kafka listeners of another gq cluster.")
+    String from = "";
+
+    @Option(
+            names = "--source-config",
+            paramLabel = "FILE",
+            description = "Properties file of Kafka's Java client with the TLS and SASL settings for the source.")
+    @Nullable
+    Path sourceConfig;
+
+    @Option(
+            names = "--topics",
+            required = true,
+            paramLabel = "PATTERN",
+            description = "Topics, as regular expressions that match whole names, separated by commas.")
+    String topics = "";
+
+    @Option(names = "--exclude", paramLabel = "PATTERN", description = "Topics to leave out.")
+    String exclude = "";
+
+    @Option(
+            names = "--groups",
+            paramLabel = "PATTERN",
+            description = "Consumer groups whose offsets are copied; '' for none. Default: all.")
+    String groups = "(?s).*";
+
+    @Option(
+            names = "--parallel",
+            paramLabel = "N",
+            description = "Number of threads that copy and verify partitions. Default: 4.")
+    int parallel = 4;
+
+    @Option(
+            names = "--skip-expired",
+            description = "Continue if the source's retention deletes records before they are copied.")
+    boolean skipExpired;
+
+    @Option(
+            names = "--allow-active",
+            description =
+                    "Open the topics even if producers or consumers still use the source. Their later records and commits are not copied.")
+    boolean allowActive;
+
+    Predicate<String> topicPattern() {
+        return new NamePattern("--topics", topics).and(new NamePattern("--exclude", exclude).negate());
+    }
+
+    Predicate<String> groupPattern() {
+        return new NamePattern("--groups", groups);
+    }
+
+    /** Validates the options before it connects. */
+    SourceCluster connect(Duration timeout) {
+        if (parallel < 1 || parallel > PARALLEL_MAX) {
+            throw new UsageException("--parallel: " + parallel + " (expected: 1 to " + PARALLEL_MAX + ")");
+        }
+        var unused = topicPattern().and(groupPattern());
+        Map<String, String> properties = sourceConfig == null ? Map.of() : ClientProperties.read(sourceConfig);
+        return ServiceLoader.load(SourceCluster.Connector.class)
+                .findFirst()
+                .orElseThrow(() -> new IllegalStateException("gq-kafka is not on the class path."))
+                .connect(from, properties, timeout);
+    }
+}

@@ -1,0 +1,79 @@
+package io.gq.cli.mirror;
+
+import io.gq.cli.support.Table;
+import io.gq.core.source.SourceCluster;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/** What a {@link Cutover} did, as JSON and as text. */
+final class CutoverReport {
+
+    private final Map<String, Long> bytes = new HashMap<>();
+    private final List<Map<String, Object>> rows = new ArrayList<>();
+    private final Table table = new Table("TOPIC", "STATE", "PARTITIONS", "BYTES COPIED", "RECORDS VERIFIED");
+    private List<String> groups = List.of();
+    private long copyNanos;
+    private long verifyNanos;
+
+    void copied(List<TopicCopy> topics, long nanos) {
+        topics.forEach(topic -> bytes.merge(topic.name(), topic.bytes(), Long::sum));
+        copyNanos += nanos;
+    }
+
+    void verified(long nanos) {
+        verifyNanos += nanos;
+    }
+
+    void finished(
+            List<TopicPlan> plans,
+            Map<String, TopicCopy> topics,
+            Verification verification,
+            List<SourceCluster.Group> copied) {
+        groups = copied.stream().map(SourceCluster.Group::name).toList();
+        for (TopicPlan plan : plans) {
+            TopicCopy topic = topics.get(plan.name());
+            String state = topic == null ? "already_open" : "opened";
+            long topicBytes = bytes.getOrDefault(plan.name(), 0L);
+            long records = topic == null ? 0 : verification.records(topic);
+            Map<String, Object> row = new LinkedHashMap<>();
+            row.put("topic", plan.name());
+            row.put("state", state);
+            row.put("partitions", plan.sourceTopic().partitions());
+            row.put("bytes_copied", topicBytes);
+            row.put("records_verified", records);
+            row.put("notes", plan.sourceTopic().notes());
+            rows.add(row);
+            table.row(plan.name(), state.replace('_', ' '), plan.sourceTopic().partitions(), topicBytes, records);
+        }
+    }
+
+    Map<String, Object> json() {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("topics", rows);
+        json.put("groups", groups);
+        json.put("bytes_copied", totalBytes());
+        json.put("copy_ms", Duration.ofNanos(copyNanos).toMillis());
+        json.put("verify_ms", Duration.ofNanos(verifyNanos).toMillis());
+        return json;
+    }
+
+    String text() {
+        return table.text()
+                + String.format(
+                        Locale.ROOT,
+                        "Copied %s in %.1f s and verified the records in %.1f s. Consumer groups copied: %d.%n",
+                        StatusLine.megabytes(totalBytes()),
+                        copyNanos / 1e9,
+                        verifyNanos / 1e9,
+                        groups.size());
+    }
+
+    private long totalBytes() {
+        return bytes.values().stream().mapToLong(Long::longValue).sum();
+    }
+}

@@ -1,0 +1,70 @@
+package io.gq.cli.mirror;
+
+import io.gq.client.GqException;
+import io.gq.client.consumer.CommittedOffset;
+import io.gq.core.ErrorCode;
+import io.gq.core.TopicPartition;
+import io.gq.core.source.SourceCluster;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Copies committed offsets. They need no translation, but are limited to the end of the copy. */
+final class GroupOffsets {
+
+    private final Clusters clusters;
+
+    GroupOffsets(Clusters clusters) {
+        this.clusters = clusters;
+    }
+
+    /** @param stable whether to wait for transactions that are committing offsets */
+    List<SourceCluster.Group> read(Set<String> topics, boolean stable) {
+        return clusters.source().groups(clusters.options().groupPattern(), topics::contains, stable);
+    }
+
+    /** Returns the offsets to commit in this cluster. Partitions that are not being copied are left out. */
+    static Map<TopicPartition, CommittedOffset> clamped(SourceCluster.Group group, Map<String, TopicCopy> topics) {
+        Map<TopicPartition, CommittedOffset> offsets = new HashMap<>();
+        group.commits().forEach((id, commit) -> {
+            TopicCopy topic = topics.get(id.topic());
+            if (topic != null && id.partition() < topic.partitions().size()) {
+                long end = topic.partitions().get(id.partition()).progress().copiedEnd();
+                offsets.put(id, new CommittedOffset(Math.min(commit.offset(), end), commit.metadata()));
+            }
+        });
+        return offsets;
+    }
+
+    /** @throws GqException GROUP_NOT_EMPTY if the group has members in this cluster */
+    void write(String group, Map<TopicPartition, CommittedOffset> offsets) {
+        try {
+            clusters.groups().setCommitted(group, offsets);
+        } catch (GqException e) {
+            if (e.code() != ErrorCode.GROUP_NOT_EMPTY) {
+                throw e;
+            }
+            throw new GqException(
+                    e.code(),
+                    "The offsets of group " + group
+                            + " cannot be copied, because it has members in this cluster. Stop them, or leave the group out with --groups.",
+                    e);
+        }
+    }
+
+    /**
+     * Moves offsets forward to these values, and never back. A mirror's last write can race with a promotion and replace
+     * the final offsets with older ones, so whichever of the two finishes last calls this.
+     */
+    void raise(String group, Map<TopicPartition, CommittedOffset> offsets) {
+        Map<TopicPartition, CommittedOffset> behind = new HashMap<>(offsets);
+        clusters.groups()
+                .committed(group)
+                .forEach((id, current) -> behind.computeIfPresent(
+                        id, (same, wanted) -> wanted.offset() > current.offset() ? wanted : null));
+        if (!behind.isEmpty()) {
+            write(group, behind);
+        }
+    }
+}

@@ -1,0 +1,133 @@
+package io.gq.cli.mirror;
+
+import io.gq.cli.support.CommandHelp;
+import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.Subject;
+import io.gq.cli.support.Terminal;
+import io.gq.cli.support.UsageException;
+import io.gq.cli.support.Values;
+import io.gq.client.GqClient;
+import io.gq.core.source.SourceCluster;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code gq-admin import-kafka}. */
+@Command(
+        name = "import-kafka",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = {
+            "Import or mirror topics from Kafka or another gq.",
+            "Copies settings, committed records at their original offsets, and consumer group offsets. It then compares every"
+                    + " record with the source and opens the topics to producers. It never overwrites a topic. After an"
+                    + " interruption, run it again to resume.",
+            "With --follow, it keeps the copies up to date and read-only until gq-admin promote opens them."
+        })
+@CommandHelp(
+        subject = Subject.BACKUP,
+        examples = {
+            "gq-admin import-kafka --from kafka1:9092 --topics 'orders.*' --dry-run",
+            "gq-admin import-kafka --from kafka1:9093 --source-config client.properties --topics orders,payments",
+            "gq-admin import-kafka --from east1:19092 --topics '.*' --follow --metrics 0.0.0.0:9404"
+        })
+public final class ImportKafkaCommand extends CopyCommand {
+
+    private static final Duration INTERVAL = Duration.ofSeconds(5);
+    private static final Duration INTERVAL_MIN = Duration.ofMillis(100);
+
+    @Option(
+            names = "--replicas",
+            paramLabel = "R",
+            description = "Replication factor of the copies. Default: the broker setting topics.replicas.")
+    int replicas;
+
+    @Option(
+            names = "--config",
+            paramLabel = "KEY=VALUE",
+            description = "A gq topic setting that replaces the source's in all copies. Repeatable.")
+    Map<String, String> config = Map.of();
+
+    @Option(
+            names = "--follow",
+            description = "Keep mirroring, including new topics and partitions, and report the lag.")
+    boolean follow;
+
+    @Option(
+            names = "--interval",
+            paramLabel = "TIME",
+            description =
+                    "With --follow, how often to report the lag and to copy group offsets and settings. Default: 5s.")
+    @Nullable
+    Duration interval;
+
+    @Option(
+            names = "--metrics",
+            paramLabel = "HOST:PORT",
+            description = "With --follow, serve Prometheus metrics at /metrics on this address.")
+    @Nullable
+    String metrics;
+
+    public ImportKafkaCommand(Terminal terminal) {
+        super(terminal);
+    }
+
+    @Override
+    protected int run(GqClient client, Duration limit) {
+        validate();
+        try (SourceCluster source = options.connect(limit)) {
+            Clusters clusters = clusters(source, client, limit);
+            TargetTopics targets = TargetTopics.forImport(clusters, replicas, config);
+            return follow && !dryRun
+                    ? follow(clusters, targets, Objects.requireNonNullElse(interval, INTERVAL))
+                    : cutOver(clusters, targets, () -> TopicPlan.required(clusters), Verification.Scope.ALL);
+        }
+    }
+
+    private void validate() {
+        if (options.from.isBlank()) {
+            throw new UsageException("Name the source with --from HOST:PORT.");
+        }
+        if (replicas < 0) {
+            throw new UsageException("--replicas: " + replicas + " (expected: >= 1, or 0 for the cluster's default)");
+        }
+        if (!follow && (interval != null || metrics != null)) {
+            throw new UsageException("--interval and --metrics need --follow.");
+        }
+        if (follow && options.allowActive) {
+            throw new UsageException(
+                    "--allow-active does not apply to --follow, which opens no topic. Pass it to gq-admin promote.");
+        }
+        if (interval != null && interval.compareTo(INTERVAL_MIN) < 0) {
+            throw new UsageException("--interval: " + Values.text(interval) + " (expected: >= 100ms)");
+        }
+    }
+
+    private int follow(Clusters clusters, TargetTopics targets, Duration period) {
+        try (Mirror mirror = new Mirror(clusters, targets);
+                MetricsEndpoint endpoint = metrics == null
+                        ? null
+                        : new MetricsEndpoint(metrics, () -> mirror.status().prometheus())) {
+            mirror.start(period);
+            MirrorStatus status;
+            do {
+                LockSupport.parkNanos(period.toNanos());
+                mirror.requireRunning();
+                status = mirror.status();
+                reply(status.json(), status.text());
+            } while (status.topics().isEmpty()
+                    || !status.in(MirrorStatus.State.MIRRORING).isEmpty());
+            mirror.finish();
+            List<MirrorStatus.Topic> stopped = status.in(MirrorStatus.State.STOPPED);
+            if (!stopped.isEmpty()) {
+                throw stopped.get(0).error();
+            }
+            return ExitCodes.OK;
+        }
+    }
+}

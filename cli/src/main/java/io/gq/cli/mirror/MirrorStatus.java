@@ -1,0 +1,175 @@
+package io.gq.cli.mirror;
+
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of a mirror at one moment, as JSON, as text and in Prometheus's format.
+ *
+ * @param problems failures that are being retried and concern no single topic
+ */
+record MirrorStatus(Instant time, List<Topic> topics, double offsetsAgeSeconds, Set<String> problems) {
+
+    enum State {
+        MIRRORING,
+        STOPPED,
+        PROMOTED
+    }
+
+    /** @param error why it stopped, or the failure that is being retried */
+    record Topic(
+            String name,
+            State state,
+            long lag,
+            double lagSeconds,
+            long bytes,
+            @Nullable RuntimeException error) {
+
+        static Topic of(TopicCopy copy, long nowNanos) {
+            RuntimeException failure = copy.failure();
+            return new Topic(
+                    copy.name(),
+                    failure == null ? State.MIRRORING : State.STOPPED,
+                    copy.lag(),
+                    copy.lagSeconds(nowNanos),
+                    copy.bytes(),
+                    failure == null ? copy.problem().orElse(null) : failure);
+        }
+
+        static Topic stopped(String name, RuntimeException reason) {
+            return new Topic(name, State.STOPPED, 0, 0, 0, reason);
+        }
+
+        static Topic promoted(String name) {
+            return new Topic(name, State.PROMOTED, 0, 0, 0, null);
+        }
+
+        Map<String, Object> json() {
+            Map<String, Object> json = new LinkedHashMap<>();
+            json.put("topic", name);
+            json.put("state", state.name().toLowerCase(Locale.ROOT));
+            if (state == State.MIRRORING) {
+                json.put("lag", lag);
+                json.put("lag_seconds", lagSeconds);
+                json.put("bytes_copied", bytes);
+            }
+            if (error != null) {
+                json.put("error", String.valueOf(error.getMessage()));
+            }
+            return json;
+        }
+    }
+
+    List<Topic> in(State state) {
+        return topics.stream().filter(topic -> topic.state() == state).toList();
+    }
+
+    Map<String, Object> json() {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("time", time.truncatedTo(ChronoUnit.MILLIS).toString());
+        json.put("lag", lag());
+        json.put("lag_seconds", lagSeconds());
+        json.put("group_offsets_age_seconds", offsetsAgeSeconds);
+        json.put("topics", topics.stream().map(Topic::json).toList());
+        json.put("problems", problems);
+        return json;
+    }
+
+    String text() {
+        StringBuilder text = new StringBuilder(String.format(
+                Locale.ROOT,
+                "%s  topics: %d mirroring, %d stopped, %d promoted  lag: %,d offsets, %.1f s  copied: %s%n",
+                time.truncatedTo(ChronoUnit.SECONDS),
+                in(State.MIRRORING).size(),
+                in(State.STOPPED).size(),
+                in(State.PROMOTED).size(),
+                lag(),
+                lagSeconds(),
+                StatusLine.megabytes(topics.stream().mapToLong(Topic::bytes).sum())));
+        in(State.STOPPED)
+                .forEach(topic -> text.append("  stopped ")
+                        .append(topic.name())
+                        .append(": ")
+                        .append(topic.error().getMessage())
+                        .append('\n'));
+        // One unreachable broker affects many topics, so one example is enough.
+        Stream<String> retried = in(State.MIRRORING).stream()
+                .map(Topic::error)
+                .filter(Objects::nonNull)
+                .limit(1)
+                .map(Throwable::getMessage);
+        Stream.concat(retried, problems.stream())
+                .forEach(problem -> text.append("  retrying: ").append(problem).append('\n'));
+        return text.toString();
+    }
+
+    String prometheus() {
+        StringBuilder text = new StringBuilder();
+        List<Topic> mirroring = in(State.MIRRORING);
+        family(
+                text,
+                "gq_mirror_lag_offsets",
+                "gauge",
+                "Offsets of the source that are not yet copied.",
+                mirroring,
+                Topic::lag);
+        family(
+                text,
+                "gq_mirror_lag_seconds",
+                "gauge",
+                "Time since the source last held nothing that the copy lacks.",
+                mirroring,
+                Topic::lagSeconds);
+        family(
+                text,
+                "gq_mirror_copied_bytes_total",
+                "counter",
+                "Bytes of record batches copied.",
+                mirroring,
+                Topic::bytes);
+        family(
+                text,
+                "gq_mirror_stopped",
+                "gauge",
+                "1 if the topic is no longer mirrored because of an error.",
+                topics,
+                topic -> topic.state() == State.STOPPED ? 1 : 0);
+        String age = "gq_mirror_group_offsets_age_seconds";
+        family(text, age, "gauge", "Time since the offsets of all groups were last copied.", List.of(), topic -> 0);
+        return text.append(age)
+                .append(' ')
+                .append(offsetsAgeSeconds)
+                .append('\n')
+                .toString();
+    }
+
+    /** Topic names need no escaping in a label. */
+    private static void family(
+            StringBuilder text,
+            String name,
+            String type,
+            String help,
+            List<Topic> topics,
+            ToDoubleFunction<Topic> value) {
+        text.append("# HELP " + name + " " + help + "\n# TYPE " + name + " " + type + "\n");
+        topics.forEach(
+                topic -> text.append(name + "{topic=\"" + topic.name() + "\"} " + value.applyAsDouble(topic) + "\n"));
+    }
+
+    private long lag() {
+        return in(State.MIRRORING).stream().mapToLong(Topic::lag).sum();
+    }
+
+    private double lagSeconds() {
+        return in(State.MIRRORING).stream().mapToDouble(Topic::lagSeconds).max().orElse(0);
+    }
+}

@@ -1,0 +1,121 @@
+package io.gq.cli.mirror;
+
+import io.gq.cli.support.CommandHelp;
+import io.gq.cli.support.Confirmation;
+import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.Subject;
+import io.gq.cli.support.Terminal;
+import io.gq.cli.support.UsageException;
+import io.gq.client.GqClient;
+import io.gq.client.GqException;
+import io.gq.client.admin.TopicDescription;
+import io.gq.core.ErrorCode;
+import io.gq.core.source.SourceCluster;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code gq-admin promote}. */
+@Command(
+        name = "promote",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = {
+            "Open mirrored topics to producers.",
+            "With --from, stop the source's producers and consumers first. The command copies the remaining records and the"
+                    + " final group offsets, verifies them, and opens the topics only if the source is idle.",
+            "With --source-lost, it opens the topics as they are and reports where each partition ends. Later records of the"
+                    + " source are lost. A promoted topic cannot be mirrored again."
+        })
+@CommandHelp(
+        subject = Subject.BACKUP,
+        examples = {
+            "gq-admin promote --from kafka1:9092 --topics 'orders.*'",
+            "gq-admin promote --source-lost --topics '.*' --dry-run"
+        })
+public final class PromoteCommand extends CopyCommand {
+
+    @Option(
+            names = "--verify",
+            paramLabel = "all|recent",
+            description =
+                    "Compare all records with the source, or only the last 1,000 offsets of each partition. Compacted topics are always compared in full. Default: recent.")
+    Verification.@Nullable Scope verify;
+
+    @Option(
+            names = "--source-lost",
+            description = "Promote without contacting the source, and accept the loss of what was not mirrored.")
+    boolean sourceLost;
+
+    @Mixin
+    Confirmation confirmation = new Confirmation();
+
+    public PromoteCommand(Terminal terminal) {
+        super(terminal);
+    }
+
+    @Override
+    protected int run(GqClient client, Duration limit) {
+        if (sourceLost) {
+            return promoteWithoutSource(client, limit);
+        }
+        if (options.from.isBlank()) {
+            throw new UsageException("Name the source with --from HOST:PORT, or use --source-lost if it is gone.");
+        }
+        try (SourceCluster source = options.connect(limit)) {
+            Clusters clusters = clusters(source, client, limit);
+            return cutOver(
+                    clusters,
+                    TargetTopics.forPromotion(clusters),
+                    () -> mirrored(clusters),
+                    Objects.requireNonNullElse(verify, Verification.Scope.RECENT));
+        }
+    }
+
+    /** Includes topics that are too new for the mirror to have seen, but does not start an import from nothing. */
+    private List<TopicPlan> mirrored(Clusters clusters) {
+        List<TopicPlan> plans = TopicPlan.required(clusters);
+        if (plans.stream().allMatch(plan -> plan.action() == TopicPlan.Action.CREATE)) {
+            throw noMirror();
+        }
+        return plans;
+    }
+
+    private int promoteWithoutSource(GqClient client, Duration limit) {
+        if (!options.from.isEmpty()
+                || options.sourceConfig != null
+                || verify != null
+                || options.skipExpired
+                || options.allowActive) {
+            throw new UsageException(
+                    "--source-lost does not contact the source, so it cannot be combined with --from, --source-config, --verify, --skip-expired or --allow-active.");
+        }
+        Predicate<String> selected = options.topicPattern();
+        List<TopicDescription> topics = client.admin().within(limit).listTopics().stream()
+                .filter(topic -> selected.test(topic.name()) && Origin.isImported(topic))
+                .toList();
+        if (topics.isEmpty()) {
+            throw noMirror();
+        }
+        Failover failover = new Failover(client, limit, topics, options.groupPattern());
+        if (!dryRun) {
+            confirmation.require(
+                    terminal,
+                    "Records that were not mirrored will be missing for good. Promote " + topics.size() + " topic(s)?");
+            failover.promote();
+        }
+        Failover.Report report = failover.report(dryRun);
+        reply(report.json(), report.text());
+        return ExitCodes.OK;
+    }
+
+    private GqException noMirror() {
+        return new GqException(
+                ErrorCode.UNKNOWN_TOPIC, "No mirrored topic in this cluster matches '" + options.topics + "'.");
+    }
+}

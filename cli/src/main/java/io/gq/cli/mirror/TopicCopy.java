@@ -1,0 +1,92 @@
+package io.gq.cli.mirror;
+
+import io.gq.client.admin.TopicDescription;
+import io.gq.core.BrokerException;
+import io.gq.core.source.SourceCluster;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
+
+/** A topic that is being copied. It is thread-safe. Once it has ended, no lane touches its partitions. */
+final class TopicCopy {
+
+    private final TopicDescription target;
+    private final List<PartitionCopy> partitions = new CopyOnWriteArrayList<>();
+    private volatile SourceCluster.Topic source;
+    private volatile boolean ended;
+    private volatile @Nullable RuntimeException failure;
+
+    TopicCopy(SourceCluster.Topic source, TopicDescription target) {
+        this.source = source;
+        this.target = target;
+    }
+
+    String name() {
+        return target.name();
+    }
+
+    SourceCluster.Topic source() {
+        return source;
+    }
+
+    TopicDescription target() {
+        return target;
+    }
+
+    List<PartitionCopy> partitions() {
+        return partitions;
+    }
+
+    void update(SourceCluster.Topic current) {
+        source = current;
+    }
+
+    boolean active() {
+        return !ended;
+    }
+
+    /** Returns why the copy stopped, or null if it is active or was ended without an error. */
+    @Nullable
+    RuntimeException failure() {
+        return failure;
+    }
+
+    /** Ends the copy because the topic was opened, deleted or replaced in this cluster. */
+    void end() {
+        ended = true;
+    }
+
+    synchronized void stop(RuntimeException reason) {
+        if (!ended) {
+            failure = reason;
+            ended = true;
+        }
+    }
+
+    long lag() {
+        return partitions.stream()
+                .mapToLong(partition -> partition.progress().lag())
+                .sum();
+    }
+
+    double lagSeconds(long nowNanos) {
+        return partitions.stream()
+                .mapToDouble(partition -> partition.progress().lagSeconds(nowNanos))
+                .max()
+                .orElse(0);
+    }
+
+    long bytes() {
+        return partitions.stream().mapToLong(PartitionCopy::bytes).sum();
+    }
+
+    /** Returns a failure that is being retried. */
+    Optional<BrokerException> problem() {
+        return partitions.stream()
+                .map(PartitionCopy::problem)
+                .filter(Objects::nonNull)
+                .findFirst();
+    }
+}

@@ -1,0 +1,81 @@
+package io.gq.core.source;
+
+import io.gq.core.TopicPartition;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+
+/**
+ * A read-only view of the cluster from which topics are copied. It is thread-safe. Calls block, and fail with a {@link
+ * io.gq.core.BrokerException}: SOURCE_UNAVAILABLE if a retry may succeed, otherwise SOURCE_REJECTED.
+ */
+public interface SourceCluster extends AutoCloseable {
+
+    /** Found with {@link java.util.ServiceLoader}, so that callers do not depend on Kafka's classes. */
+    interface Connector {
+        /**
+         * Connects and logs in.
+         *
+         * @param properties settings of Kafka's Java client, such as {@code security.protocol}
+         * @param timeout the limit of each call
+         */
+        SourceCluster connect(String bootstrap, Map<String, String> properties, Duration timeout);
+    }
+
+    /**
+     * @param id changes if the topic is deleted and created again; empty if the source has no topic ids
+     * @param settings translated to gq's names and values
+     * @param notes one sentence for each setting that was changed or has no equivalent
+     */
+    record Topic(String name, String id, int partitions, Map<String, String> settings, List<String> notes) {
+        public Topic {
+            settings = Map.copyOf(settings);
+            notes = List.copyOf(notes);
+        }
+
+        public boolean compacted() {
+            return settings.getOrDefault("cleanup_policy", "").contains("compact");
+        }
+    }
+
+    /** @param stable the first offset of the oldest open transaction, or the high watermark if there is none */
+    record Offsets(long start, long stable, long highWatermark) {}
+
+    record Commit(long offset, String metadata) {}
+
+    /** @param active whether the group has members */
+    record Group(String name, boolean active, Map<TopicPartition, Commit> commits) {
+        public Group {
+            commits = Map.copyOf(commits);
+        }
+    }
+
+    String clusterId();
+
+    /** Returns the selected topics, sorted by name and without internal ones. */
+    List<Topic> topics(Predicate<String> selected);
+
+    /** Returns the ids of those topics that exist. */
+    Map<String, String> topicIds(Collection<String> names);
+
+    /** Omits partitions that no longer exist. */
+    Map<TopicPartition, Offsets> offsets(Collection<TopicPartition> partitions);
+
+    /**
+     * Returns the selected consumer groups that have committed offsets in the selected topics, with only those offsets.
+     *
+     * @param stable whether to wait for transactions that are committing offsets
+     */
+    List<Group> groups(Predicate<String> groups, Predicate<String> topics, boolean stable);
+
+    /** Returns the names of the share groups, whose state cannot be copied. */
+    List<String> shareGroups();
+
+    /** @param fetchBytes how much to read from one partition at a time */
+    SourceReader reader(int fetchBytes);
+
+    @Override
+    void close();
+}
