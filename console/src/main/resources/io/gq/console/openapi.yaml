@@ -1133,6 +1133,7 @@ components:
         partitions: {type: integer}
         replicas: {type: integer}
         leaderless_partitions: {type: integer}
+        loading: {type: boolean, description: Whether a restore or an import is filling the topic. It then rejects producers.}
         records: {type: integer, format: int64, description: Retained offsets. Absent if a partition has no reachable replica.}
         bytes: {type: integer, format: int64, description: The size of one copy. Absent like records.}
         config: {type: object, additionalProperties: {type: string}, description: Every setting in effect. Absent in lists.}

@@ -33,6 +33,7 @@ import io.gq.proto.v1.DeleteQueueCommand;
 import io.gq.proto.v1.DeleteTopicCommand;
 import io.gq.proto.v1.Endpoint;
 import io.gq.proto.v1.FoundCluster;
+import io.gq.proto.v1.OpenTopicCommand;
 import io.gq.proto.v1.PartitionAssignment;
 import io.gq.proto.v1.PutQueueCommand;
 import io.gq.proto.v1.QueueRecord;
@@ -232,6 +233,14 @@ class ControllerGoldenTest {
                                         .addRetryMs(1_000)
                                         .addRetryMs(5_000)
                                         .setHoldMs(7_000)))
+                        .build());
+        commands.put(
+                "OPEN_TOPIC",
+                at(15_000)
+                        .setNeedsFeatureLevel(3)
+                        .setOpenTopic(OpenTopicCommand.newBuilder()
+                                .setTopicId(Wire.topicId(TOPIC))
+                                .addQueues(QueueRecord.newBuilder().setName("billing")))
                         .build());
         commands.put(
                 "DELETE_QUEUE",

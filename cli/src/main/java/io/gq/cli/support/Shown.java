@@ -20,9 +20,17 @@ public final class Shown {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("name", topic.name());
         json.put("id", topic.id());
+        json.put("state", state(topic));
+        if (!topic.source().isEmpty()) {
+            json.put("source", topic.source());
+        }
         json.put("partitions", topic.partitions().stream().map(Shown::json).toList());
         json.put("config", new TreeMap<>(topic.config()));
         return json;
+    }
+
+    public static String state(TopicDescription topic) {
+        return topic.loading() ? "loading" : "open";
     }
 
     private static Map<String, Object> json(PartitionDescription partition) {
@@ -98,6 +106,10 @@ public final class Shown {
         String config = new TreeMap<>(topic.config())
                 .entrySet().stream().map(e -> e.getKey() + "=" + e.getValue()).collect(Collectors.joining(", "));
         return "topic " + topic.name() + " (" + topic.id() + ")\n"
+                + (topic.loading()
+                        ? "state loading (read-only until its restore or import finishes, or it is promoted)\n"
+                        : "")
+                + (topic.source().isEmpty() ? "" : "source " + topic.source() + "\n")
                 + (config.isEmpty() ? "" : "config " + config + "\n");
     }
 

@@ -44,6 +44,7 @@ public final class ListTopicsCommand extends AdminCommand {
         if (size) {
             heads.addAll(List.of("RECORDS", "BYTES"));
         }
+        heads.add("STATE");
         Table table = new Table(heads.toArray(String[]::new));
         List<Map<String, Object>> json = new ArrayList<>();
         for (TopicDescription topic : admin.listTopics()) {
@@ -66,6 +67,7 @@ public final class ListTopicsCommand extends AdminCommand {
                 one.put("records", records);
                 one.put("bytes", bytes);
             }
+            row.add(Shown.state(topic));
             table.row(row.toArray());
             json.add(one);
         }

@@ -34,6 +34,7 @@ record TopicsResource(Cluster cluster, Logs logs) {
             int partitions,
             int replicas,
             long leaderlessPartitions,
+            boolean loading,
             @Nullable Long records,
             @Nullable Long bytes,
             @Nullable Map<String, String> config,
@@ -103,6 +104,7 @@ record TopicsResource(Cluster cluster, Logs logs) {
                 topic.partitions().stream()
                         .filter(partition -> partition.leader() == null)
                         .count(),
+                topic.loading(),
                 complete
                         ? own.stream().mapToLong(log -> log.end() - log.start()).sum()
                         : null,

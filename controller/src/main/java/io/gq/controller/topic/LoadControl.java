@@ -25,6 +25,10 @@ public final class LoadControl {
                     ErrorCode.INVALID_REQUEST,
                     "source: " + source.length() + " characters (expected: 1 to " + SOURCE_LENGTH_MAX + ")");
         }
+        if (source.chars().anyMatch(Character::isISOControl)) {
+            throw new BrokerException(
+                    ErrorCode.INVALID_REQUEST, "The source of a topic cannot contain control characters.");
+        }
         return source;
     }
 

@@ -12,6 +12,7 @@ import io.gq.core.record.RecordBatchFuzzTest;
 import io.gq.kafka.net.KafkaFrameFuzzTest;
 import io.gq.partition.CommandCodecFuzzTest;
 import io.gq.partition.SnapshotFuzzTest;
+import io.gq.partition.load.LoadFuzzTest;
 import io.gq.partition.log.LogRecoveryFuzzTest;
 import io.gq.raft.RaftFilesFuzzTest;
 import io.gq.raft.transport.FrameFuzzTest;
@@ -37,6 +38,7 @@ class SeedCorpusTest {
             Map.entry(KafkaFrameFuzzTest.class, KafkaFrameFuzzTest.seeds()),
             Map.entry(RecordBatchFuzzTest.class, RecordBatchFuzzTest.seeds()),
             Map.entry(CommandCodecFuzzTest.class, CommandCodecFuzzTest.seeds()),
+            Map.entry(LoadFuzzTest.class, LoadFuzzTest.seeds()),
             Map.entry(SnapshotFuzzTest.class, SnapshotFuzzTest.seeds()),
             Map.entry(LogRecoveryFuzzTest.class, LogRecoveryFuzzTest.seeds()),
             Map.entry(ControllerFuzzTest.class, ControllerFuzzTest.seeds()),

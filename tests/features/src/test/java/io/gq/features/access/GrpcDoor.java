@@ -67,6 +67,8 @@ final class GrpcDoor implements Door {
         values.put("check_after_ms", 60_000L);
         values.put("check_interval_ms", 60_000L);
         values.put("batch", ByteString.copyFrom(SecuredCluster.batch()));
+        Stream.of("TopicIdChange.from", "TopicIdChange.to")
+                .forEach(name -> values.put(name, ByteString.copyFrom(cluster.topicIdBytes())));
         values.put("topic_id", ByteString.copyFrom(cluster.topicIdBytes()));
     }
 

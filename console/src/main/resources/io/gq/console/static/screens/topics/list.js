@@ -10,8 +10,10 @@ import { pagedTable } from '../../ui/table.js';
 import { createTopic } from './actions.js';
 
 /** @param {Api['Topic']} topic */
-export const topicBadge = ({ leaderless_partitions: leaderless }) =>
-  leaderless ? badge(`${count(leaderless)} without a leader`, 'bad') : badge('Online', 'good');
+export const topicBadge = ({ leaderless_partitions: leaderless, loading }) => {
+  if (leaderless) return badge(`${count(leaderless)} without a leader`, 'bad');
+  return loading ? badge('Loading (read-only)', 'info') : badge('Online', 'good');
+};
 
 export function topicsScreen() {
   const { q, sort, after } = route.value.query;
