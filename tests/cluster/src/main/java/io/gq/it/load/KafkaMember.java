@@ -1,5 +1,6 @@
 package io.gq.it.load;
 
+import org.apache.kafka.common.errors.TimeoutException;
 import io.gq.testing.history.GroupStep;
 import io.gq.testing.history.Read;
 import java.nio.ByteBuffer;
@@ -74,7 +75,7 @@ final class KafkaMember implements ConsumerRebalanceListener {
             long subscribedNs = System.nanoTime();
             long committedNs = subscribedNs;
             while (!stopping.getAsBoolean()) {
-                consumer.poll(POLL).forEach(this::record);
+                poll(consumer);
                 long nowNs = System.nanoTime();
                 if (!committing && nowNs - committedNs > COMMIT_EVERY_NS) {
                     commit(consumer);
@@ -86,6 +87,14 @@ final class KafkaMember implements ConsumerRebalanceListener {
                     subscribedNs = nowNs;
                 }
             }
+        }
+    }
+
+    private void poll(Consumer<ByteBuffer, ByteBuffer> consumer) {
+        try {
+            consumer.poll(POLL).forEach(this::record);
+        } catch (TimeoutException e) {
+            // Kafka's consumer throws this if its coordinator is unavailable for a minute, and the next poll tries again.
         }
     }
 
