@@ -1,5 +1,7 @@
 package io.gq.broker.service;
 
+import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
 import io.gq.core.service.Principal;
 import io.gq.core.service.ProducerIdService;
 import io.gq.proto.v1.ControllerReply;
@@ -56,13 +58,28 @@ public final class ProducerIds implements ProducerIdService {
     }
 
     private void ask() {
-        CompletableFuture<?> unused = allocate.apply(block).whenComplete((reply, failure) -> {
+        CompletableFuture<?> unused = requestBlock().whenComplete((reply, failure) -> {
             if (failure == null) {
                 give(reply);
             } else {
                 fail(failure);
             }
         });
+    }
+
+    /** Never throws: nothing else would complete the waiting requests, or let a later one ask again. */
+    private CompletableFuture<ControllerReply> requestBlock() {
+        try {
+            return allocate.apply(block);
+        } catch (BrokerException e) {
+            return CompletableFuture.failedFuture(
+                    e.code() == ErrorCode.UNKNOWN_BROKER
+                            ? new BrokerException(
+                                    ErrorCode.NOT_READY, "This broker has not loaded the cluster metadata yet.", e)
+                            : e);
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
     }
 
     private void give(ControllerReply reply) {

@@ -14,8 +14,12 @@ import org.junit.jupiter.api.Test;
 final class ProducerIdsTest {
 
     private final List<CompletableFuture<ControllerReply>> asked = new ArrayList<>();
+    private boolean starting;
     private final ProducerIds ids = new ProducerIds(
             count -> {
+                if (starting) {
+                    throw new BrokerException(ErrorCode.UNKNOWN_BROKER, "node: 1 (expected: a registered broker)");
+                }
                 asked.add(new CompletableFuture<>());
                 return asked.get(asked.size() - 1);
             },
@@ -59,6 +63,21 @@ final class ProducerIdsTest {
 
         CompletableFuture<Long> next = ids.take();
         grant(1, 7);
+
+        assertThat(next).isCompletedWithValue(7L);
+    }
+
+    @Test
+    void shouldRecoverFromARequestBeforeTheMetadataWasLoaded() {
+        starting = true;
+        assertThatThrownBy(ids.take()::join)
+                .cause()
+                .isInstanceOfSatisfying(
+                        BrokerException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NOT_READY));
+
+        starting = false;
+        CompletableFuture<Long> next = ids.take();
+        grant(0, 7);
 
         assertThat(next).isCompletedWithValue(7L);
     }

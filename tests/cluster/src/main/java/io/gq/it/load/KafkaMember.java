@@ -1,6 +1,5 @@
 package io.gq.it.load;
 
-import org.apache.kafka.common.errors.TimeoutException;
 import io.gq.testing.history.GroupStep;
 import io.gq.testing.history.Read;
 import java.nio.ByteBuffer;
@@ -18,6 +17,7 @@ import org.apache.kafka.clients.consumer.GroupProtocol;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.ByteBufferDeserializer;
 
 /**
@@ -94,7 +94,8 @@ final class KafkaMember implements ConsumerRebalanceListener {
         try {
             consumer.poll(POLL).forEach(this::record);
         } catch (TimeoutException e) {
-            // Kafka's consumer throws this if its coordinator is unavailable for a minute, and the next poll tries again.
+            // Kafka's consumer throws this if its coordinator is unavailable for a minute, and the next poll tries
+            // again.
         }
     }
 
