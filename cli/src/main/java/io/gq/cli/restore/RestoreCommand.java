@@ -109,15 +109,21 @@ public final class RestoreCommand extends ClientCommand {
 
         if (!dryRun) {
             Loads loads = client.loads().within(limit);
+            Admin admin = client.admin().within(limit);
             TopicRestore topics = new TopicRestore(loads, plan, parallel);
             try {
-                load(reader, plan, topics, client.admin().within(limit));
+                load(reader, plan, topics, admin);
                 security.restore();
                 if (!scope.noOffsets) {
                     offsets.restore();
                 }
                 if (!scope.noOffsets && scope.everything() && !plan.pending().isEmpty()) {
                     metadata.groupSettings().forEach(loads::putGroupSettings);
+                }
+                for (BackupMetadata.Route route : plan.routes()) {
+                    byte[] definition = new byte[route.definition().remaining()];
+                    route.definition().duplicate().get(definition);
+                    admin.routes().restore(definition);
                 }
                 topics.open();
             } catch (GqException e) {

@@ -249,23 +249,29 @@ final class RestorePlanner {
 
     /** A route's progress is stored in its source and targets, so it is consistent only if they are restored together. */
     private List<BackupMetadata.Route> routes(List<RestorePlan.Topic> topics) {
-        Set<String> complete = new HashSet<>();
-        Set<String> pending = new HashSet<>();
-        for (RestorePlan.Topic topic : topics) {
-            if (topic.action() != Action.NONE) {
-                pending.add(topic.saved().name());
-                if (topic.name().equals(topic.saved().name()) && scope.endOffsets.isEmpty()) {
-                    complete.add(topic.name());
-                }
-            }
-        }
+        Map<String, Action> actions =
+                topics.stream().collect(Collectors.toMap(topic -> topic.saved().name(), RestorePlan.Topic::action));
         List<BackupMetadata.Route> routes = new ArrayList<>();
         for (BackupMetadata.Route route : metadata.routes()) {
-            if (complete.containsAll(route.topics())) {
-                routes.add(route);
-            } else if (route.topics().stream().anyMatch(pending::contains)) {
+            List<Action> involved = route.topics().stream()
+                    .filter(actions::containsKey)
+                    .map(actions::get)
+                    .toList();
+            boolean together = involved.size() == route.topics().size()
+                    && scope.endOffsets.isEmpty()
+                    && route.topics().stream().allMatch(name -> topicName(name).equals(name));
+            boolean exists = cluster.routes().contains(route.name());
+            boolean restoredEarlier = together && exists && !involved.contains(Action.CREATE);
+            if (restoredEarlier || involved.stream().allMatch(Action.NONE::equals)) {
+                continue;
+            }
+            if (exists) {
+                notices.add("Route " + route.name() + " is not restored, because a route with that name exists.");
+            } else if (!together || involved.contains(Action.NONE)) {
                 notices.add("Route " + route.name() + " is not restored, because it needs these topics to be restored"
                         + " together under their own names: " + names(route.topics()) + ".");
+            } else {
+                routes.add(route);
             }
         }
         return routes;

@@ -9,6 +9,7 @@ import io.gq.client.load.BackupMetadata;
 import io.gq.client.load.BackupSecurity;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -38,7 +39,8 @@ class RestorePlannerTest {
 
     private final Map<String, TargetCluster.Existing> topics = new HashMap<>();
     private final Map<String, String> queues = new HashMap<>();
-    private final TargetCluster cluster = new TargetCluster(2, topics, queues);
+    private final Set<String> routes = new HashSet<>();
+    private final TargetCluster cluster = new TargetCluster(2, topics, queues, routes);
 
     private static Manifest point(long sequence) {
         Manifest.Partition empty = new Manifest.Partition(0, 7, 7, 0, SampleBackup.SOURCE, List.of(), List.of());
@@ -100,6 +102,19 @@ class RestorePlannerTest {
                 .isEmpty();
         assertThatThrownBy(() -> plan(5, "")).hasMessageContainingAll("never overwrites", "logs, mail", "point 4");
         assertThatThrownBy(() -> plan(4, "--topics mail --end-offset 0=7")).hasMessageContaining("never overwrites");
+    }
+
+    @Test
+    void shouldTellARouteOfAnInterruptedRunFromAnotherWithItsName() {
+        routes.add("copy");
+        RestorePlan first = plan(1, "--replicas 1");
+        assertThat(first.routes()).isEmpty();
+        assertThat(first.notices()).singleElement().asString().contains("a route with that name exists");
+
+        first.topics().forEach(topic -> topics.put(topic.name(), new TargetCluster.Existing(topic.source(), true)));
+        assertThat(plan(1, "").notices()).isEmpty();
+        routes.clear();
+        assertThat(plan(1, "").routes()).hasSize(1);
     }
 
     @Test

@@ -4,8 +4,11 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.gq.proto.v1.ClusterImageRecord;
 import io.gq.proto.v1.PartitionAssignment;
 import io.gq.proto.v1.QueueRecord;
+import io.gq.proto.v1.RouteRecord;
+import io.gq.proto.v1.RouteSpec;
 import io.gq.proto.v1.TopicRecord;
 import java.nio.ByteBuffer;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -65,7 +68,9 @@ public record BackupMetadata(
         image.getTopicsList().forEach(topic -> topics.put(topic.getName(), topic(topic)));
         Map<String, Map<String, String>> groups = new TreeMap<>();
         image.getGroupSettingsList().forEach(group -> groups.put(group.getGroup(), group.getOverridesMap()));
-        return new BackupMetadata(topics, List.of(), groups, BackupSecurity.of(image.getSecurity()));
+        List<Route> routes =
+                image.getRoutesList().stream().map(BackupMetadata::route).toList();
+        return new BackupMetadata(topics, routes, groups, BackupSecurity.of(image.getSecurity()));
     }
 
     private static Topic topic(TopicRecord topic) {
@@ -85,6 +90,15 @@ public record BackupMetadata(
         }
         int target = partition.getCurrent().getTargetCount();
         return target > 0 ? target : partition.getCurrent().getReplicasCount();
+    }
+
+    private static Route route(RouteRecord route) {
+        RouteSpec spec = route.getSpec();
+        Set<String> topics =
+                new HashSet<>(List.of(spec.getSource(), spec.getDefaultTarget(), spec.getDeadLetterTopic()));
+        spec.getRulesList().forEach(rule -> topics.add(rule.getTarget()));
+        topics.remove("");
+        return new Route(route.getName(), topics, route.toByteString().asReadOnlyByteBuffer());
     }
 
     private static Queue queue(QueueRecord queue) {
