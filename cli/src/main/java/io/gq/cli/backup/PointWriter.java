@@ -1,5 +1,6 @@
 package io.gq.cli.backup;
 
+import io.gq.client.GqException;
 import io.gq.cli.backup.format.BackupLayout;
 import io.gq.cli.backup.format.CorruptBackupException;
 import io.gq.cli.backup.format.GroupOffset;
@@ -126,6 +127,13 @@ final class PointWriter {
         Manifest manifest;
         try {
             manifest = copy(point, writer, copiers, () -> progress.accept(writer.bytesWritten()));
+        } catch (GqException e) {
+            // A broker has failed, not the store, so the uploads in flight are worth keeping.
+            stop(copiers);
+            uploads.shutdown();
+            awaitEnd(uploads);
+            copied.save();
+            throw e;
         } finally {
             stop(copiers);
             stop(uploads);
@@ -221,6 +229,10 @@ final class PointWriter {
     /** Waits, because a task of a failed attempt must not add its object to the next attempt's records. */
     private static void stop(ExecutorService tasks) throws InterruptedIOException {
         tasks.shutdownNow();
+        awaitEnd(tasks);
+    }
+
+    private static void awaitEnd(ExecutorService tasks) throws InterruptedIOException {
         try {
             var unused = tasks.awaitTermination(Long.MAX_VALUE, TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {

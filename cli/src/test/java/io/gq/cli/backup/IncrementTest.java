@@ -1,0 +1,104 @@
+package io.gq.cli.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gq.cli.backup.format.BackupLayout;
+import io.gq.cli.backup.format.Manifest.Records;
+import io.gq.cli.backup.format.ObjectRef;
+import io.gq.client.backup.CapturedPartition.State;
+import io.gq.core.record.BatchThinning;
+import io.gq.core.record.RecordBatch;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongFunction;
+import org.junit.jupiter.api.Test;
+
+class IncrementTest {
+
+    private static final int OBJECT_BYTES = 1_000_000;
+    private static final int TERM = 3;
+
+    private final List<Records> saved = List.of(object(0, 10, OBJECT_BYTES), object(10, 20, OBJECT_BYTES));
+
+    @Test
+    void shouldReuseTheObjectsThatRetentionHasNotPassed() {
+        assertThat(reusable(state(0, 30, 0, 0), IncrementTest::same)).isEqualTo(saved);
+        assertThat(reusable(state(9, 30, 0, 0), IncrementTest::same)).isEqualTo(saved);
+        assertThat(reusable(state(10, 30, 0, 0), IncrementTest::same)).containsExactly(saved.get(1));
+        assertThat(reusable(state(20, 30, 0, 0), IncrementTest::same)).isEmpty();
+    }
+
+    @Test
+    void shouldCopyEverythingAfterARecoveryThatLostRecords() {
+        assertThat(reusable(state(0, 19, 0, 0), IncrementTest::same)).isEmpty();
+        assertThat(reusable(state(0, 30, 0, 0), offset -> batch(offset, 1, TERM + 1))).isEmpty();
+        assertThat(reusable(state(0, 30, 0, 0), offset -> batch(offset - 1, 2, TERM))).as("another CRC").isEmpty();
+        assertThat(Increment.reusable(saved.subList(1, 2), state(0, 30, 0, 0), OBJECT_BYTES, IncrementTest::same)).isEmpty();
+    }
+
+    @Test
+    void shouldContinueACompactedPartitionUnlessItLostATombstoneThatTheCopyLacks() {
+        LongFunction<RecordBatch> merged = offset -> batch(offset - 5, 10, TERM);
+
+        assertThat(reusable(state(0, 30, 25, 20), merged)).isEqualTo(saved);
+        assertThat(reusable(state(0, 30, 25, 21), merged)).isEmpty();
+        assertThat(reusable(state(0, 30, 25, 0), offset -> batch(offset, 1, TERM + 1))).isEmpty();
+    }
+
+    @Test
+    void shouldCopyACompactedPartitionAgainOnceItIsMuchSmallerThanItsCopy() {
+        assertThat(reusable(new State("g", TERM, 1, 0, 0, 30, 30, 25, 0, OBJECT_BYTES - 1), IncrementTest::same)).isEmpty();
+    }
+
+    @Test
+    void shouldBoundTheObjectsAndTheRewritesOfFrequentSmallIncrements() {
+        List<Records> objects = new ArrayList<>();
+        long written = 0;
+        int bytesEach = 100;
+        int points = 20_000;
+        for (int end = 1; end <= points; end++) {
+            objects = new ArrayList<>(Increment.reusable(objects, state(0, end, 0, 0), OBJECT_BYTES, IncrementTest::same));
+            long from = objects.isEmpty() ? 0 : objects.get(objects.size() - 1).endOffset();
+            objects.add(object(from, end, (int) (end - from) * bytesEach));
+            written += (end - from) * bytesEach;
+            assertThat(objects.size()).isLessThan(40);
+        }
+        assertThat(written).isLessThan(12L * points * bytesEach);
+    }
+
+    @Test
+    void shouldNotMergeObjectsWhoseTombstonesTheBrokerHasRemoved() {
+        List<Records> small = new ArrayList<>(List.of(object(0, 1, OBJECT_BYTES)));
+        for (int i = 1; i <= Increment.MERGE_OBJECTS; i++) {
+            small.add(object(i, i + 1, 100));
+        }
+
+        assertThat(Increment.reusable(small, state(0, 30, 25, 1), OBJECT_BYTES, IncrementTest::same)).hasSize(1);
+        assertThat(Increment.reusable(small, state(0, 30, 25, 2), OBJECT_BYTES, IncrementTest::same)).isEqualTo(small);
+    }
+
+    private List<Records> reusable(State state, LongFunction<RecordBatch> broker) {
+        return Increment.reusable(saved, state, OBJECT_BYTES, broker);
+    }
+
+    private static State state(long start, long end, long cleanTo, long tombstonesRemovedTo) {
+        return new State("g", TERM, 1, 0, start, end, end, cleanTo, tombstonesRemovedTo, 2L * OBJECT_BYTES);
+    }
+
+    private static Records object(long from, long to, int bytes) {
+        return new Records(
+                new ObjectRef(BackupLayout.data(1, "ab", from, "records"), bytes, 0),
+                from,
+                to,
+                TERM,
+                same(to - 1).crc());
+    }
+
+    private static RecordBatch same(long offset) {
+        return batch(offset, 1, TERM);
+    }
+
+    private static RecordBatch batch(long offset, int offsets, int term) {
+        return RecordBatch.at(BatchThinning.placeholder(offset, offsets, term), 0);
+    }
+}

@@ -1,0 +1,219 @@
+package io.gq.cli.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.gq.cli.Tool;
+import io.gq.cli.backup.format.BackupLayout;
+import io.gq.cli.backup.format.Manifest;
+import io.gq.cli.backup.format.ManifestCodec;
+import io.gq.cli.restore.BackupVerifier;
+import io.gq.cli.store.DirectoryStore;
+import io.gq.cli.store.ObjectStore;
+import io.gq.client.GqClient;
+import io.gq.client.GqException;
+import io.gq.client.backup.RestorePoint;
+import io.gq.client.producer.Producer;
+import io.gq.client.producer.ProducerRecord;
+import io.gq.client.producer.TransactionalProducer;
+import io.gq.client.queue.NewQueue;
+import io.gq.client.queue.QueueConsumer;
+import io.gq.core.TopicPartition;
+import io.gq.core.record.RecordBatch;
+import io.gq.core.record.RecordBatches;
+import io.gq.it.cluster.AdminTool;
+import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.SharedCluster;
+import io.gq.it.cluster.Topics;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What {@code gq-admin backup} writes, and how it continues after failures. */
+@Tag("cluster")
+@Order(28)
+@Timeout(180)
+@SharedCluster(SharedCluster.FAULTY)
+class BackupClusterTest {
+
+    private static final Duration LONG = Duration.ofSeconds(90);
+
+    private ClusterFixture cluster;
+    private Topics topics;
+    private GqClient client;
+    private Path directory;
+    private ObjectStore store;
+
+    @BeforeEach
+    void connect(ClusterFixture shared, @TempDir Path backup) {
+        cluster = shared;
+        topics = new Topics(cluster);
+        client = GqClient.connect(cluster.bootstrap());
+        directory = backup;
+        store = new DirectoryStore(backup);
+    }
+
+    @AfterEach
+    void disconnect() {
+        client.close();
+    }
+
+    @Test
+    void shouldCopyOnlyWhatIsNewAndRestoreEachPoint() throws IOException {
+        topics.create("orders", 1, 3);
+        topics.create("idle", 1, 3);
+        client.queues().create(NewQueue.builder("shipping").topic("orders").fromStart(true).build());
+        send("orders", "a", "b");
+        send("idle", "x");
+        TransactionalProducer producer = client.producer().buildTransactional("backup-open");
+        producer.begin();
+        var unused = producer.send(ProducerRecord.ofText("orders", "open"));
+        producer.flush();
+        send("orders", "c");
+        assertThat(backUp("--verify")).contains("\"point\":1", "\"topics\":3", "\"verified\":true");
+
+        producer.commit();
+        try (QueueConsumer worker = client.queueConsumer("shipping").build()) {
+            worker.acknowledge(worker.poll(LONG, 1).get(0)).join();
+        }
+        client.groups().setOffsets("billing", Map.of(new TopicPartition("orders", 0), 2L));
+        backUp();
+
+        assertThat(partition(2, "orders").records().get(0)).isEqualTo(partition(1, "orders").records().get(0));
+        assertThat(partition(2, "idle").records()).isEqualTo(partition(1, "idle").records());
+        await().atMost(LONG).until(() -> cluster.node(2).metric("gq_backup_age_seconds").isPresent());
+        for (int point = 1; point <= 2; point++) {
+            topics.delete("orders");
+            admin("restore", "--from", directory.toString(), "--point", "" + point, "--topics", "orders", "--timeout", "60s");
+            assertThat(consume("orders")).isEqualTo(point == 1 ? "a\nb\nc\n" : "a\nb\nopen\nc\n");
+            assertThat(client.queues().depth("shipping").acknowledged()).isEqualTo(point - 1);
+        }
+        assertThat(client.groups().describe("billing").offsets()).containsEntry(new TopicPartition("orders", 0), 2L);
+    }
+
+    @Test
+    void shouldReplaceLostObjectsByItselfAndCorruptOnesWithFull() throws IOException {
+        topics.create("orders", 1, 3);
+        send("orders", "a");
+        backUp();
+        Files.delete(directory.resolve(firstObject(1)));
+        backUp("--verify");
+
+        Path object = directory.resolve(firstObject(2));
+        Files.write(object, new byte[(int) Files.size(object)]);
+        Tool.Run corrupt = new AdminTool(cluster).run("backup", "--to", directory.toString(), "--verify");
+        assertThat(corrupt.exit()).isEqualTo(1);
+        assertThat(corrupt.err()).contains(firstObject(2));
+
+        assertThat(backUp("--full", "--verify", "--keep", "1")).contains("\"pruned_points\":3");
+        assertThat(object).doesNotExist();
+    }
+
+    @Test
+    void shouldContinueFromItsStoredObjectsWhenTheLeaderIsKilled() throws IOException {
+        topics.create("bulk", 1, 3);
+        int records = 80;
+        try (Producer producer = client.producer().build()) {
+            SplittableRandom random = new SplittableRandom(1);
+            for (int i = 0; i < records; i++) {
+                byte[] value = new byte[200_000];
+                random.nextBytes(value);
+                var unused = producer.send(ProducerRecord.of("bulk", value));
+            }
+        }
+        List<String> beforeKill = new ArrayList<>();
+        PointWriter writer = new PointWriter(
+                new ObservedStore(store, name -> {
+                    if (name.endsWith(".records") && beforeKill.isEmpty()) {
+                        beforeKill.add(name);
+                        topics.leader("bulk", 0).kill();
+                    }
+                }),
+                new PointWriter.Settings(false, 2, 1));
+
+        try (RestorePoint point = RestorePointTest.capture(client)) {
+            assertThatThrownBy(() -> writer.write(point, bytes -> {})).isInstanceOf(GqException.class);
+        }
+        assertThat(store.get(BackupLayout.manifest(1))).isEmpty();
+        backUp();
+
+        new BackupVerifier(store).verify(manifest(1), bytes -> {});
+        assertThat(firstObject(1)).isEqualTo(beforeKill.get(0));
+        int stored = 0;
+        for (Manifest.Records object : partition(1, "bulk").records()) {
+            for (RecordBatch batch : RecordBatches.in(ByteBuffer.wrap(store.get(object.object().name()).orElseThrow()))) {
+                stored += batch.recordsCount();
+            }
+        }
+        assertThat(stored).isEqualTo(records);
+    }
+
+    @Test
+    void shouldLetOnlyOneOfTwoWritersStoreARestorePoint() throws IOException {
+        PointWriter slow = new PointWriter(store, new PointWriter.Settings(false, 1, 1000));
+        backUp();
+        backUp("--keep", "1");
+
+        try (RestorePoint point = RestorePointTest.capture(client)) {
+            assertThatThrownBy(() -> slow.write(point, bytes -> {})).hasMessageContaining("Another process");
+        }
+        assertThat(store.get(BackupLayout.manifest(1))).isEmpty();
+    }
+
+    private void send(String topic, String... values) {
+        try (Producer producer = client.producer().build()) {
+            Stream.of(values).forEach(value -> producer.sendAndWait(ProducerRecord.ofText(topic, value)));
+        }
+    }
+
+    private String consume(String topic) {
+        return output(new AdminTool(cluster).gq("consume", topic, "--from-beginning", "--exit-at-end", "--timeout", "60s"));
+    }
+
+    private String backUp(String... options) {
+        return admin(Stream.concat(Stream.of("backup", "--to", directory.toString(), "-o", "json"), Stream.of(options))
+                .toArray(String[]::new));
+    }
+
+    private String admin(String... arguments) {
+        return output(new AdminTool(cluster).run(arguments));
+    }
+
+    private static String output(Tool.Run run) {
+        assertThat(run.exit()).as(run.err()).isZero();
+        return run.out();
+    }
+
+    private Manifest manifest(long point) throws IOException {
+        String name = BackupLayout.manifest(point);
+        return ManifestCodec.decode(name, store.get(name).orElseThrow());
+    }
+
+    private Manifest.Partition partition(long point, String topic) throws IOException {
+        return manifest(point).topics().stream()
+                .filter(each -> each.name().equals(topic))
+                .findFirst()
+                .orElseThrow()
+                .partitions()
+                .get(0);
+    }
+
+    private String firstObject(long point) throws IOException {
+        return manifest(point).topics().get(0).partitions().get(0).records().get(0).object().name();
+    }
+}
