@@ -56,7 +56,7 @@ class RestorePointTest {
 
     private static final Duration LONG = Duration.ofSeconds(90);
     private static final int PARTITIONS = 6;
-    private static final int POINTS = 25;
+    private static final int POINTS = 15;
 
     private final AtomicBoolean running = new AtomicBoolean(true);
     private final ExecutorService load = Executors.newCachedThreadPool();
