@@ -474,6 +474,25 @@ tests:
       - {series: 'gq_half_messages_oldest_age_seconds{job="gq", topic="orders"}', values: '12x60'}
     alert_rule_test: [{alertname: GqHalfMessagesUndecided, eval_time: 1h, exp_alerts: []}]
 
+  - name: GqBackupOld fires
+    interval: 1m
+    input_series:
+      - {series: 'gq_backup_age_seconds{job="gq", node="1"}', values: '90000+60x60'}
+    alert_rule_test:
+      - alertname: GqBackupOld
+        eval_time: 1h
+        exp_alerts:
+          - exp_labels: {severity: warning, job: "gq"}
+            exp_annotations:
+              summary: "The newest restore point is more than 25 hours old."
+              runbook: docs/recovery.md#the-last-backup-is-old
+  - name: GqBackupOld does not fire
+    interval: 1m
+    input_series:
+      - {series: 'gq_backup_age_seconds{job="gq", node="1"}', values: '90000+60x60'}
+      - {series: 'gq_backup_age_seconds{job="gq", node="2"}', values: '0+60x60'}
+    alert_rule_test: [{alertname: GqBackupOld, eval_time: 1h, exp_alerts: []}]
+
   - name: GqCertificateExpiring fires
     interval: 1m
     input_series:

@@ -198,6 +198,14 @@ groups:
           summary: "A half message in topic {{ $labels.topic }} has been undecided for 30 minutes."
           runbook: docs/recovery.md#half-messages-stay-undecided
 
+      - alert: GqBackupOld
+        expr: min by (job, cluster) (gq_backup_age_seconds) > 25 * 3600
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The newest restore point is more than 25 hours old."
+          runbook: docs/recovery.md#the-last-backup-is-old
+
       - alert: GqCertificateExpiring
         expr: min by (job, cluster, node) (gq_tls_certificate_expiry_seconds) < 14 * 86400
         for: 10m

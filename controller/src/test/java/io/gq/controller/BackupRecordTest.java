@@ -18,7 +18,8 @@ class BackupRecordTest {
 
         assertThat(record(recorded, 400).image()).isSameAs(recorded);
         assertThat(record(recorded, 0).error()).isNull();
-        assertThat(ClusterImageCodec.decode(ByteBuffer.wrap(ClusterImageCodec.encode(recorded))).lastBackupMs())
+        assertThat(ClusterImageCodec.decode(ByteBuffer.wrap(ClusterImageCodec.encode(recorded)))
+                        .lastBackupMs())
                 .isEqualTo(500);
     }
 

@@ -43,6 +43,9 @@ public final class BackupService {
     static final Duration IDLE_MAX = Duration.ofSeconds(20);
     static final int SESSIONS_MAX = 8;
 
+    /** Of changed rows, for all partitions together. They are copied during the pause, and count against the table memory. */
+    private static final long COPY_BYTES_MAX = 2 << 20;
+
     /**
      * @param clock the cluster's wall time
      * @param control runs the steps of a capture, which must not wait behind reads
@@ -81,8 +84,9 @@ public final class BackupService {
         }
         checkCapacity();
         List<BackupSource.Partition> partitions = env.source().partitions();
-        return CompletableFuture.allOf(
-                        partitions.stream().map(BackupSource.Partition::prepare).toArray(CompletableFuture[]::new))
+        return CompletableFuture.allOf(partitions.stream()
+                        .map(partition -> partition.prepare(COPY_BYTES_MAX / partitions.size()))
+                        .toArray(CompletableFuture[]::new))
                 .thenCompose(prepared -> withMetadata
                         ? env.source().latestImage()
                         : CompletableFuture.completedFuture(env.source().image()))

@@ -21,8 +21,12 @@ public interface BackupSource {
 
     interface Partition extends Led {
 
-        /** Does the slow part of {@link #export} ahead of the pause. Fails if the partition cannot be exported yet. */
-        CompletableFuture<?> prepare();
+        /**
+         * Does the slow part of {@link #export} ahead of the pause. Fails if the partition cannot be exported yet.
+         *
+         * @param copyBytesMax how much of its changed rows the export may have to copy
+         */
+        CompletableFuture<?> prepare(long copyBytesMax);
 
         PartitionExport export();
     }

@@ -93,8 +93,8 @@ public record HostedBackupSource(
         }
 
         @Override
-        public CompletableFuture<?> prepare() {
-            return replica.prepareExport(timeout);
+        public CompletableFuture<?> prepare(long copyBytesMax) {
+            return replica.prepareExport(copyBytesMax, timeout);
         }
 
         @Override

@@ -40,7 +40,6 @@ import java.util.concurrent.CompletableFuture;
 public final class HostedPartition implements ScrubTarget, CompactionDuty.Target {
 
     private static final long APPLIED_ANEW_MAX = 50_000;
-    private static final long EXPORT_COPY_BYTES_MAX = 128 << 10;
     private static final Duration CHECKPOINT_TIMEOUT = Duration.ofSeconds(30);
 
     private final GroupId id;
@@ -173,10 +172,10 @@ public final class HostedPartition implements ScrubTarget, CompactionDuty.Target
         }
     }
 
-    /** Takes a checkpoint if {@link #export}, which runs during a backup's pause, would otherwise copy many changed rows. */
-    public CompletableFuture<?> prepareExport(Duration timeout) {
+    /** Takes a checkpoint if {@link #export}, which runs during a backup's pause, would otherwise copy more changed rows. */
+    public CompletableFuture<?> prepareExport(long copyBytesMax, Duration timeout) {
         machine.checkExportable();
-        return machine.changedRowBytes() > EXPORT_COPY_BYTES_MAX
+        return machine.changedRowBytes() > copyBytesMax
                 ? group.checkpoint(timeout)
                 : CompletableFuture.completedFuture(null);
     }

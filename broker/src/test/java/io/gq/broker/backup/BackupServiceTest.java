@@ -125,7 +125,8 @@ class BackupServiceTest {
     @Test
     void shouldDiscardACaptureOnlyAfterAChangeOfTheMetadataThatItHolds() {
         String kept = capture();
-        source.image = source.image.change(1).nextProducerId(1000).lastBackupMs(5).build();
+        source.image =
+                source.image.change(1).nextProducerId(1000).lastBackupMs(5).build();
         service.resume(OPERATOR, kept).join();
 
         String discarded = capture();
@@ -145,7 +146,10 @@ class BackupServiceTest {
         assertThat(failure(() -> service.begin(OPERATOR, false)).code()).isEqualTo(ErrorCode.THROTTLED);
 
         scheduler.advance(BackupService.IDLE_MAX);
-        service.release(OPERATOR, ReleaseBackupRequest.newBuilder().setSession(ids.get(0)).build()).join();
+        service.release(
+                        OPERATOR,
+                        ReleaseBackupRequest.newBuilder().setSession(ids.get(0)).build())
+                .join();
         scheduler.advance(Duration.ofSeconds(2));
 
         assertThat(failure(() -> service.pause(OPERATOR, ids.get(1)))).hasMessageContaining("expired");
@@ -169,7 +173,8 @@ class BackupServiceTest {
         service.complete(OPERATOR, Long.MAX_VALUE).join();
         assertThat(source.recordedMs).isEqualTo(scheduler.clock().millis());
 
-        source.image = ClusterImage.EMPTY.change(0).clusterId("c").featureLevel(2).build();
+        source.image =
+                ClusterImage.EMPTY.change(0).clusterId("c").featureLevel(2).build();
         assertThat(failure(() -> service.begin(OPERATOR, true))).hasMessageContaining("finalize-upgrade");
     }
 
@@ -186,11 +191,19 @@ class BackupServiceTest {
     }
 
     private void release(String id) {
-        service.release(OPERATOR, ReleaseBackupRequest.newBuilder().setSession(id).setAll(true).build()).join();
+        service.release(
+                        OPERATOR,
+                        ReleaseBackupRequest.newBuilder()
+                                .setSession(id)
+                                .setAll(true)
+                                .build())
+                .join();
     }
 
     private CompletableFuture<BackupOffsets> offsets(String id, int from) {
-        return service.offsets(OPERATOR, BackupPageRequest.newBuilder().setSession(id).setFrom(from).build());
+        return service.offsets(
+                OPERATOR,
+                BackupPageRequest.newBuilder().setSession(id).setFrom(from).build());
     }
 
     private static BrokerException failure(Supplier<CompletableFuture<?>> call) {

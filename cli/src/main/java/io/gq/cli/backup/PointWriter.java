@@ -1,6 +1,5 @@
 package io.gq.cli.backup;
 
-import io.gq.client.GqException;
 import io.gq.cli.backup.format.BackupLayout;
 import io.gq.cli.backup.format.CorruptBackupException;
 import io.gq.cli.backup.format.GroupOffset;
@@ -8,6 +7,7 @@ import io.gq.cli.backup.format.Manifest;
 import io.gq.cli.backup.format.ManifestCodec;
 import io.gq.cli.store.ObjectStore;
 import io.gq.cli.support.UsageException;
+import io.gq.client.GqException;
 import io.gq.client.backup.CapturedPartition;
 import io.gq.client.backup.RestorePoint;
 import java.io.IOException;

@@ -31,9 +31,13 @@ class IncrementTest {
     @Test
     void shouldCopyEverythingAfterARecoveryThatLostRecords() {
         assertThat(reusable(state(0, 19, 0, 0), IncrementTest::same)).isEmpty();
-        assertThat(reusable(state(0, 30, 0, 0), offset -> batch(offset, 1, TERM + 1))).isEmpty();
-        assertThat(reusable(state(0, 30, 0, 0), offset -> batch(offset - 1, 2, TERM))).as("another CRC").isEmpty();
-        assertThat(Increment.reusable(saved.subList(1, 2), state(0, 30, 0, 0), OBJECT_BYTES, IncrementTest::same)).isEmpty();
+        assertThat(reusable(state(0, 30, 0, 0), offset -> batch(offset, 1, TERM + 1)))
+                .isEmpty();
+        assertThat(reusable(state(0, 30, 0, 0), offset -> batch(offset - 1, 2, TERM)))
+                .as("another CRC")
+                .isEmpty();
+        assertThat(Increment.reusable(saved.subList(1, 2), state(0, 30, 0, 0), OBJECT_BYTES, IncrementTest::same))
+                .isEmpty();
     }
 
     @Test
@@ -42,12 +46,14 @@ class IncrementTest {
 
         assertThat(reusable(state(0, 30, 25, 20), merged)).isEqualTo(saved);
         assertThat(reusable(state(0, 30, 25, 21), merged)).isEmpty();
-        assertThat(reusable(state(0, 30, 25, 0), offset -> batch(offset, 1, TERM + 1))).isEmpty();
+        assertThat(reusable(state(0, 30, 25, 0), offset -> batch(offset, 1, TERM + 1)))
+                .isEmpty();
     }
 
     @Test
     void shouldCopyACompactedPartitionAgainOnceItIsMuchSmallerThanItsCopy() {
-        assertThat(reusable(new State("g", TERM, 1, 0, 0, 30, 30, 25, 0, OBJECT_BYTES - 1), IncrementTest::same)).isEmpty();
+        assertThat(reusable(new State("g", TERM, 1, 0, 0, 30, 30, 25, 0, OBJECT_BYTES - 1), IncrementTest::same))
+                .isEmpty();
     }
 
     @Test
@@ -57,7 +63,8 @@ class IncrementTest {
         int bytesEach = 100;
         int points = 20_000;
         for (int end = 1; end <= points; end++) {
-            objects = new ArrayList<>(Increment.reusable(objects, state(0, end, 0, 0), OBJECT_BYTES, IncrementTest::same));
+            objects = new ArrayList<>(
+                    Increment.reusable(objects, state(0, end, 0, 0), OBJECT_BYTES, IncrementTest::same));
             long from = objects.isEmpty() ? 0 : objects.get(objects.size() - 1).endOffset();
             objects.add(object(from, end, (int) (end - from) * bytesEach));
             written += (end - from) * bytesEach;
@@ -73,8 +80,10 @@ class IncrementTest {
             small.add(object(i, i + 1, 100));
         }
 
-        assertThat(Increment.reusable(small, state(0, 30, 25, 1), OBJECT_BYTES, IncrementTest::same)).hasSize(1);
-        assertThat(Increment.reusable(small, state(0, 30, 25, 2), OBJECT_BYTES, IncrementTest::same)).isEqualTo(small);
+        assertThat(Increment.reusable(small, state(0, 30, 25, 1), OBJECT_BYTES, IncrementTest::same))
+                .hasSize(1);
+        assertThat(Increment.reusable(small, state(0, 30, 25, 2), OBJECT_BYTES, IncrementTest::same))
+                .isEqualTo(small);
     }
 
     private List<Records> reusable(State state, LongFunction<RecordBatch> broker) {

@@ -9,6 +9,7 @@ import io.gq.client.GqClient;
 import io.gq.client.GqException;
 import io.gq.client.admin.Admin;
 import io.gq.client.admin.NewTopic;
+import io.gq.client.backup.RestorePoint;
 import io.gq.client.consumer.Consumer;
 import io.gq.client.half.Decision;
 import io.gq.client.producer.Producer;
@@ -85,6 +86,11 @@ final class MetricsSample {
                     .atMost(TIMEOUT)
                     .until(() -> !consumer.poll(POLL).isEmpty());
             consumer.commit();
+            await().atMost(TIMEOUT).ignoreException(GqException.class).untilAsserted(() -> {
+                try (RestorePoint point = client.backups().capture()) {
+                    point.markStored();
+                }
+            });
             System.gc(); // the pause timer appears with the first collection
             // The checked scrape is returned, because a leader change removes some metrics from later ones.
             AtomicReference<String> scrape = new AtomicReference<>("");

@@ -77,7 +77,11 @@ class BackupClusterTest {
     void shouldCopyOnlyWhatIsNewAndRestoreEachPoint() throws IOException {
         topics.create("orders", 1, 3);
         topics.create("idle", 1, 3);
-        client.queues().create(NewQueue.builder("shipping").topic("orders").fromStart(true).build());
+        client.queues()
+                .create(NewQueue.builder("shipping")
+                        .topic("orders")
+                        .fromStart(true)
+                        .build());
         send("orders", "a", "b");
         send("idle", "x");
         TransactionalProducer producer = client.producer().buildTransactional("backup-open");
@@ -94,12 +98,24 @@ class BackupClusterTest {
         client.groups().setOffsets("billing", Map.of(new TopicPartition("orders", 0), 2L));
         backUp();
 
-        assertThat(partition(2, "orders").records().get(0)).isEqualTo(partition(1, "orders").records().get(0));
-        assertThat(partition(2, "idle").records()).isEqualTo(partition(1, "idle").records());
-        await().atMost(LONG).until(() -> cluster.node(2).metric("gq_backup_age_seconds").isPresent());
+        assertThat(partition(2, "orders").records().get(0))
+                .isEqualTo(partition(1, "orders").records().get(0));
+        assertThat(partition(2, "idle").records())
+                .isEqualTo(partition(1, "idle").records());
+        await().atMost(LONG)
+                .until(() -> cluster.node(2).metric("gq_backup_age_seconds").isPresent());
         for (int point = 1; point <= 2; point++) {
             topics.delete("orders");
-            admin("restore", "--from", directory.toString(), "--point", "" + point, "--topics", "orders", "--timeout", "60s");
+            admin(
+                    "restore",
+                    "--from",
+                    directory.toString(),
+                    "--point",
+                    "" + point,
+                    "--topics",
+                    "orders",
+                    "--timeout",
+                    "60s");
             assertThat(consume("orders")).isEqualTo(point == 1 ? "a\nb\nc\n" : "a\nb\nopen\nc\n");
             assertThat(client.queues().depth("shipping").acknowledged()).isEqualTo(point - 1);
         }
@@ -156,7 +172,8 @@ class BackupClusterTest {
         assertThat(firstObject(1)).isEqualTo(beforeKill.get(0));
         int stored = 0;
         for (Manifest.Records object : partition(1, "bulk").records()) {
-            for (RecordBatch batch : RecordBatches.in(ByteBuffer.wrap(store.get(object.object().name()).orElseThrow()))) {
+            for (RecordBatch batch : RecordBatches.in(
+                    ByteBuffer.wrap(store.get(object.object().name()).orElseThrow()))) {
                 stored += batch.recordsCount();
             }
         }
@@ -182,7 +199,8 @@ class BackupClusterTest {
     }
 
     private String consume(String topic) {
-        return output(new AdminTool(cluster).gq("consume", topic, "--from-beginning", "--exit-at-end", "--timeout", "60s"));
+        return output(
+                new AdminTool(cluster).gq("consume", topic, "--from-beginning", "--exit-at-end", "--timeout", "60s"));
     }
 
     private String backUp(String... options) {
@@ -214,6 +232,14 @@ class BackupClusterTest {
     }
 
     private String firstObject(long point) throws IOException {
-        return manifest(point).topics().get(0).partitions().get(0).records().get(0).object().name();
+        return manifest(point)
+                .topics()
+                .get(0)
+                .partitions()
+                .get(0)
+                .records()
+                .get(0)
+                .object()
+                .name();
     }
 }

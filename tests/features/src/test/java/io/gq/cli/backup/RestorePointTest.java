@@ -84,7 +84,8 @@ class RestorePointTest {
         client.queues().create(NewQueue.over("input", "work"));
         AtomicLong commits = new AtomicLong();
         AtomicLong acknowledgements = new AtomicLong();
-        List<Future<?>> tasks = List.of(load.submit(() -> transact(commits)), load.submit(() -> work(acknowledgements)));
+        List<Future<?>> tasks =
+                List.of(load.submit(() -> transact(commits)), load.submit(() -> work(acknowledgements)));
 
         for (int round = 0; round < POINTS; round++) {
             long committed = awaitMore(commits);
@@ -94,7 +95,9 @@ class RestorePointTest {
                 point.readOffsets(offset -> offsets.put(offset.group(), offset.offset()));
                 long transactions = offsets.get("ledger-reader");
                 assertThat(transactions).isGreaterThanOrEqualTo(committed);
-                assertThat(partitions(point, "ledger")).extracting(RestorePointTest::records).containsOnly(transactions);
+                assertThat(partitions(point, "ledger"))
+                        .extracting(RestorePointTest::records)
+                        .containsOnly(transactions);
 
                 long outputs = records(partitions(point, "output").get(0));
                 assertThat(acknowledged(partitions(point, "input"))).isBetween(acknowledged, outputs);
@@ -113,7 +116,8 @@ class RestorePointTest {
             while (running.get()) {
                 producer.begin();
                 for (int partition = 0; partition < PARTITIONS; partition++) {
-                    var unused = producer.send(ProducerRecord.ofText("ledger", "entry").toPartition(partition));
+                    var unused = producer.send(
+                            ProducerRecord.ofText("ledger", "entry").toPartition(partition));
                 }
                 producer.sendOffsets("ledger-reader", Map.of(new TopicPartition("ledger", 0), commits.get() + 1));
                 producer.commit();
@@ -129,7 +133,8 @@ class RestorePointTest {
             for (int i = 0; running.get(); i++) {
                 producer.sendAndWait(ProducerRecord.ofText("input", "task").toPartition(i % PARTITIONS));
                 for (QueueRecord task : worker.poll(LONG, 1)) {
-                    long offset = producer.sendAndWait(ProducerRecord.ofText("output", "result")).offset();
+                    long offset = producer.sendAndWait(ProducerRecord.ofText("output", "result"))
+                            .offset();
                     worker.acknowledge(task).join();
                     client.groups().setOffsets("output-writer", Map.of(new TopicPartition("output", 0), offset + 1));
                     acknowledgements.incrementAndGet();
@@ -156,8 +161,10 @@ class RestorePointTest {
                         backups.resume(session);
                     })
                     .hasMessageContaining("The leader of input");
-            var unused = backups.release(
-                    ReleaseBackupRequest.newBuilder().setSession(session.getSession()).setAll(true).build());
+            var unused = backups.release(ReleaseBackupRequest.newBuilder()
+                    .setSession(session.getSession())
+                    .setAll(true)
+                    .build());
         }
 
         try (RawClient raw = new RawClient(topics.leader("input", 0).address());
@@ -174,7 +181,8 @@ class RestorePointTest {
 
     private static BackupSessionId begin(BackupsGrpc.BackupsBlockingStub backups) {
         return BackupSessionId.newBuilder()
-                .setSession(backups.begin(BeginBackupRequest.getDefaultInstance()).getSession())
+                .setSession(
+                        backups.begin(BeginBackupRequest.getDefaultInstance()).getSession())
                 .build();
     }
 
