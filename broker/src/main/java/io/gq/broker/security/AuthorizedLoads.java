@@ -27,7 +27,7 @@ record AuthorizedLoads(Permissions permissions, LoadService service) implements 
 
     @Override
     public CompletableFuture<Progress> progress(Principal principal, TopicSpec topic, int partition) {
-        permissions.check(principal, Operation.DESCRIBE, topic);
+        checkLoad(principal, topic);
         return service.progress(principal, topic, partition);
     }
 
