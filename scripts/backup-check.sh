@@ -22,10 +22,10 @@ Exit codes: 0 all checks passed; 1 a check failed or could not run; 2 usage erro
 U
 }
 
-short=false OFFSET=3700 megabytes=400
+short=false OFFSET=3700 megabytes=400 heap=200m parallel=4
 while [ $# -gt 0 ]; do
   case $1 in
-    --short) short=true megabytes=200; shift ;;
+    --short) short=true megabytes=100 heap=80m parallel=1; shift ;;
     --port-offset) [ $# -ge 2 ] || usage_error "$1 needs a value"; OFFSET=$2; shift 2 ;;
     -h | --help) usage; exit 0 ;;
     *) usage_error "$1: unknown option" ;;
@@ -53,7 +53,6 @@ cd "$WORK"
 PATH=$GQ_ROOT/bin:$PATH
 unset GQ_USER GQ_PASSWORD_FILE GQ_TOKEN GQ_TLS_CA GQ_TLS_CERT GQ_TLS_KEY
 BACKUP=s3://backups/gq
-SMALL_HEAP=-Xmx160m
 
 step() { say "[$SECONDS s] $*"; }
 
@@ -74,7 +73,7 @@ api() { curl --silent --fail "http://127.0.0.1:$(http_port 1)/api/v1$1"; }
 pause_when() {
   local condition=()
   while [ "$1" != -- ]; do condition+=("$1"); shift; done
-  GQ_JAVA_OPTS=$SMALL_HEAP gq-admin "${@:2}" > command.out 2> command.err &
+  GQ_JAVA_OPTS=-Xmx$heap gq-admin "${@:2}" --parallel "$parallel" > command.out 2> command.err &
   pid=$!
   until "${condition[@]}"; do
     kill -0 "$pid" 2> /dev/null || fail "gq-admin $2 exited before it could be interrupted: $(cat command.err)"

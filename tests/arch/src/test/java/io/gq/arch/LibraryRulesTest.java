@@ -21,6 +21,11 @@ class LibraryRulesTest {
     }
 
     @Test
+    void shouldKnowTheAwsSdkOnlyInTheObjectStore() {
+        onlyIn("software.amazon..", "io.gq.cli.store");
+    }
+
+    @Test
     void shouldKnowRocksDbOnlyInStore() {
         onlyIn("org.rocksdb..", "io.gq.store..");
     }
