@@ -493,6 +493,60 @@ tests:
       - {series: 'gq_backup_age_seconds{job="gq", node="2"}', values: '0+60x60'}
     alert_rule_test: [{alertname: GqBackupOld, eval_time: 1h, exp_alerts: []}]
 
+  - name: GqRouteStalled fires
+    interval: 1m
+    input_series:
+      - {series: 'gq_route_stalled_partitions{job="gq", route="eu"}', values: '1x60'}
+    alert_rule_test:
+      - alertname: GqRouteStalled
+        eval_time: 1h
+        exp_alerts:
+          - exp_labels: {severity: warning, job: "gq", route: "eu"}
+            exp_annotations:
+              summary: "Route eu cannot write to a target."
+              runbook: docs/recovery.md#a-route-is-stalled-or-lagging
+  - name: GqRouteStalled does not fire
+    interval: 1m
+    input_series:
+      - {series: 'gq_route_stalled_partitions{job="gq", route="eu"}', values: '0 1 1 0x57'}
+    alert_rule_test: [{alertname: GqRouteStalled, eval_time: 1h, exp_alerts: []}]
+
+  - name: GqRouteLagGrowing fires
+    interval: 1m
+    input_series:
+      - {series: 'gq_route_lag_records{job="gq", route="eu"}', values: '0+1000x60'}
+    alert_rule_test:
+      - alertname: GqRouteLagGrowing
+        eval_time: 1h
+        exp_alerts:
+          - exp_labels: {severity: warning, job: "gq", route: "eu"}
+            exp_annotations:
+              summary: "The lag of route eu keeps growing."
+              runbook: docs/recovery.md#a-route-is-stalled-or-lagging
+  - name: GqRouteLagGrowing does not fire
+    interval: 1m
+    input_series:
+      - {series: 'gq_route_lag_records{job="gq", route="eu"}', values: '90000-1000x60'}
+    alert_rule_test: [{alertname: GqRouteLagGrowing, eval_time: 1h, exp_alerts: []}]
+
+  - name: GqRouteDeadLetters fires
+    interval: 1m
+    input_series:
+      - {series: 'gq_route_dead_letters_total{job="gq", route="eu"}', values: '0+1x60'}
+    alert_rule_test:
+      - alertname: GqRouteDeadLetters
+        eval_time: 1h
+        exp_alerts:
+          - exp_labels: {severity: warning, job: "gq", route: "eu"}
+            exp_annotations:
+              summary: "Route eu has written dead letters."
+              runbook: docs/recovery.md#a-route-has-dead-letters
+  - name: GqRouteDeadLetters does not fire
+    interval: 1m
+    input_series:
+      - {series: 'gq_route_dead_letters_total{job="gq", route="eu"}', values: '5x60'}
+    alert_rule_test: [{alertname: GqRouteDeadLetters, eval_time: 1h, exp_alerts: []}]
+
   - name: GqCertificateExpiring fires
     interval: 1m
     input_series:

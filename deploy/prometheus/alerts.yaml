@@ -206,6 +206,31 @@ groups:
           summary: "The newest restore point is more than 25 hours old."
           runbook: docs/recovery.md#the-last-backup-is-old
 
+      - alert: GqRouteStalled
+        expr: max by (job, cluster, route) (gq_route_stalled_partitions) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Route {{ $labels.route }} cannot write to a target."
+          runbook: docs/recovery.md#a-route-is-stalled-or-lagging
+
+      - alert: GqRouteLagGrowing
+        expr: >-
+          sum by (job, cluster, route) (gq_route_lag_records) > 10000
+          and sum by (job, cluster, route) (gq_route_lag_records) > sum by (job, cluster, route) (gq_route_lag_records offset 10m)
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The lag of route {{ $labels.route }} keeps growing."
+          runbook: docs/recovery.md#a-route-is-stalled-or-lagging
+
+      - alert: GqRouteDeadLetters
+        expr: sum by (job, cluster, route) (increase(gq_route_dead_letters_total[15m])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Route {{ $labels.route }} has written dead letters."
+          runbook: docs/recovery.md#a-route-has-dead-letters
+
       - alert: GqCertificateExpiring
         expr: min by (job, cluster, node) (gq_tls_certificate_expiry_seconds) < 14 * 86400
         for: 10m

@@ -15,6 +15,7 @@ describe('console', async () => {
     'records',
     'groups',
     'transactions',
+    'routes',
     'queues',
     'jobs',
     'schedules',

@@ -374,6 +374,53 @@ paths:
           description: OK
           content: {application/json: {schema: {$ref: "#/components/schemas/TransactionAbort"}}}
         default: {$ref: "#/components/responses/Problem"}
+  /routes:
+    get:
+      operationId: listRoutes
+      tags: [Routes]
+      summary: List content routes with their lag
+      parameters:
+        - $ref: "#/components/parameters/limit"
+        - $ref: "#/components/parameters/after"
+        - $ref: "#/components/parameters/q"
+        - {name: sort, in: query, schema: {type: string, enum: [name, "-name"]}}
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/RoutePage"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /routes/{route}:
+    parameters:
+      - {name: route, in: path, required: true, schema: {type: string}}
+    get:
+      operationId: getRoute
+      tags: [Routes]
+      summary: Describe a content route
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/Route"}}}
+        default: {$ref: "#/components/responses/Problem"}
+    patch:
+      operationId: pauseRoute
+      tags: [Routes]
+      summary: Pause or resume a content route
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/RouteChange"}}}
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/Route"}}}
+        default: {$ref: "#/components/responses/Problem"}
+    delete:
+      operationId: deleteRoute
+      tags: [Routes]
+      summary: Delete a content route and keep its topics
+      responses:
+        "204":
+          description: Done
+        default: {$ref: "#/components/responses/Problem"}
   /queues:
     get:
       operationId: listQueues
@@ -1282,6 +1329,43 @@ components:
         next: {type: string, description: Pass it as after. Absent on the last page.}
         total: {type: integer, format: int64}
         unavailable_partitions: {type: array, items: {type: integer}, description: Partitions whose items are missing.}
+    Route:
+      type: object
+      required: [name, source, rules, all_matches, dead_letter_topic, state, lag, partitions, unavailable_partitions]
+      properties:
+        name: {type: string}
+        source: {type: string}
+        rules:
+          type: array
+          items: {type: object, required: [condition, target], properties: {condition: {type: string}, target: {type: string}}}
+        all_matches: {type: boolean, description: "Whether every matching rule applies, or only the first."}
+        default_target: {type: string, description: Receives the records that match no rule.}
+        dead_letter_topic: {type: string}
+        state: {type: string, enum: [running, paused, stalled, unavailable]}
+        lag: {type: integer, format: int64, description: "Source offsets that have not been routed, in the available partitions."}
+        partitions: {type: array, items: {$ref: "#/components/schemas/RoutePartition"}}
+        unavailable_partitions: {type: array, items: {type: integer}, description: Source partitions whose leader did not report.}
+    RoutePartition:
+      type: object
+      required: [partition, offset, end_offset, lag]
+      properties:
+        partition: {type: integer}
+        offset: {type: integer, format: int64, description: Every record below it has been routed.}
+        end_offset: {type: integer, format: int64}
+        lag: {type: integer, format: int64}
+        error: {type: string, description: Why the partition is stalled.}
+    RoutePage:
+      type: object
+      required: [items, total]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/Route"}}
+        next: {type: string, description: Pass it as after. Absent on the last page.}
+        total: {type: integer, format: int64}
+    RouteChange:
+      type: object
+      required: [paused]
+      properties:
+        paused: {type: boolean}
     Transaction:
       type: object
       required: [id, state, started_ms, timeout_ms, partitions, groups]

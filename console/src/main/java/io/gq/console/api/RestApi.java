@@ -35,6 +35,7 @@ public record RestApi(Routes routes, Cluster cluster) {
         new OffsetResets(cluster, coordinators, logs).register(routes);
         new TransactionsResource(cluster, coordinators).register(routes);
         new QueuesResource(cluster).register(routes);
+        new RoutesResource(cluster).register(routes);
         new WorkersResource(cluster).register(routes);
         new DeadLettersResource(cluster).register(routes);
         new BulkResource(cluster, logs, changes, operations).register(routes);

@@ -21,6 +21,7 @@ import io.gq.it.cluster.AdminTool;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.Topics;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -33,12 +34,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Content routes on a cluster of their own, through the CLI and the SDK. */
 @Tag("cluster")
-@org.junit.jupiter.api.Order(1)
+@Order(1)
 class RoutesTest {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
 
@@ -68,21 +71,7 @@ class RoutesTest {
                 "split",
                 "events",
                 RouteRules.allMatches().when("header:parity = 0", "even").when("json:/n >= 0", "all")));
-        AtomicBoolean stop = new AtomicBoolean();
-        AtomicInteger sent = new AtomicInteger();
-        CompletableFuture<Void> producing = CompletableFuture.runAsync(() -> {
-            try (Producer producer = client.producer().build()) {
-                while (!stop.get()) {
-                    IntStream.range(sent.get(), sent.get() + 50)
-                            .mapToObj(n ->
-                                    producer.send(ProducerRecord.ofText("events", "k" + n % 17, "{\"n\": " + n + "}")
-                                            .header("parity", Integer.toString(n % 2))))
-                            .toList()
-                            .forEach(CompletableFuture::join);
-                    sent.addAndGet(50);
-                }
-            }
-        });
+        Traffic traffic = new Traffic("events");
         Topics topics = new Topics(cluster);
         try {
             for (String topic : List.of("events", "all")) {
@@ -94,13 +83,12 @@ class RoutesTest {
             }
             awaitProgress("split");
         } finally {
-            stop.set(true);
+            traffic.stop();
         }
-        producing.join();
         awaitRouted("split");
 
         List<ConsumedRecord> source = read("events");
-        assertThat(source).hasSize(sent.get());
+        assertThat(source).hasSize(traffic.sent.get());
         assertCopies(read("all"), source);
         assertCopies(
                 read("even"),
@@ -134,7 +122,7 @@ class RoutesTest {
         assertThat(tool.run("create-route", "back", "--from", "big", "--default", "orders")
                         .err())
                 .contains("big -> orders -> big");
-        assertThat(tool.run("delete-topic", "big", "--yes").err()).contains("route 'size' writes to it");
+        assertThat(tool.run("delete-topic", "big").err()).contains("route 'size' writes to it");
 
         json("pause-route", "size");
         produce("orders", "{\"total\": 101}");
@@ -177,6 +165,67 @@ class RoutesTest {
                     .map(letter -> letter.header("gq-route-origin").orElseThrow())
                     .containsExactly("inbox/1/1");
         });
+    }
+
+    @Test
+    void shouldContinueFromABackupThatWasTakenWhileRecordsWereInFlight(@TempDir Path backup) throws IOException {
+        createTopics(2, "saved.in", "saved.middle", "saved.out", "saved.held");
+        RouteRules rules = RouteRules.firstMatch().deadLettersTo("saved.dead");
+        routes.create(new NewRoute("first", "saved.in", rules.otherwise("saved.middle")));
+        routes.create(new NewRoute("second", "saved.middle", rules.otherwise("saved.out")));
+        routes.create(new NewRoute("held", "saved.in", rules.otherwise("saved.held")));
+        routes.pause("held");
+        Traffic traffic = new Traffic("saved.in");
+        try {
+            awaitProgress("second");
+            routes.alter("held", rules.when("key exists", "saved.held"));
+            json("backup", "--to", backup.toString());
+        } finally {
+            traffic.stop();
+        }
+        List<String> topics = List.of("saved.in", "saved.middle", "saved.out", "saved.held", "saved.dead");
+        topics.forEach(client.admin()::deleteTopic);
+
+        json("restore", "--from", backup.toString(), "--topics", "saved.*");
+
+        assertThat(routes.describe("held").state()).isEqualTo("PAUSED");
+        routes.resume("held");
+        Stream.of("first", "second", "held").forEach(RoutesTest::awaitRouted);
+        List<ConsumedRecord> source = read("saved.in");
+        assertThat(source).hasSizeGreaterThan(200);
+        assertCopies(read("saved.middle"), source);
+        assertCopies(read("saved.held"), source);
+        assertCopies(read("saved.out"), read("saved.middle"));
+    }
+
+    /** Produces numbered records until it is stopped. */
+    private static final class Traffic {
+        private final AtomicBoolean stopped = new AtomicBoolean();
+        private final AtomicInteger sent = new AtomicInteger();
+        private final CompletableFuture<Void> running;
+
+        Traffic(String topic) {
+            running = CompletableFuture.runAsync(() -> produceUntilStopped(topic));
+        }
+
+        private void produceUntilStopped(String topic) {
+            try (Producer producer = client.producer().build()) {
+                while (!stopped.get()) {
+                    IntStream.range(sent.get(), sent.get() + 50)
+                            .mapToObj(
+                                    n -> producer.send(ProducerRecord.ofText(topic, "k" + n % 17, "{\"n\": " + n + "}")
+                                            .header("parity", Integer.toString(n % 2))))
+                            .toList()
+                            .forEach(CompletableFuture::join);
+                    sent.addAndGet(50);
+                }
+            }
+        }
+
+        void stop() {
+            stopped.set(true);
+            running.join();
+        }
     }
 
     private static void assertCopies(List<ConsumedRecord> copies, List<ConsumedRecord> originals) {

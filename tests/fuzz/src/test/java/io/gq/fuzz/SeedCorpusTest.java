@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.gq.broker.config.ConfigFuzzTest;
 import io.gq.broker.data.DataFilesFuzzTest;
+import io.gq.broker.routes.RulesFuzzTest;
 import io.gq.broker.security.ScramFuzzTest;
 import io.gq.client.consumer.ChunkFuzzTest;
 import io.gq.controller.ControllerFuzzTest;
@@ -45,6 +46,7 @@ class SeedCorpusTest {
             Map.entry(RaftFilesFuzzTest.class, RaftFilesFuzzTest.seeds()),
             Map.entry(FrameFuzzTest.class, FrameFuzzTest.seeds()),
             Map.entry(ConfigFuzzTest.class, ConfigFuzzTest.seeds()),
+            Map.entry(RulesFuzzTest.class, RulesFuzzTest.seeds()),
             Map.entry(ScramFuzzTest.class, ScramFuzzTest.seeds()),
             Map.entry(DataFilesFuzzTest.class, DataFilesFuzzTest.seeds()),
             Map.entry(ChunkFuzzTest.class, ChunkFuzzTest.seeds()));

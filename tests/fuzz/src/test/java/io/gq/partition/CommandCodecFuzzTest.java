@@ -10,6 +10,8 @@ import io.gq.core.half.HalfMessageId;
 import io.gq.core.queue.LetterId;
 import io.gq.core.record.Compression;
 import io.gq.core.replication.LogPosition;
+import io.gq.core.route.RouteDefinition;
+import io.gq.core.route.RouteId;
 import io.gq.fuzz.Bounded;
 import io.gq.fuzz.Input;
 import io.gq.partition.CommandCodec.MalformedCommandException;
@@ -28,6 +30,9 @@ import io.gq.partition.queue.OffsetRange;
 import io.gq.partition.queue.QueueCommand;
 import io.gq.partition.queue.QueueLayout;
 import io.gq.partition.queue.QueueStep;
+import io.gq.partition.route.RouteCommand;
+import io.gq.partition.route.RouteMark;
+import io.gq.partition.route.RouteVersion;
 import io.gq.partition.transaction.TransactionTag;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -71,6 +76,19 @@ public final class CommandCodecFuzzTest {
         seeds.put("command/append-queues", Input.array(CommandCodec.encode(append.withQueueCommands(List.of(grant)))));
         var postpone = new PartitionCommand.Half(9, new HalfCommand.Postpone(half, 1, 2));
         seeds.put("command/half-postpone", Input.array(CommandCodec.encode(postpone)));
+        var route = new RouteId(new UUID(1, 2));
+        var destination = new RouteVersion.Destination(1, 2, true);
+        var version = new RouteVersion(
+                3,
+                new RouteDefinition(List.of(new RouteDefinition.Rule("c", "a")), true, "a", "d"),
+                Map.of("a", destination, "d", destination));
+        seeds.put(
+                "command/route-revise",
+                Input.array(CommandCodec.encode(
+                        new PartitionCommand.Routing(9, new RouteCommand.Revise(route, true, version)))));
+        seeds.put(
+                "command/append-routed",
+                Input.array(CommandCodec.encode(append.withRouteMarks(List.of(new RouteMark(route, 4, 5))))));
         seeds.put("held/whole", Input.array(new SnapshotProgress(10, 12, 20, 7).encode()));
         tableCommands(append)
                 .forEach((name, command) -> seeds.put("command/" + name, Input.array(CommandCodec.encode(command))));

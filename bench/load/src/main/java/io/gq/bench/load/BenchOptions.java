@@ -115,7 +115,7 @@ final class BenchOptions {
             paramLabel = "SIZE",
             defaultValue = "256MB",
             description = "Amount of data to write to the temporary topic first"
-                    + " (consume only). Default: ${DEFAULT-VALUE}.")
+                    + " (consume and routes only). Default: ${DEFAULT-VALUE}.")
     ByteSize fill = new ByteSize(256 << 20);
 
     @Option(

@@ -95,6 +95,10 @@ final class BenchRun implements LoadWatcher, AutoCloseable {
         return report(result.json(), result.text());
     }
 
+    int report(RouteLoad.Result result) {
+        return report(result.json(), result.text());
+    }
+
     int report(DelayLoad.Result result) {
         return report(result.json(), result.text());
     }

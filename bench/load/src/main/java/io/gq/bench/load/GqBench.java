@@ -252,6 +252,33 @@ public final class GqBench implements ClusterCommand {
         }
     }
 
+    @Command(
+            name = "routes",
+            mixinStandardHelpOptions = true,
+            sortOptions = false,
+            description = {
+                "Compare routing by header with producing.",
+                "One producer writes --fill at full speed, then a route copies those records to two topics. The first of two such rounds is a warm-up."
+            })
+    @CommandHelp(examples = "gq bench routes --fill 512MB")
+    int routes(@Mixin BenchOptions options) throws IOException {
+        if (options.topic != null
+                || options.file != null
+                || options.rate != null
+                || options.delay != null
+                || options.producers != 1
+                || options.inFlight != 0) {
+            throw new IllegalArgumentException(
+                    "This benchmark does not support --topic, --file, --rate, --delay, --producers or --in-flight.");
+        }
+        try (BenchRun run = open("routes", options);
+                GqClient client = common.connect()) {
+            LoadSpec spec = options.spec(run.topic(), 0, Optional.empty());
+            return run.report(
+                    RouteLoad.run(client, spec, options, Math.max(1, options.fill.bytes() / options.size.bytes())));
+        }
+    }
+
     private BenchRun open(String work, BenchOptions options) {
         Driver driver = connect.apply(common);
         try (LateNotice silence = common.explainSilence(driver::unreachable, common.timeout(TIMEOUT), terminal)) {

@@ -12,6 +12,7 @@ import { deadLetterScreen } from '../screens/queues/dead-letters.js';
 import { queuesScreen } from '../screens/queues/list.js';
 import { queueScreen } from '../screens/queues/queue.js';
 import { recordScreen } from '../screens/records/record.js';
+import { routeScreen, routesScreen } from '../screens/routes.js';
 import { scheduledTopicsScreen, schedulesScreen } from '../screens/schedules/list.js';
 import { topicsScreen } from '../screens/topics/list.js';
 import { topicScreen } from '../screens/topics/topic.js';
@@ -30,6 +31,8 @@ const ROUTES = {
   groups: groupsScreen,
   'groups/*': groupScreen,
   transactions: transactionsScreen,
+  routes: routesScreen,
+  'routes/*': routeScreen,
   queues: queuesScreen,
   'queues/*': queueScreen,
   'queues/*/dead-letters/*': deadLetterScreen,

@@ -6,6 +6,7 @@ export const SECTIONS = [
   { name: 'topics', key: 't', heading: 'Streams' },
   { name: 'groups', key: 'g' },
   { name: 'transactions', key: 'x' },
+  { name: 'routes', key: 'r' },
   { name: 'queues', key: 'q', heading: 'Work' },
   { name: 'jobs', key: 'j' },
   { name: 'schedules', key: 's' },

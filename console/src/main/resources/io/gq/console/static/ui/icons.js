@@ -6,6 +6,7 @@ const PATHS = {
   topics: 'M4 6h11M4 12h16M4 18h8M19 6h1M16 18h1',
   groups: 'M9 4a3.5 3.5 0 1 0 .01 0M3 20c0-7 12-7 12 0M16 5c3 1 3 5 0 6M18 15c2 1 3 3 3 5',
   transactions: 'M7 4H4v16h3M17 4h3v16h-3M8.5 12l2.5 3 4.5-6',
+  routes: 'M3 12h6l5-6h7M9 12l5 6h7M18 3l3 3-3 3M18 15l3 3-3 3',
   queues: 'M3 13l3-8h12l3 8v6H3zh5l2 3h4l2-3h5',
   jobs: 'M13 3L5 14h6v7l8-11h-6z',
   schedules: `${RING}M12 7v5l3 2`,

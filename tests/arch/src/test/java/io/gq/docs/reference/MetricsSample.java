@@ -8,7 +8,9 @@ import io.gq.client.Credentials;
 import io.gq.client.GqClient;
 import io.gq.client.GqException;
 import io.gq.client.admin.Admin;
+import io.gq.client.admin.NewRoute;
 import io.gq.client.admin.NewTopic;
+import io.gq.client.admin.RouteRules;
 import io.gq.client.backup.RestorePoint;
 import io.gq.client.consumer.Consumer;
 import io.gq.client.half.Decision;
@@ -81,6 +83,9 @@ final class MetricsSample {
                     .producer("half", "sample", message -> Decision.UNKNOWN)
                     .build()
                     .prepare(ProducerRecord.ofText("half", "undecided"));
+            admin.routes()
+                    .create(new NewRoute(
+                            "sample", "half", RouteRules.firstMatch().otherwise("table")));
             consumer.subscribe("sample", List.of("sample"));
             await().pollInSameThread()
                     .atMost(TIMEOUT)

@@ -76,6 +76,7 @@ class AccessControlTest {
             "GET /groups",
             "GET /partitions",
             "GET /queues",
+            "GET /routes",
             "GET /schedules",
             "GET /topics");
 

@@ -65,6 +65,7 @@ final class GrpcDoor implements Door {
         values.put("RevokeTokenRequest.id", cluster.adminToken().split("_", 3)[1]);
         values.put("AlterQuotaRequest.unset", "request_rate");
         values.put("check_after_ms", 60_000L);
+        values.put("RouteSpec.dead_letter_topic", "unrouted");
         values.put("check_interval_ms", 60_000L);
         values.put("batch", ByteString.copyFrom(SecuredCluster.batch()));
         Stream.of("TopicIdChange.from", "TopicIdChange.to")

@@ -34,6 +34,7 @@ record HttpDoor(SecuredCluster cluster, int node) implements Door {
             case "POST /queues/{queue}/leases" -> "{'worker':'w'}";
             case "POST /queues/{queue}/leases/{lease}/fail" -> "{'cause':'c'}";
             case "POST /groups/{group}/offsets" -> cluster.offsetReset();
+            case "PATCH /routes/{route}" -> "{'paused':true}";
             case "PATCH /topics/{topic}" -> "{'set':{'retention_ms':'60000'}}";
             case "PUT /topics/{topic}/schedules/{schedule}" -> "{'every_ms':60000,'job':{'payload':'p'}}";
             case "PUT /topics/{topic}/partitions/{partition}/replicas" -> "{'replicas':[1,2]}";

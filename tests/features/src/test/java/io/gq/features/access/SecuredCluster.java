@@ -10,6 +10,8 @@ import io.gq.broker.grpc.TlsContexts;
 import io.gq.client.ClientTls;
 import io.gq.client.Credentials;
 import io.gq.client.GqClient;
+import io.gq.client.admin.NewRoute;
+import io.gq.client.admin.RouteRules;
 import io.gq.client.producer.ProducerRecord;
 import io.gq.client.producer.TransactionalProducer;
 import io.gq.core.security.Operation;
@@ -128,6 +130,12 @@ final class SecuredCluster implements AutoCloseable {
         TransactionalProducer producer =
                 client.producer().transactionTimeout(Duration.ofHours(1)).buildTransactional(VAULT);
         admin("PUT", "/topics/ledger", "{}");
+        client.admin()
+                .routes()
+                .create(new NewRoute(
+                        VAULT,
+                        VAULT,
+                        RouteRules.firstMatch().when("key = none", "ledger").deadLettersTo("unrouted")));
         producer.begin();
         producer.send(ProducerRecord.ofText("ledger", SECRET)).join();
         topicId = BrokerGrpc.newBlockingStub(asBroker)
