@@ -243,6 +243,9 @@ class ControllerGoldenTest {
                                 .addQueues(QueueRecord.newBuilder().setName("billing")))
                         .build());
         commands.put(
+                "RECORD_BACKUP_MS",
+                at(16_000).setNeedsFeatureLevel(3).setRecordBackupMs(15_500).build());
+        commands.put(
                 "DELETE_QUEUE",
                 at(12_000)
                         .setNeedsFeatureLevel(2)

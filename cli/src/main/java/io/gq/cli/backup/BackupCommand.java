@@ -124,6 +124,9 @@ public final class BackupCommand extends ClientCommand {
                 var unused = Thread.interrupted(); // so that the lock can be deleted
             }
             return ExitCodes.OK;
+        } catch (CorruptBackupException e) {
+            throw new UncheckedIOException(new IOException(
+                    e.getMessage() + " Use --full to write a restore point that does not depend on it.", e));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

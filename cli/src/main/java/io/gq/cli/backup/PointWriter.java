@@ -82,8 +82,7 @@ final class PointWriter {
             if (settings.full()) {
                 return Optional.empty();
             }
-            throw new IOException(
-                    e.getMessage() + " Use --full to write a restore point that does not depend on it.", e);
+            throw e;
         }
     }
 
