@@ -3,6 +3,7 @@ package io.gq.broker;
 import io.gq.broker.grpc.RoutePeerEndpoint;
 import io.gq.broker.metrics.RouteMeters;
 import io.gq.broker.peer.PeerClients;
+import io.gq.broker.peer.RoutePeerClient;
 import io.gq.broker.routes.ClusterRouteService;
 import io.gq.broker.routes.LedRoutes;
 import io.gq.broker.routes.RouteCluster;
@@ -52,11 +53,11 @@ final class NodeRoutes {
                 state.member(),
                 state::heardLately,
                 proposals::configInForce,
-                clients.separate(),
+                new RoutePeerClient(clients.separate()),
                 runtime.scheduler(),
                 runtime.config().cluster().requestTimeout());
         forwarder = new RouteForwarder(cluster, room, tenants);
-        sampler = new RouteSampler(cluster, runtime.threads().routes());
+        sampler = new RouteSampler(cluster, runtime.threads().letterScans());
         led = new LedRoutes(
                 cluster,
                 new RoutePump.Environment(

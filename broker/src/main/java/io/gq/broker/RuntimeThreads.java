@@ -171,7 +171,7 @@ final class RuntimeThreads implements AutoCloseable {
         return routes;
     }
 
-    /** Lists, redrives and discards dead letters, without queueing behind {@link #letters}. */
+    /** Lists, redrives and discards dead letters, and runs the dry runs of routes, without queueing behind {@link #letters}. */
     ExecutorService letterScans() {
         return letterScans;
     }

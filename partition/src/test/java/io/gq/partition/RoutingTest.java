@@ -31,6 +31,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -385,8 +386,7 @@ class RoutingTest {
                         + "000464656164" + "000000030010000000".repeat(2));
         for (Map.Entry<RouteCommand, String> entry : golden.entrySet()) {
             PartitionCommand command = new PartitionCommand.Routing(9, entry.getKey());
-            ByteBuffer bytes =
-                    ByteBuffer.wrap(java.util.HexFormat.of().parseHex("01320000000000000009" + entry.getValue()));
+            ByteBuffer bytes = ByteBuffer.wrap(HexFormat.of().parseHex("01320000000000000009" + entry.getValue()));
             assertThat(CommandCodec.encode(command)).isEqualTo(bytes);
             assertThat(CommandCodec.decode(bytes)).isEqualTo(command);
         }

@@ -6,7 +6,7 @@ import io.gq.broker.host.HostedPartitions;
 import io.gq.broker.host.LocalMember;
 import io.gq.broker.metadata.ImageHolder;
 import io.gq.broker.metadata.LeaderTable;
-import io.gq.broker.peer.PeerClients;
+import io.gq.broker.peer.RoutePeerClient;
 import io.gq.broker.service.Router;
 import io.gq.controller.image.ClusterImage;
 import io.gq.controller.image.TopicImage;
@@ -16,11 +16,8 @@ import io.gq.core.ErrorCode;
 import io.gq.core.NodeId;
 import io.gq.core.time.Scheduler;
 import io.gq.partition.route.RouteVersion;
-import io.gq.proto.v1.RoutePeerGrpc;
-import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -39,7 +36,7 @@ public record RouteCluster(
         LocalMember member,
         Predicate<NodeId> alive,
         Function<TopicImage, TopicConfig> configs,
-        PeerClients clients,
+        RoutePeerClient peers,
         Scheduler scheduler,
         Duration timeout) {
 
@@ -66,16 +63,5 @@ public record RouteCluster(
                         ErrorCode.LEADER_NOT_AVAILABLE,
                         "Partition " + partition + " of topic '" + topic.name() + "' has no leader."))
                 .node();
-    }
-
-    <T> CompletableFuture<T> call(
-            NodeId node, Duration limit, BiConsumer<RoutePeerGrpc.RoutePeerStub, StreamObserver<T>> call) {
-        return clients.call(
-                node,
-                limit.toMillis(),
-                (stub, out) -> call.accept(
-                        RoutePeerGrpc.newStub(stub.getChannel())
-                                .withDeadline(stub.getCallOptions().getDeadline()),
-                        out));
     }
 }

@@ -62,7 +62,8 @@ public record RouteForwarder(RouteCluster cluster, DiskRoom room, TenantStorage 
                 .setPartition(forward.target().partition())
                 .setBatch(UnsafeByteOperations.unsafeWrap(forward.batch()))
                 .build();
-        return cluster.<ForwardRoutedResponse>call(leader, cluster.timeout(), (stub, out) -> stub.forward(request, out))
+        return cluster.peers()
+                .forward(leader, request, cluster.timeout())
                 .thenApply(response -> new Forward.Result(response.getAppended(), response.getMark()));
     }
 

@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -63,11 +64,11 @@ public record RouteSampler(RouteCluster cluster, Executor reads) {
         IntStream.range(0, topic.partitions().size())
                 .boxed()
                 .collect(Collectors.groupingBy(partition -> cluster.leader(topic, partition)))
-                .forEach((leader, partitions) -> calls.add(cluster.call(
-                        leader,
-                        cluster.timeout(),
-                        (stub, out) -> stub.sample(
-                                request.toBuilder().addAllPartitions(partitions).build(), out))));
+                .forEach((leader, partitions) -> calls.add(cluster.peers()
+                        .sample(
+                                leader,
+                                request.toBuilder().addAllPartitions(partitions).build(),
+                                cluster.timeout())));
         return CompletableFuture.allOf(calls.toArray(CompletableFuture[]::new)).thenApply(done -> {
             List<Sample> all = calls.stream()
                     .flatMap(call -> call.join().getRecordsList().stream())
@@ -78,19 +79,21 @@ public record RouteSampler(RouteCluster cluster, Executor reads) {
         });
     }
 
-    /** Serves {@code RoutePeer.Sample}. */
+    /** Serves {@code RoutePeer.Sample}. Cancelling the result stops the reads. */
     public CompletableFuture<SampleRouteResponse> sample(SampleRouteRequest request) {
         int recordsMax = checkCount(request.getPreview().getRecordsMax());
         RouteSpec spec = request.getPreview().getSpec();
         Newest newest = new Newest(RouteWire.definition(spec), recordsMax);
-        return CompletableFuture.supplyAsync(
+        CompletableFuture<SampleRouteResponse> response = new CompletableFuture<>();
+        return response.completeAsync(
                 () -> {
                     for (int partition : request.getPartitionsList()) {
                         newest.read(
                                 partition,
                                 cluster.router()
                                         .leader(TopicSpec.named(spec.getSource()), partition)
-                                        .view());
+                                        .view(),
+                                response::isCancelled);
                     }
                     return SampleRouteResponse.newBuilder()
                             .addAllRecords(newest.samples.stream()
@@ -137,10 +140,10 @@ public record RouteSampler(RouteCluster cluster, Executor reads) {
                             .ifPresent(topic -> destinations.put(target, cluster.destination(topic))));
         }
 
-        void read(int partition, PartitionView log) {
+        void read(int partition, PartitionView log, BooleanSupplier cancelled) {
             long endOffset = log.lastStableOffset();
             long offset = Math.max(log.logStartOffset(), endOffset - (long) OFFSETS_PER_RECORD * recordsMax);
-            while (offset < endOffset) {
+            while (offset < endOffset && !cancelled.getAsBoolean()) {
                 Slice slice = log.readCommitted(offset, READ_BYTES);
                 for (RecordBatch batch : RecordBatches.in(slice.batches())) {
                     if (!batch.control()) {

@@ -45,8 +45,7 @@ record RouteSurvey(RouteCluster cluster) {
         List<CompletableFuture<RouteProgressResponse>> calls = image.brokers().stream()
                 .map(BrokerImage::node)
                 .filter(cluster.alive())
-                .map(node -> cluster.<RouteProgressResponse>call(
-                        node, CALL_TIMEOUT, (stub, out) -> stub.progress(request, out)))
+                .map(node -> cluster.peers().progress(node, request, CALL_TIMEOUT))
                 .toList();
         return CompletableFuture.allOf(calls.toArray(CompletableFuture[]::new)).handle((done, failure) -> {
             Map<String, SortedMap<Integer, RouteProgressResponse.Led>> byRoute = new HashMap<>();

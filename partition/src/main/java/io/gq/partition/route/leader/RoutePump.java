@@ -18,7 +18,6 @@ import io.gq.partition.route.RouteCommand;
 import io.gq.partition.route.RouteTable;
 import io.gq.partition.route.RouteVersion;
 import java.time.Duration;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -258,9 +257,8 @@ public final class RoutePump implements AutoCloseable {
                         id, source.partition(), span.version(), matcher(span.version()), records, marks)
                 .plan(slice, fromOffset, span.endOffset(), machine.contents());
         env.memory().take(round.bytes());
-        List<CompletableFuture<Boolean>> sent = round.lanes().stream()
-                .map(lane -> send(round.version(), lane.iterator()))
-                .toList();
+        List<CompletableFuture<Boolean>> sent =
+                round.lanes().stream().map(lane -> send(round.version(), lane)).toList();
         return CompletableFuture.allOf(sent.toArray(CompletableFuture[]::new))
                 .whenComplete((done, failure) -> env.memory().release(round.bytes()))
                 .thenApply(done -> {
@@ -272,10 +270,9 @@ public final class RoutePump implements AutoCloseable {
     }
 
     /** Sends the batches of a lane in order. Completes with false if the target was ahead, so that the round must be planned again. */
-    private CompletableFuture<Boolean> send(RouteVersion version, Iterator<Forward> lane) {
+    private CompletableFuture<Boolean> send(RouteVersion version, List<Forward> lane) {
         CompletableFuture<Boolean> sent = completedFuture(true);
-        while (lane.hasNext()) {
-            Forward forward = lane.next();
+        for (Forward forward : lane) {
             sent = sent.thenCompose(inOrder -> inOrder && !closed ? send(version, forward) : completedFuture(false));
         }
         return sent;
