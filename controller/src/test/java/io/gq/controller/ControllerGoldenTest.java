@@ -26,6 +26,7 @@ import io.gq.proto.v1.AlterQueueCommand;
 import io.gq.proto.v1.AlterTopicCommand;
 import io.gq.proto.v1.BeginMoveSteps;
 import io.gq.proto.v1.BrokerRun;
+import io.gq.proto.v1.ChangeRoute;
 import io.gq.proto.v1.ConfirmDeletion;
 import io.gq.proto.v1.ControllerCommand;
 import io.gq.proto.v1.CreateTopicCommand;
@@ -39,6 +40,9 @@ import io.gq.proto.v1.PutQueueCommand;
 import io.gq.proto.v1.QueueRecord;
 import io.gq.proto.v1.RaiseFeatureLevel;
 import io.gq.proto.v1.RegisterBroker;
+import io.gq.proto.v1.RouteRecord;
+import io.gq.proto.v1.RouteRule;
+import io.gq.proto.v1.RouteSpec;
 import io.gq.proto.v1.SecurityCommand;
 import io.gq.proto.v1.SetBrokerState;
 import java.io.IOException;
@@ -303,6 +307,29 @@ class ControllerGoldenTest {
                                 .setSecret(ByteString.copyFromUtf8("secret"))
                                 .setCreateAcls(SecurityWire.acls(
                                         List.of(Acl.allow("ann", Operation.READ, Resource.topic("logs"))))))
+                        .build());
+        commands.put(
+                "CHANGE_ROUTE",
+                at(60_000)
+                        .setNeedsFeatureLevel(3)
+                        .setChangeRoute(ChangeRoute.newBuilder()
+                                .setName("eu")
+                                .setRouteId(TOPIC.toString())
+                                .setCreate(RouteRecord.newBuilder()
+                                        .setName("eu")
+                                        .setRouteId(TOPIC.toString())
+                                        .setFromStart(true)
+                                        .setFirstPartitions(2)
+                                        .setRevision(3)
+                                        .setPaused(true)
+                                        .setSpec(RouteSpec.newBuilder()
+                                                .setSource("orders")
+                                                .addRules(RouteRule.newBuilder()
+                                                        .setCondition("key exists")
+                                                        .setTarget("a"))
+                                                .setAllMatches(true)
+                                                .setDefaultTarget("b")
+                                                .setDeadLetterTopic("c"))))
                         .build());
         return commands;
     }
