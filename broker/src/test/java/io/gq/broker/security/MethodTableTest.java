@@ -3,16 +3,20 @@ package io.gq.broker.security;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gq.proto.v1.AdminGrpc;
+import io.gq.proto.v1.BackupsGrpc;
 import io.gq.proto.v1.BrokerGrpc;
 import io.gq.proto.v1.ConfigGrpc;
 import io.gq.proto.v1.DiagnosticsGrpc;
 import io.gq.proto.v1.ForwardingGrpc;
 import io.gq.proto.v1.GroupsGrpc;
 import io.gq.proto.v1.HalfMessagesGrpc;
+import io.gq.proto.v1.LoadsGrpc;
 import io.gq.proto.v1.LoginGrpc;
 import io.gq.proto.v1.MovesGrpc;
 import io.gq.proto.v1.PeerGrpc;
 import io.gq.proto.v1.QueuesGrpc;
+import io.gq.proto.v1.RoutePeerGrpc;
+import io.gq.proto.v1.RoutesGrpc;
 import io.gq.proto.v1.ScalingGrpc;
 import io.gq.proto.v1.SchedulesGrpc;
 import io.gq.proto.v1.SecurityGrpc;
@@ -44,6 +48,10 @@ class MethodTableTest {
                         ScalingGrpc.getServiceDescriptor(),
                         HalfMessagesGrpc.getServiceDescriptor(),
                         SchedulesGrpc.getServiceDescriptor(),
+                        BackupsGrpc.getServiceDescriptor(),
+                        LoadsGrpc.getServiceDescriptor(),
+                        RoutePeerGrpc.getServiceDescriptor(),
+                        RoutesGrpc.getServiceDescriptor(),
                         LoginGrpc.getServiceDescriptor(),
                         SecurityGrpc.getServiceDescriptor(),
                         PeerGrpc.getServiceDescriptor(),

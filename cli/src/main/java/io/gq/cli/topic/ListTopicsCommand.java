@@ -44,10 +44,15 @@ public final class ListTopicsCommand extends AdminCommand {
         if (size) {
             heads.addAll(List.of("RECORDS", "BYTES"));
         }
-        heads.add("STATE");
+        List<TopicDescription> topics = admin.listTopics();
+        // Scripts parse this table, so it keeps its columns unless there is something to report.
+        boolean anyLoading = topics.stream().anyMatch(TopicDescription::loading);
+        if (anyLoading) {
+            heads.add("STATE");
+        }
         Table table = new Table(heads.toArray(String[]::new));
         List<Map<String, Object>> json = new ArrayList<>();
-        for (TopicDescription topic : admin.listTopics()) {
+        for (TopicDescription topic : topics) {
             long leaderless =
                     topic.partitions().stream().filter(p -> p.leader() == 0).count();
             int replicas = topic.partitions().isEmpty()
@@ -67,7 +72,9 @@ public final class ListTopicsCommand extends AdminCommand {
                 one.put("records", records);
                 one.put("bytes", bytes);
             }
-            row.add(Shown.state(topic));
+            if (anyLoading) {
+                row.add(Shown.state(topic));
+            }
             table.row(row.toArray());
             json.add(one);
         }

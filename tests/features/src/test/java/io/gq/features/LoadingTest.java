@@ -17,6 +17,7 @@ import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;
 import io.gq.core.record.RecordBatch;
 import io.gq.core.service.ReadLevel;
+import io.gq.it.cluster.AdminTool;
 import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.SharedCluster;
@@ -97,6 +98,13 @@ class LoadingTest {
     void shouldResumeTablesAndNotOpenATopicThatHasOnlySomeOfThem(ClusterFixture cluster) {
         try (GqClient client = GqClient.connect(cluster.bootstrap())) {
             TopicDescription topic = client.loads().create(NewTopic.of("half-loaded", 1, 3), "source");
+            await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
+                assertThat(new AdminTool(cluster).run("list-topics").out()).containsPattern("half-loaded .* loading");
+                assertThat(new AdminTool(cluster)
+                                .run("describe-topic", "half-loaded")
+                                .out())
+                        .contains("state loading", "source source");
+            });
             Iterator<ByteBuffer> interrupted = IntStream.range(0, 2_000)
                     .mapToObj(i -> i < 1_000 ? row(i) : ByteBuffer.allocate(1))
                     .iterator();
