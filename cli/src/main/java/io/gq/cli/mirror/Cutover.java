@@ -44,7 +44,7 @@ final class Cutover {
     }
 
     CutoverReport run(Supplier<List<TopicPlan>> planner) {
-        CutoverReport report = new CutoverReport();
+        CutoverReport report = new CutoverReport(targets);
         for (int attempt = 1; ; attempt++) {
             List<TopicPlan> plans = planner.get();
             plans.forEach(TopicPlan::requireNoConflict);

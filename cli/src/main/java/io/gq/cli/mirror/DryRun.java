@@ -3,6 +3,7 @@ package io.gq.cli.mirror;
 import io.gq.cli.support.Commands;
 import io.gq.cli.support.Table;
 import io.gq.client.GqException;
+import io.gq.client.admin.TopicDescription;
 import io.gq.client.consumer.Consumer;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
@@ -15,7 +16,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /** What an import or a promotion would do. It changes nothing. */
 record DryRun(Map<String, Object> json, String text, boolean possible) {
@@ -31,22 +31,25 @@ record DryRun(Map<String, Object> json, String text, boolean possible) {
         List<Map<String, Object>> rows = new ArrayList<>();
         boolean possible = true;
         for (TopicPlan plan : plans) {
-            BrokerException error =
-                    plan.action() == TopicPlan.Action.CREATE ? validate(clusters, targets, plan) : plan.conflict();
+            BrokerException error = plan.conflict();
+            TopicDescription target = plan.pending() ? plan.target() : null;
+            try {
+                target = plan.action() == TopicPlan.Action.CREATE ? targets.validate(plan.sourceTopic()) : target;
+            } catch (GqException e) {
+                if (e.code().kind() != ErrorCode.Kind.FATAL) {
+                    throw e;
+                }
+                error = e;
+            }
             String action = error == null ? plan.action().name().toLowerCase(Locale.ROOT) : "conflict";
             long remaining = plan.pending() ? remaining(clusters, plan, offsets) : 0;
-            List<String> notes = plan.pending() ? plan.sourceTopic().notes() : List.of();
+            List<String> notes = target == null ? List.of() : targets.notes(plan.sourceTopic(), target);
             Map<String, Object> row = new LinkedHashMap<>();
             row.put("topic", plan.name());
             row.put("action", action);
             row.put("partitions", plan.partitions().size());
             row.put("offsets_to_copy", remaining);
-            row.put(
-                    "settings",
-                    plan.pending()
-                            ? new TreeMap<>(
-                                    targets.specification(plan.sourceTopic()).config())
-                            : Map.of());
+            row.put("settings", target == null ? Map.of() : new TreeMap<>(target.config()));
             row.put("notes", notes);
             notes.forEach(note ->
                     remarks.append(plan.name()).append(": ").append(note).append('\n'));
@@ -76,18 +79,6 @@ record DryRun(Map<String, Object> json, String text, boolean possible) {
         String text = table.text() + (groups.isEmpty() ? "" : "\n" + groupTable.text()) + "\n" + remarks
                 + "Dry run: nothing was changed.\n";
         return new DryRun(json, text, possible);
-    }
-
-    private static @Nullable BrokerException validate(Clusters clusters, TargetTopics targets, TopicPlan plan) {
-        try {
-            clusters.admin().validateTopic(targets.specification(plan.sourceTopic()));
-            return null;
-        } catch (GqException e) {
-            if (e.code().kind() != ErrorCode.Kind.FATAL) {
-                throw e;
-            }
-            return e;
-        }
     }
 
     private static long remaining(

@@ -143,13 +143,22 @@ record MirrorStatus(Instant time, List<Topic> topics, double offsetsAgeSeconds, 
                 "1 if the topic is no longer mirrored because of an error.",
                 topics,
                 topic -> topic.state() == State.STOPPED ? 1 : 0);
-        String age = "gq_mirror_group_offsets_age_seconds";
-        family(text, age, "gauge", "Time since the offsets of all groups were last copied.", List.of(), topic -> 0);
-        return text.append(age)
-                .append(' ')
-                .append(offsetsAgeSeconds)
-                .append('\n')
-                .toString();
+        gauge(
+                text,
+                "gq_mirror_group_offsets_age_seconds",
+                "Time since the offsets of all groups were last copied.",
+                offsetsAgeSeconds);
+        gauge(
+                text,
+                "gq_mirror_problems",
+                "Failures that are being retried and concern no single topic.",
+                problems.size());
+        return text.toString();
+    }
+
+    private static void gauge(StringBuilder text, String name, String help, double value) {
+        family(text, name, "gauge", help, List.of(), topic -> 0);
+        text.append(name + " " + value + "\n");
     }
 
     /** Topic names need no escaping in a label. */

@@ -3,7 +3,6 @@ package io.gq.cli.mirror;
 import io.gq.client.GqException;
 import io.gq.client.admin.TopicDescription;
 import io.gq.client.consumer.CommittedOffset;
-import io.gq.client.consumer.Consumer;
 import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;
 import io.gq.core.source.SourceCluster;
@@ -94,15 +93,9 @@ final class MirroredOffsets {
         if (opened.isEmpty()) {
             return;
         }
-        try (Consumer consumer =
-                clusters.target().consumer().blockMax(clusters.timeout()).build()) {
-            for (SourceCluster.Group group : offsets.read(opened.keySet(), false)) {
-                Map<TopicPartition, CommittedOffset> commits = new HashMap<>();
-                consumer.endOffsets(group.commits().keySet()).forEach((id, end) -> {
-                    SourceCluster.Commit commit = group.commits().get(id);
-                    commits.put(id, new CommittedOffset(Math.min(commit.offset(), end), commit.metadata()));
-                });
-                offsets.raise(group.name(), commits);
+        for (SourceCluster.Group group : offsets.read(opened.keySet(), false)) {
+            if (written.containsKey(group.name())) {
+                offsets.raise(group.name(), GroupOffsets.clamped(group, opened));
             }
         }
     }

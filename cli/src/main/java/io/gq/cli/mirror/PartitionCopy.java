@@ -33,6 +33,7 @@ final class PartitionCopy {
 
     private @Nullable PartitionLoader loader;
     private long position;
+    private boolean startedEmpty;
     private long leaderEpoch = NO_EPOCH;
 
     /** @param goal the offset at which the copy is finished */
@@ -77,8 +78,8 @@ final class PartitionCopy {
     @Nullable
     Position prepare() {
         PartitionLoader open = loader();
-        long start = position == 0 ? progress.sourceStart() : Math.min(progress.sourceStart(), position);
-        if (start > open.startOffset() && !open.complete()) {
+        long start = progress.sourceStart();
+        if (start > open.startOffset() && (start <= position || untouched()) && !open.complete()) {
             advanceStart(start);
         }
         if (position >= goal) {
@@ -93,6 +94,7 @@ final class PartitionCopy {
         if (loader == null) {
             loader = clusters.loads().partition(topic.target(), id.partition());
             position = loader.endOffset();
+            startedEmpty |= position == 0;
             leaderEpoch = NO_EPOCH;
             progress.copied(position);
         }
@@ -144,8 +146,7 @@ final class PartitionCopy {
         if (source.start() <= position) {
             return;
         }
-        // While nothing has been copied, a later start is simply where the copy begins.
-        if (position > loader().startOffset()) {
+        if (!untouched()) {
             if (!clusters.options().skipExpired) {
                 throw Divergence.expired(id, position, source.start());
             }
@@ -154,6 +155,11 @@ final class PartitionCopy {
         }
         progress.sourceStartsAt(source.start());
         advanceStart(source.start());
+    }
+
+    /** While a new copy has no records, a later start of the source is simply where it begins. */
+    private boolean untouched() {
+        return startedEmpty && bytes.sum() == 0;
     }
 
     private void advanceStart(long offset) {

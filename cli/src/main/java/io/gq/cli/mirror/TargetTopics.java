@@ -1,25 +1,31 @@
 package io.gq.cli.mirror;
 
+import io.gq.client.GqException;
 import io.gq.client.admin.NewTopic;
 import io.gq.client.admin.TopicDescription;
+import io.gq.core.ErrorCode;
+import io.gq.core.record.RecordBatch;
 import io.gq.core.source.SourceCluster;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Function;
 
 /** Creates the copies, and keeps their partition counts and settings in line with the source. */
 final class TargetTopics {
 
     private static final String DURABILITY = "durability";
+    private static final String MESSAGE_SIZE = "max_message_size";
 
     private final Clusters clusters;
     private final int replicas;
     private final Map<String, String> overrides;
     private final boolean copiesSettings;
 
-    /** The settings last written, by topic id. gq spells some values differently, so they cannot be compared with the topic's. */
+    /** The source's settings as last written, by topic id. gq spells some values differently, so they cannot be compared with the topic's. */
     private final Map<UUID, Map<String, String>> written = new HashMap<>();
 
     private TargetTopics(Clusters clusters, int replicas, Map<String, String> overrides, boolean copiesSettings) {
@@ -39,30 +45,63 @@ final class TargetTopics {
         return new TargetTopics(clusters, 0, Map.of(), false);
     }
 
-    NewTopic specification(SourceCluster.Topic source) {
-        Map<String, String> settings = new TreeMap<>(source.settings());
-        settings.putAll(overrides);
-        return new NewTopic(source.name(), source.partitions(), replicas, settings);
+    /** Returns the topic that {@link #prepare} would create. */
+    TopicDescription validate(SourceCluster.Topic source) {
+        return apply(source, clusters.admin()::validateTopic);
     }
 
     TopicDescription prepare(TopicPlan plan) {
         SourceCluster.Topic source = plan.sourceTopic();
-        NewTopic wanted = specification(source);
         TopicDescription target = plan.target();
         if (target == null) {
-            target = create(wanted, Origin.of(clusters.source().clusterId(), source));
-            source.notes().forEach(note -> clusters.notice(source.name() + ": " + note));
+            String origin = Origin.of(clusters.source().clusterId(), source);
+            target = apply(source, topic -> clusters.loads().create(topic, origin));
+            written.put(target.id(), source.settings());
+            notes(source, target).forEach(note -> clusters.notice(source.name() + ": " + note));
         }
         if (target.partitions().size() < source.partitions()) {
             target = clusters.admin().addPartitions(source.name(), source.partitions());
         }
-        if (copiesSettings && !wanted.config().equals(written.get(target.id()))) {
-            Map<String, String> alterable = new TreeMap<>(wanted.config());
-            alterable.remove(DURABILITY);
-            target = clusters.admin().alterTopic(source.name(), alterable, List.of());
-            written.put(target.id(), wanted.config());
+        if (copiesSettings && !source.settings().equals(written.get(target.id()))) {
+            target = apply(source, this::alter);
+            written.put(target.id(), source.settings());
         }
         return target;
+    }
+
+    /** Returns how the settings of a copy differ from the source's, apart from the user's overrides. */
+    List<String> notes(SourceCluster.Topic source, TopicDescription target) {
+        List<String> notes = new ArrayList<>(source.notes());
+        long wanted = Long.parseLong(source.settings().getOrDefault(MESSAGE_SIZE, "0"));
+        long actual = Long.parseLong(target.config().getOrDefault(MESSAGE_SIZE, "0"));
+        // Kafka's default exceeds gq's by the length prefix of a batch, which is not worth a note.
+        if (wanted > actual + RecordBatch.LENGTH_PREFIX_BYTES && !overrides.containsKey(MESSAGE_SIZE)) {
+            notes.add("New batches are limited to " + actual + " bytes instead of " + wanted
+                    + ". To allow more, raise max_message_size on the brokers.");
+        }
+        return notes;
+    }
+
+    /** If the brokers reject the source's batch limit as too high, the topic inherits theirs. */
+    private TopicDescription apply(SourceCluster.Topic source, Function<NewTopic, TopicDescription> call) {
+        Map<String, String> settings = new TreeMap<>(source.settings());
+        settings.putAll(overrides);
+        try {
+            return call.apply(new NewTopic(source.name(), source.partitions(), replicas, settings));
+        } catch (GqException e) {
+            if (e.code() != ErrorCode.INVALID_CONFIG || overrides.containsKey(MESSAGE_SIZE)) {
+                throw e;
+            }
+            settings.remove(MESSAGE_SIZE);
+            return call.apply(new NewTopic(source.name(), source.partitions(), replicas, settings));
+        }
+    }
+
+    private TopicDescription alter(NewTopic topic) {
+        Map<String, String> alterable = new TreeMap<>(topic.config());
+        alterable.remove(DURABILITY);
+        List<String> unset = alterable.containsKey(MESSAGE_SIZE) ? List.of() : List.of(MESSAGE_SIZE);
+        return clusters.admin().alterTopic(topic.name(), alterable, unset);
     }
 
     /** Replaces a compacted copy that has missed a tombstone with an empty one. */
@@ -76,12 +115,7 @@ final class TargetTopics {
         clusters.admin().deleteTopic(topic.name());
         written.remove(old.id());
         int oldReplicas = old.partitions().get(0).replicas().size();
-        create(new NewTopic(old.name(), old.partitions().size(), oldReplicas, old.config()), old.source());
-    }
-
-    private TopicDescription create(NewTopic topic, String origin) {
-        TopicDescription created = clusters.loads().create(topic, origin);
-        written.put(created.id(), topic.config());
-        return created;
+        clusters.loads()
+                .create(new NewTopic(old.name(), old.partitions().size(), oldReplicas, old.config()), old.source());
     }
 }

@@ -21,7 +21,7 @@ public interface SourceReader extends AutoCloseable {
      * @param batches writable v2 batches within that range, in order and each small enough for gq; the offsets between them
      *     belong to aborted transactions, markers or compacted records
      * @param leaderEpoch the epoch in which the source wrote the end of the range
-     * @param error OFFSET_OUT_OF_RANGE, SOURCE_UNAVAILABLE while the reader retries, or a permanent failure
+     * @param error OFFSET_OUT_OF_RANGE, SOURCE_UNAVAILABLE or SOURCE_REJECTED while the reader retries, or a permanent failure
      */
     record Fetched(
             TopicPartition partition,
@@ -41,7 +41,7 @@ public interface SourceReader extends AutoCloseable {
      * Sends a fetch to each leader that has none in flight, and returns the responses that arrive within the timeout.
      * Responses for positions that are no longer wanted are discarded. The reader follows leader changes.
      *
-     * @throws BrokerException SOURCE_REJECTED if a login fails
+     * @throws BrokerException SOURCE_REJECTED if the source's version is not supported
      */
     List<Fetched> poll(Map<TopicPartition, Position> wanted, Duration timeout);
 

@@ -1,6 +1,5 @@
 package io.gq.kafka.admin;
 
-import io.gq.core.record.RecordLimits;
 import io.gq.core.service.TopicService;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -25,8 +24,9 @@ public record ImportedSettings(Map<String, String> values, List<String> notes) {
 
     private record Range(long min, long max) {}
 
+    /** The upper limit of max_message_size is a setting of the brokers, so only they can apply it. */
     private static final Map<String, Range> RANGES = Map.of(
-            "max_message_size", new Range(1 << 10, RecordLimits.BATCH_BYTES_MAX),
+            "max_message_size", new Range(1 << 10, Integer.MAX_VALUE),
             "segment_bytes", new Range(64 << 10, 1 << 30));
 
     public static ImportedSettings of(Config source) {
@@ -49,7 +49,7 @@ public record ImportedSettings(Map<String, String> values, List<String> notes) {
             TopicSettings.toGq(Map.of(entry.name(), entry.value())).forEach((key, value) -> {
                 if (!key.startsWith(TopicService.KAFKA_SETTING_PREFIX)) {
                     values.put(key, withinRange(setting, key, value));
-                } else if (!entry.isDefault()) {
+                } else if (entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG) {
                     notes.add(setting + " is not copied, because it has no effect in gq.");
                 }
             });

@@ -119,15 +119,16 @@ final class KafkaReader implements SourceReader {
     private void send(
             Node leader, List<TopicPartition> partitions, Map<TopicPartition, Position> wanted, List<Fetched> results) {
         long nowMs = time.milliseconds();
-        if (client.authenticationException(leader) != null) {
-            KafkaException rejection = client.authenticationException(leader);
-            client.ready(leader, nowMs); // A later login may succeed.
-            throw rejection;
-        }
         if (client.connectionFailed(leader)) {
-            String reason = "Its leader at " + leader.host() + ":" + leader.port() + " is unreachable.";
-            partitions.forEach(partition -> results.add(retry(partition, wanted.get(partition), reason)));
-            client.ready(leader, nowMs);
+            String address = leader.host() + ":" + leader.port();
+            KafkaException rejection = client.authenticationException(leader);
+            for (TopicPartition partition : partitions) {
+                BrokerException failure = rejection == null
+                        ? unavailable(partition, "Its leader at " + address + " is unreachable.")
+                        : SourceErrors.of("log in to the source at " + address, rejection);
+                results.add(retry(partition, wanted.get(partition), failure));
+            }
+            client.ready(leader, nowMs); // Reconnects once the backoff has passed.
             return;
         }
         if (!client.ready(leader, nowMs)) {
@@ -170,7 +171,7 @@ final class KafkaReader implements SourceReader {
                 PartitionData result = data.get(KafkaSource.toKafka(partition));
                 results.add(
                         result == null
-                                ? retry(partition, position, "Its leader did not respond.")
+                                ? retry(partition, position, unavailable(partition, "Its leader did not respond."))
                                 : decode(partition, position, result));
             }
         });
@@ -188,20 +189,22 @@ final class KafkaReader implements SourceReader {
                         ErrorCode.OFFSET_OUT_OF_RANGE,
                         "The source has no offset " + position.offset() + " in " + partition + ".");
             }
-            BrokerException failure = SourceErrors.of("read " + partition + " from the source", error.exception());
-            // A broker also reports failures that pass, such as a shutdown, as unknown errors.
-            return failure.code().retriable() || error == Errors.UNKNOWN_SERVER_ERROR
-                    ? retry(partition, position, error.message())
-                    : Fetched.failed(partition, position.offset(), failure);
+            // A broker also reports transient failures, such as a shutdown, as unknown errors.
+            return retry(
+                    partition,
+                    position,
+                    error == Errors.UNKNOWN_SERVER_ERROR
+                            ? unavailable(partition, error.message())
+                            : SourceErrors.of("read " + partition + " from the source", error.exception()));
         } catch (BrokerException e) {
             return Fetched.failed(partition, position.offset(), e);
         }
     }
 
-    private Fetched retry(TopicPartition partition, Position position, String reason) {
+    private Fetched retry(TopicPartition partition, Position position, BrokerException failure) {
         metadata.requestUpdate(false);
         retryAtMs.put(partition, time.milliseconds() + BACKOFF_MS);
-        return Fetched.failed(partition, position.offset(), unavailable(partition, reason));
+        return Fetched.failed(partition, position.offset(), failure);
     }
 
     private static BrokerException unavailable(TopicPartition partition, String reason) {

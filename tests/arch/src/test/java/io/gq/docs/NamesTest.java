@@ -68,11 +68,13 @@ class NamesTest {
         });
     }
 
-    /** The reference is generated from the broker's registry. */
+    /** The reference is generated from the broker's registry. A mirror serves its own metrics. */
     @ParameterizedTest
     @MethodSource("pages")
     void shouldNameMetricsOfTheReference(String page) {
-        assertThat(found(METRIC, Words.read(page))).isSubsetOf(found(METRIC, Words.read("docs/reference/metrics.md")));
+        String known = Words.read("docs/reference/metrics.md")
+                + Words.read("cli/src/main/java/io/gq/cli/mirror/MirrorStatus.java");
+        assertThat(found(METRIC, Words.read(page))).isSubsetOf(found(METRIC, known));
     }
 
     @ParameterizedTest

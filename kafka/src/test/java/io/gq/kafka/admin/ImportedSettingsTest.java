@@ -1,0 +1,67 @@
+package io.gq.kafka.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.ConfigEntry.ConfigSource;
+import org.apache.kafka.clients.admin.ConfigEntry.ConfigType;
+import org.junit.jupiter.api.Test;
+
+class ImportedSettingsTest {
+
+    @Test
+    void shouldCopyInheritedValuesThatDecideWhichRecordsAreKept() {
+        ImportedSettings settings = translate(
+                inherited("retention.ms", "604800000"),
+                inherited("segment.bytes", "1073741824"),
+                inherited("min.insync.replicas", "1"),
+                inherited("local.retention.ms", "-2"),
+                set("message.timestamp.type", "LogAppendTime"));
+
+        assertThat(settings.values()).isEqualTo(Map.of("retention_ms", "604800000", "timestamp_type", "append"));
+        assertThat(settings.notes()).isEmpty();
+    }
+
+    @Test
+    void shouldReportWhatItLimitsOrLeavesOut() {
+        ImportedSettings settings = translate(
+                set("segment.bytes", "1000"),
+                set("min.insync.replicas", "2"),
+                set("remote.storage.enable", "true"),
+                set("vendor.tier", "hot"));
+
+        assertThat(settings.values()).isEqualTo(Map.of("segment_bytes", "65536"));
+        assertThat(settings.notes())
+                .containsExactly(
+                        "min.insync.replicas=2 is not copied, because it has no effect in gq.",
+                        "remote.storage.enable=true is not copied, because gq does not support it.",
+                        "segment.bytes=1000 is outside gq's range and becomes segment_bytes=65536.",
+                        "vendor.tier=hot is not copied, because gq does not support it.");
+    }
+
+    @Test
+    void shouldKeepAllRecordsOfATopicWithoutACleanupPolicy() {
+        assertThat(translate(set("cleanup.policy", ""), inherited("retention.ms", "1000"))
+                        .values())
+                .isEqualTo(Map.of("cleanup_policy", "delete", "retention_ms", "-1", "retention_bytes", "-1"));
+    }
+
+    private static ImportedSettings translate(ConfigEntry... entries) {
+        return ImportedSettings.of(new Config(List.of(entries)));
+    }
+
+    private static ConfigEntry set(String name, String value) {
+        return entry(name, value, ConfigSource.DYNAMIC_TOPIC_CONFIG);
+    }
+
+    private static ConfigEntry inherited(String name, String value) {
+        return entry(name, value, ConfigSource.DEFAULT_CONFIG);
+    }
+
+    private static ConfigEntry entry(String name, String value, ConfigSource source) {
+        return new ConfigEntry(name, value, source, false, false, List.of(), ConfigType.STRING, "");
+    }
+}
