@@ -2,6 +2,7 @@ package io.gq.fuzz;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gq.cli.backup.BackupFormatFuzzTest;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.gq.broker.config.ConfigFuzzTest;
 import io.gq.broker.data.DataFilesFuzzTest;
@@ -39,6 +40,7 @@ class SeedCorpusTest {
             Map.entry(KafkaFrameFuzzTest.class, KafkaFrameFuzzTest.seeds()),
             Map.entry(RecordBatchFuzzTest.class, RecordBatchFuzzTest.seeds()),
             Map.entry(CommandCodecFuzzTest.class, CommandCodecFuzzTest.seeds()),
+            Map.entry(BackupFormatFuzzTest.class, BackupFormatFuzzTest.seeds()),
             Map.entry(LoadFuzzTest.class, LoadFuzzTest.seeds()),
             Map.entry(SnapshotFuzzTest.class, SnapshotFuzzTest.seeds()),
             Map.entry(LogRecoveryFuzzTest.class, LogRecoveryFuzzTest.seeds()),

@@ -19,7 +19,11 @@ public record GroupOffset(String group, String topic, int partition, long offset
     public static List<GroupOffset> decode(String name, byte[] content) throws CorruptBackupException {
         try (MappingIterator<GroupOffset> lines =
                 ManifestCodec.JSON.readerFor(GroupOffset.class).readValues(content)) {
-            return lines.readAll();
+            List<GroupOffset> offsets = lines.readAll();
+            if (offsets.contains(null)) {
+                throw new IOException("A line is null.");
+            }
+            return offsets;
         } catch (IOException e) {
             throw new CorruptBackupException(name, "does not hold group offsets");
         }

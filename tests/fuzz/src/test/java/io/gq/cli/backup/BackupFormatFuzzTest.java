@@ -1,0 +1,61 @@
+package io.gq.cli.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.code_intelligence.jazzer.junit.FuzzTest;
+import io.gq.cli.backup.format.BackupLayout;
+import io.gq.cli.backup.format.CorruptBackupException;
+import io.gq.cli.backup.format.GroupOffset;
+import io.gq.cli.backup.format.Manifest;
+import io.gq.cli.backup.format.ManifestCodec;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.Map;
+import java.util.zip.GZIPOutputStream;
+
+/** The JSON of a backup is either read, or rejected with the name of its object. */
+public final class BackupFormatFuzzTest {
+
+    private static final String NAME = BackupLayout.manifest(1);
+    private static final String MANIFEST = """
+            {"version":1,"content":{"sequence":1,"timeMs":5,"clusterId":"c","featureLevel":3,"metadata":[],"offsets":[],\
+            "topics":[{"name":"t","id":"i","partitions":[{"partition":0,"startOffset":0,"endOffset":9,"timestampMs":5,\
+            "source":{"group":"g","term":1,"index":2,"stableOffset":9},"rows":[],"records":[{"firstOffset":0,"endOffset":9,\
+            "lastTerm":1,"lastCrc":2,"object":{"name":"data/0000000001/a-1.records","bytes":80,"crc32c":4}}]}]}]}}""";
+    private static final String OFFSET = "{\"group\":\"g\",\"topic\":\"t\",\"partition\":0,\"offset\":1,\"metadata\":\"\"}\n";
+
+    public static Map<String, byte[]> seeds() {
+        return Map.of(
+                "manifest/one-partition", MANIFEST.getBytes(UTF_8),
+                "offsets/two-lines", OFFSET.repeat(2).getBytes(UTF_8),
+                "offsets/null-line", (OFFSET + "null\n").getBytes(UTF_8));
+    }
+
+    /** The input is compressed here, since the fuzzer would rarely get past the checksum. */
+    @FuzzTest
+    void manifest(byte[] data) throws IOException {
+        ByteArrayOutputStream stored = new ByteArrayOutputStream();
+        try (OutputStream out = new GZIPOutputStream(stored)) {
+            out.write(data);
+        }
+        Manifest manifest;
+        try {
+            manifest = ManifestCodec.decode(NAME, stored.toByteArray());
+        } catch (CorruptBackupException expected) {
+            assertThat(expected.object()).isEqualTo(NAME);
+            return;
+        }
+        assertThat(ManifestCodec.decode(NAME, ManifestCodec.encode(manifest)).bytes()).isEqualTo(manifest.bytes());
+    }
+
+    @FuzzTest
+    void offsets(byte[] data) {
+        try {
+            assertThat(GroupOffset.decode(NAME, data)).doesNotContainNull();
+        } catch (CorruptBackupException expected) {
+            assertThat(expected.object()).isEqualTo(NAME);
+        }
+    }
+}
