@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -77,7 +76,7 @@ public final class Backups {
         checkLeaders(sessions, failure);
     }
 
-    /** In random order, so that a retry is likely to read the metadata from another broker. */
+    /** Starts with a random one, so that a retry is likely to read the metadata from another broker. */
     private List<BrokerAddress> liveBrokers() {
         List<BrokerAddress> brokers = new ArrayList<>();
         try (Admin admin = new Admin(runtime).within(DESCRIBE_TIMEOUT)) {
@@ -88,7 +87,7 @@ public final class Backups {
         if (brokers.isEmpty()) {
             throw new GqException(ErrorCode.BROKER_UNAVAILABLE, "The cluster reports no live broker.");
         }
-        Collections.shuffle(brokers, new Random(runtime.outside().random().nextLong()));
+        Collections.rotate(brokers, runtime.outside().random().nextInt(brokers.size()));
         return brokers;
     }
 

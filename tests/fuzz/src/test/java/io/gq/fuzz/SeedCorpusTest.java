@@ -2,12 +2,12 @@ package io.gq.fuzz;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gq.cli.backup.BackupFormatFuzzTest;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.gq.broker.config.ConfigFuzzTest;
 import io.gq.broker.data.DataFilesFuzzTest;
 import io.gq.broker.routes.RulesFuzzTest;
 import io.gq.broker.security.ScramFuzzTest;
+import io.gq.cli.backup.BackupFormatFuzzTest;
 import io.gq.client.consumer.ChunkFuzzTest;
 import io.gq.controller.ControllerFuzzTest;
 import io.gq.core.record.RecordBatchFuzzTest;

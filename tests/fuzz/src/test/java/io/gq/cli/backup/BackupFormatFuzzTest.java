@@ -24,7 +24,8 @@ public final class BackupFormatFuzzTest {
             "topics":[{"name":"t","id":"i","partitions":[{"partition":0,"startOffset":0,"endOffset":9,"timestampMs":5,\
             "source":{"group":"g","term":1,"index":2,"stableOffset":9},"rows":[],"records":[{"firstOffset":0,"endOffset":9,\
             "lastTerm":1,"lastCrc":2,"object":{"name":"data/0000000001/a-1.records","bytes":80,"crc32c":4}}]}]}]}}""";
-    private static final String OFFSET = "{\"group\":\"g\",\"topic\":\"t\",\"partition\":0,\"offset\":1,\"metadata\":\"\"}\n";
+    private static final String OFFSET =
+            "{\"group\":\"g\",\"topic\":\"t\",\"partition\":0,\"offset\":1,\"metadata\":\"\"}\n";
 
     public static Map<String, byte[]> seeds() {
         return Map.of(
@@ -47,7 +48,8 @@ public final class BackupFormatFuzzTest {
             assertThat(expected.object()).isEqualTo(NAME);
             return;
         }
-        assertThat(ManifestCodec.decode(NAME, ManifestCodec.encode(manifest)).bytes()).isEqualTo(manifest.bytes());
+        assertThat(ManifestCodec.decode(NAME, ManifestCodec.encode(manifest)).bytes())
+                .isEqualTo(manifest.bytes());
     }
 
     @FuzzTest
