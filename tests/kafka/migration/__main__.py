@@ -5,8 +5,10 @@ import signal
 import sys
 import time
 import traceback
+from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
+from functools import partial
 from pathlib import Path
 
 from migration import scenarios
@@ -14,6 +16,17 @@ from migration.records import Client
 from migration.servers import Gq, Kafka
 
 STANDBY_OFFSET = 40
+
+
+def passes(world: scenarios.World, scenario: Callable[[scenarios.World], None]) -> bool:
+    began, passed = time.monotonic(), True
+    try:
+        scenario(world)
+    except Exception:
+        traceback.print_exc()
+        passed = False
+    print(f"{'passed' if passed else 'FAILED'}: {scenario.__name__} ({time.monotonic() - began:.0f} s)")
+    return passed
 
 
 def main() -> int:
@@ -34,7 +47,6 @@ def main() -> int:
     kafka = Kafka(args.root, args.work, args.java, args.kafka_jars, args.port_offset)
     gq = Gq(args.root, args.work / "gq", args.nodes, args.port_offset)
     standby = Gq(args.root, args.work / "standby", 1, args.port_offset + STANDBY_OFFSET)
-    failures = 0
     with ExitStack() as cleanup:
         for stop in (kafka.kill, gq.stop, standby.stop):
             cleanup.callback(stop)
@@ -45,16 +57,12 @@ def main() -> int:
         world = scenarios.World(kafka, gq, standby, Client(kafka.plain), Client(gq.kafka))
         if "rate" in names:
             scenarios.rate(world, args.megabytes)
-        for scenario in [scenario for name in names for scenario in known[name]]:
-            began, result = time.monotonic(), "passed"
-            try:
-                scenario(world)
-            except Exception:
-                traceback.print_exc()
-                result = "FAILED"
-                failures += 1
-            print(f"{result}: {scenario.__name__} ({time.monotonic() - began:.0f} s)")
-    return 1 if failures else 0
+        selected = [scenario for name in names for scenario in known[name]]
+        # The short scenarios kill no broker, so they can share the clusters.
+        with ThreadPoolExecutor() as pool:
+            results = list(pool.map(partial(passes, world), [s for s in selected if s in scenarios.SHORT]))
+        results += [passes(world, scenario) for scenario in selected if scenario not in scenarios.SHORT]
+    return 0 if all(results) else 1
 
 
 sys.exit(main())

@@ -24,7 +24,11 @@ class Read(NamedTuple):
 
 class Client:
     def __init__(self, bootstrap: str) -> None:
-        self.settings: dict[str, Any] = {"bootstrap.servers": bootstrap, "log_level": 0, "reconnect.backoff.max.ms": 500}
+        self.settings: dict[str, Any] = {
+            "bootstrap.servers": bootstrap,
+            "log_level": 0,
+            "reconnect.backoff.max.ms": 500,
+        }
         self.admin = AdminClient(self.settings)
 
     def create(self, topic: str, partitions: int = 1, config: dict[str, str] | None = None) -> None:
@@ -51,7 +55,9 @@ class Client:
         defaults = {"enable.idempotence": True, "message.max.bytes": 8_000_000, "batch.num.messages": 50}
         return Producer(self.settings | defaults | {key.replace("_", "."): value for key, value in settings.items()})
 
-    def write(self, topic: str, records: Iterable[tuple[bytes | None, bytes | None]], producer: Producer | None = None) -> None:
+    def write(
+        self, topic: str, records: Iterable[tuple[bytes | None, bytes | None]], producer: Producer | None = None
+    ) -> None:
         """Spreads the records over the partitions in turn, and waits for their acknowledgements."""
         producer = self.producer() if producer is None else producer
         partitions = self.partitions(topic)
@@ -72,7 +78,12 @@ class Client:
     @contextmanager
     def consumer(self, group: str) -> Iterator[Consumer]:
         settings = {"group.id": group, "enable.auto.commit": False, "auto.offset.reset": "earliest"}
-        fetching = {"enable.partition.eof": True, "check.crcs": True, "fetch.wait.max.ms": 20, "fetch.queue.backoff.ms": 10}
+        fetching = {
+            "enable.partition.eof": True,
+            "check.crcs": True,
+            "fetch.wait.max.ms": 20,
+            "fetch.queue.backoff.ms": 10,
+        }
         consumer = Consumer(self.settings | settings | fetching)
         try:
             yield consumer

@@ -24,10 +24,10 @@ class World:
     copy: Client
 
     def importing(self, topics: str, *options: str) -> list[str]:
-        return ["import-kafka", *self.kafka.source(), "--topics", topics, *options]
+        return ["import-kafka", *self.kafka.source, "--topics", topics, *options]
 
     def promoting(self, topics: str, *options: str) -> list[str]:
-        return ["promote", *self.kafka.source(), "--topics", topics, *options]
+        return ["promote", *self.kafka.source, "--topics", topics, *options]
 
     def await_copy(self, topic: str) -> None:
         wait_for(f"the copy of {topic}", lambda: self.copy.bounds(topic) == self.source.bounds(topic) != [])
@@ -93,7 +93,11 @@ def migrate(world: World) -> None:
     after = copy.consume("billing", "shop.orders")
     expect("records of the moved group", sorted(before + after), source.read("shop.orders"))
     copy.write("shop.orders", numbered("new", 3))
-    expect("new offsets", sorted(r.offset for r in copy.consume("billing", "shop.orders")), [end for _, end in source.bounds("shop.orders")])
+    expect(
+        "new offsets",
+        sorted(r.offset for r in copy.consume("billing", "shop.orders")),
+        [end for _, end in source.bounds("shop.orders")],
+    )
 
 
 def mirror(world: World) -> None:
@@ -115,9 +119,15 @@ def mirror(world: World) -> None:
         before = source.consume("live-readers", "live.a", 400)
         world.await_copy("live.a")
         world.await_copy("live.b")
-        wait_for("group offsets", lambda: copy.committed("live-readers", "live.a") == source.committed("live-readers", "live.a"))
+        wait_for(
+            "group offsets",
+            lambda: copy.committed("live-readers", "live.a") == source.committed("live-readers", "live.a"),
+        )
         direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
-        wait_for("no lag", lambda: b'gq_mirror_lag_offsets{topic="live.a"} 0.0' in direct.open(f"http://{metrics}/metrics").read())
+        wait_for(
+            "no lag",
+            lambda: b'gq_mirror_lag_offsets{topic="live.a"} 0.0' in direct.open(f"http://{metrics}/metrics").read(),
+        )
 
         producer = source.producer(transactional_id="live")
         producer.init_transactions()
@@ -159,15 +169,36 @@ def failover(world: World) -> None:
     after = copy.consume("site-readers", "site.planned")
     expect("records of the moved group", sorted(before + after), primary.read("site.planned"))
     copy.write("site.lost", numbered("after", 1))
-    expect("offsets after the failover", [r.offset for r in copy.consume("site-readers", "site.lost")], [*range(60, 101)])
+    expect(
+        "offsets after the failover", [r.offset for r in copy.consume("site-readers", "site.lost")], [*range(60, 101)]
+    )
     standby.stop()
 
 
 def rejections(world: World) -> None:
     source, copy, gq = world.source, world.copy, world.gq
     wrong = ["--source-config", str(world.kafka.client_properties("wrong"))]
-    gq.rejects("SOURCE_REJECTED", "Authentication failed", "import-kafka", "--from", world.kafka.secure, *wrong, "--topics", "x")
-    gq.rejects("SOURCE_UNAVAILABLE", "PLAINTEXT", "import-kafka", "--from", world.kafka.secure, "--topics", "x", "--timeout", "2s")
+    gq.rejects(
+        "SOURCE_REJECTED",
+        "Authentication failed",
+        "import-kafka",
+        "--from",
+        world.kafka.secure,
+        *wrong,
+        "--topics",
+        "x",
+    )
+    gq.rejects(
+        "SOURCE_UNAVAILABLE",
+        "PLAINTEXT",
+        "import-kafka",
+        "--from",
+        world.kafka.secure,
+        "--topics",
+        "x",
+        "--timeout",
+        "2s",
+    )
     gq.rejects("UNKNOWN_TOPIC", "nothing", *world.importing("nothing"))
     source.create("taken")
     copy.create("taken")
@@ -196,25 +227,23 @@ def kills(world: World) -> None:
     source.write("bulk", noise(count, 1000))
 
     def await_progress() -> None:
-        def copied() -> int:
-            return sum(end for _, end in copy.bounds("bulk"))
-
-        begin = copied()
-        wait_for("progress", lambda: copied() > begin)
+        """Watches a broker's disk, because a client may take longer to find a new leader than the import to finish."""
+        begin = gq.stored_bytes(2)
+        wait_for("progress", lambda: gq.stored_bytes(2) > begin + 40_000_000)
 
     with gq.background(*world.importing("bulk")) as importer:
         await_progress()
         expect("the import is still running", importer.process.poll(), None)
-    with gq.background(*world.importing("bulk")) as importer:
+    with gq.background(*world.importing("bulk", "--timeout", "90s")) as importer:
         await_progress()
         gq.kill(1)
         await_progress()
-        world.kafka.kill()
         expect("the import is still running", importer.process.poll(), None)
+        world.kafka.kill()
         world.kafka.start()
-        expect("the import's exit code", importer.exit_code(), 0)
+        expect("the import's exit code", importer.process.wait(180), 0)
         expect("verified records", importer.topic("bulk")["records_verified"], count)
-        expect("the import resumed", importer.last()["bytes_copied"] < count * 1030, True)
+        expect("the import resumed", importer.last()["bytes_copied"] < count * 1000, True)
     gq.start()
     expect_same(source, copy, "bulk")
 
@@ -275,7 +304,7 @@ def rate(world: World, megabytes: int) -> None:
     bench = ["bench", "produce", "--bootstrap", gq.bootstrap, "--warm-up", "10s", "--time", "10s", "-o", "json"]
     produced = json.loads(run([gq.root / "bin/gq", *bench]))["mb_per_s"]
     print(f"gq bench produce: {produced:.1f} MB/s")
-    for name, source in (("plaintext", ["--from", world.kafka.plain]), ("TLS and SASL", world.kafka.source())):
+    for name, source in (("plaintext", ["--from", world.kafka.plain]), ("TLS and SASL", world.kafka.source)):
         with gq.background("import-kafka", *source, "--topics", "rate") as importer:
             expect("the import's exit code", importer.process.wait(), 0)
             report = importer.last()

@@ -6,7 +6,7 @@ import signal
 import socket
 import subprocess
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import Any
 
@@ -49,8 +49,9 @@ broker.session.timeout.ms=3000
 broker.heartbeat.interval.ms=500
 """
         )
+        self.source = ["--from", self.secure, "--source-config", str(self.client_properties(PASSWORD))]
 
-    def client_properties(self, password: str = PASSWORD) -> Path:
+    def client_properties(self, password: str) -> Path:
         """As a Windows editor saves a consumer's file: with a byte-order mark, CRLF and settings that do not apply."""
         file = self.work / f"client-{password}.properties"
         text = f"""security.protocol=SASL_SSL
@@ -64,9 +65,6 @@ ssl.truststore.location={self.work}/keys/ca.crt
 """
         file.write_text(text, encoding="utf-8-sig", newline="\r\n")
         return file
-
-    def source(self) -> list[str]:
-        return ["--from", self.secure, "--source-config", str(self.client_properties())]
 
     def start(self) -> None:
         if not self.data.exists():
@@ -100,10 +98,19 @@ class Gq:
         run([self.root / "scripts/start-cluster.sh", *options])
 
     def stop(self) -> None:
-        subprocess.run([self.root / "scripts/stop-cluster.sh", "--dir", self.folder, "--timeout", "0"], capture_output=True)
+        subprocess.run(
+            [self.root / "scripts/stop-cluster.sh", "--dir", self.folder, "--timeout", "0"], capture_output=True
+        )
 
     def kill(self, node: int) -> None:
         os.kill(int((self.folder / f"run/broker{node}.pid").read_text().split()[0]), signal.SIGKILL)
+
+    def stored_bytes(self, node: int) -> int:
+        total = 0
+        for file in (self.folder / f"broker{node}").rglob("*"):
+            with suppress(FileNotFoundError):
+                total += file.stat().st_blocks * 512
+        return total
 
     def command(self, *arguments: str) -> list[str]:
         return [str(self.root / "bin/gq-admin"), *arguments, "--bootstrap", self.bootstrap, "-o", "json"]
