@@ -116,10 +116,12 @@ start_s3 "$WORK/s3" $((9000 + OFFSET))
 new_cluster 3
 
 step "writing $megabytes MB"
-gq-admin create-topic bulk --partitions 3 > /dev/null 2>> messages
-gq-admin create-queue tasks --partitions 2 > /dev/null 2>> messages
-lines $((megabytes * 1000)) | gq produce bulk --key-separator $'\t' 2>> messages
-seq 100 | gq produce tasks 2>> messages
+{
+  gq-admin create-topic bulk --partitions 3
+  gq-admin create-queue tasks --partitions 2
+  lines $((megabytes * 1000)) | gq produce bulk --key-separator $'\t'
+  seq 100 | gq produce tasks
+} >> messages 2>&1
 
 step "killing the backup, and then a broker during the next one"
 pause_when stored_more_than 1 -- backup --to "$BACKUP"

@@ -41,8 +41,12 @@ class NamesTest {
     /** Names of Ratis, the JVM and the system. */
     private static final Set<String> FOREIGN = Set.of(
             "BufferedWriteChannel",
+            "DeleteObject",
+            "GetObject",
+            "ListBucket",
             "MaxDirectMemorySize",
             "O_DIRECT",
+            "PutObject",
             "RaftServerImpl",
             "SegmentedRaftLogWorker",
             "TruncateLog",

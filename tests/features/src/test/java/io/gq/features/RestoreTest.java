@@ -7,6 +7,7 @@ import io.gq.cli.Tool;
 import io.gq.client.Credentials;
 import io.gq.client.GqClient;
 import io.gq.client.consumer.CommittedOffset;
+import io.gq.client.consumer.Consumer;
 import io.gq.client.jobs.NewJob;
 import io.gq.client.producer.Producer;
 import io.gq.client.producer.ProducerRecord;
@@ -43,6 +44,7 @@ class RestoreTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final TopicPartition LOGS_0 = new TopicPartition("logs", 0);
+    private static final TopicPartition TRIMMED = new TopicPartition("trimmed", 0);
 
     @TempDir
     static Path folder;
@@ -75,6 +77,7 @@ class RestoreTest {
         logsAtFirstPoint = records(source, "logs");
         ok(admin(source, "backup --to", backup()));
         fillQueues();
+        fillTrimmed();
         fillSecurity();
         ok(admin(source, "backup --to", backup()));
 
@@ -138,6 +141,24 @@ class RestoreTest {
         before.jobs("work").enqueueAll(List.of(NewJob.ofText("pending", "input")));
     }
 
+    private static void fillTrimmed() {
+        ok(admin(source, "create-topic trimmed --partitions 1 --config retention_bytes=1MB"));
+        try (Producer producer = before.producer().build()) {
+            for (int i = 0; i < 4; i++) {
+                producer.sendAndWait(ProducerRecord.of("trimmed", new byte[900_000]));
+            }
+            await().atMost(PATIENCE).until(() -> start(before, TRIMMED) > 0);
+            ok(admin(source, "alter-topic trimmed --config retention_bytes=-1"));
+            producer.sendAndWait(ProducerRecord.ofText("trimmed", "kept"));
+        }
+    }
+
+    private static long start(GqClient client, TopicPartition partition) {
+        try (Consumer consumer = client.consumer().build()) {
+            return consumer.beginningOffsets(List.of(partition)).get(partition);
+        }
+    }
+
     private static void fillSecurity() throws IOException {
         Path password = Files.writeString(folder.resolve("ann"), "password of ann");
         ok(admin(source, "create-user ann --password-file", password.toString()));
@@ -162,6 +183,14 @@ class RestoreTest {
             assertThat(restored.sendAndWait(next).offset())
                     .isEqualTo(original.sendAndWait(next).offset());
         }
+    }
+
+    @Test
+    void shouldKeepTheLogStart() {
+        assertThat(start(after, TRIMMED)).isPositive().isEqualTo(start(before, TRIMMED));
+        assertThat(records(target, "trimmed"))
+                .isEqualTo(records(source, "trimmed"))
+                .contains("kept");
     }
 
     @Test
