@@ -107,7 +107,10 @@ final class KafkaReader implements SourceReader {
             Optional<Node> leader = metadata.currentLeader(KafkaSource.toKafka(partition)).leader;
             if (leader.isEmpty()) {
                 metadata.requestUpdate(false);
-                results.add(Fetched.failed(partition, position.offset(), unavailable(partition, "It has no leader.")));
+                if (metadata.lastSuccessfulUpdate() > 0) {
+                    results.add(
+                            Fetched.failed(partition, position.offset(), unavailable(partition, "It has no leader.")));
+                }
             } else if (!inFlightByNode.containsKey(leader.get().idString())) {
                 byLeader.computeIfAbsent(leader.get(), node -> new ArrayList<>())
                         .add(partition);
