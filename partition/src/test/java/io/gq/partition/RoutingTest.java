@@ -19,6 +19,7 @@ import io.gq.core.record.RecordBatch;
 import io.gq.core.record.RecordBatchBuilder;
 import io.gq.core.record.RecordBatches;
 import io.gq.core.record.RecordHeader;
+import io.gq.core.record.RecordLimits;
 import io.gq.partition.append.RetentionProposer;
 import io.gq.partition.route.RouteCommand;
 import io.gq.partition.route.RouteMark;
@@ -281,6 +282,54 @@ class RoutingTest {
     }
 
     @Test
+    void shouldHoldOnlyTheCompressedFormOfALargeRecordForEachTarget() {
+        List<Integer> heldBytes = new ArrayList<>();
+        routed.network = forward -> {
+            heldBytes.add(forward.batch().array().length);
+            return routed.deliver(forward);
+        };
+        routed.wanted = wanted(1, 1, rule("", "a"), rule("", "b"));
+        routed.lead();
+
+        appendCompressed(8 << 20);
+
+        assertThat(heldBytes).hasSize(2).allMatch(bytes -> bytes < 64 << 10);
+    }
+
+    @Test
+    void shouldNotWriteACopyThatItsHeadersMakeTooLargeToDecompress() {
+        routed.lead();
+
+        appendCompressed(RecordLimits.DEFAULT.decompressedBytesMax() - 20);
+        routed.append("k=next");
+
+        assertThat(routed.values("a", 0)).containsExactly("next");
+        assertThat(records(routed.target("dead", 0).machine()))
+                .singleElement()
+                .satisfies(letter ->
+                        assertThat(header(letter, RoutedRecords.ERROR)).contains("64 MB", "read it in the source"));
+    }
+
+    @Test
+    void shouldNotCountTheHeadersOfAnEarlierRouteTowardTheSize() {
+        routed.wanted = wanted(1, 1, rule("", "small"));
+        routed.lead();
+        RecordBatchBuilder batch = new RecordBatchBuilder(Compression.NONE, 256);
+        batch.append(
+                1,
+                null,
+                bytes("x".repeat(120)),
+                List.of(
+                        new RecordHeader(RoutedRecords.ROUTE, bytes("earlier")),
+                        new RecordHeader(RoutedRecords.ORIGIN, bytes("first/0/0"))));
+
+        routed.source.appender.append(batch.build()).join();
+        routed.run();
+
+        assertThat(routed.values("small", 0)).hasSize(1);
+    }
+
+    @Test
     void shouldWaitForMemoryThatAnotherPumpHolds() {
         RoutedPartitions other = new RoutedPartitions();
         routed.memory = new RouteMemory(1);
@@ -390,6 +439,13 @@ class RoutingTest {
             assertThat(CommandCodec.encode(command)).isEqualTo(bytes);
             assertThat(CommandCodec.decode(bytes)).isEqualTo(command);
         }
+    }
+
+    private void appendCompressed(int valueBytes) {
+        RecordBatchBuilder batch = new RecordBatchBuilder(Compression.ZSTD, 256);
+        batch.append(1, null, ByteBuffer.allocate(valueBytes), List.of());
+        routed.source.appender.append(batch.build()).join();
+        routed.run();
     }
 
     private void loseResponses() {

@@ -7,6 +7,7 @@ import io.gq.core.record.RecordBatchBuilder;
 import io.gq.core.route.RouteId;
 import io.gq.partition.content.RecordIds;
 import io.gq.partition.route.RouteMark;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -55,7 +56,12 @@ final class Lane {
         int before = builder.isEmpty() ? 0 : builder.sizeInBytes();
         builder.append(record.timestampMs(), record.key(), record.value(), record.headers());
         nextOffset = record.offset() + 1;
-        return builder.sizeInBytes() - before;
+        int after = builder.sizeInBytes();
+        if (after > batchBytesMax) {
+            // A record that fits only when compressed can take 64 MB, in the lane of every target.
+            seal();
+        }
+        return after - before;
     }
 
     List<Forward> finish() {
@@ -67,8 +73,15 @@ final class Lane {
         if (builder != null) {
             expectedBytes = builder.sizeInBytes();
             forwards.add(new Forward(
-                    target, fromOffset, new RouteMark(route, sourcePartition, nextOffset), builder.build()));
+                    target, fromOffset, new RouteMark(route, sourcePartition, nextOffset), trimmed(builder.build())));
             builder = null;
         }
+    }
+
+    /** The array of a compressed batch is sized by its uncompressed records. */
+    private static ByteBuffer trimmed(ByteBuffer batch) {
+        return batch.array().length - batch.arrayOffset() <= 2 * batch.remaining()
+                ? batch
+                : ByteBuffer.allocate(batch.remaining()).put(batch).flip();
     }
 }

@@ -9,6 +9,7 @@ import io.gq.core.record.Record;
 import io.gq.core.record.RecordBatch;
 import io.gq.core.record.RecordBatchBuilder;
 import io.gq.core.record.RecordHeader;
+import io.gq.core.record.RecordLimits;
 import io.gq.partition.append.PartitionAppender;
 import io.gq.partition.route.RouteVersion;
 import java.nio.ByteBuffer;
@@ -25,6 +26,9 @@ public final class RoutedRecords {
     /** Why the record is a dead letter. */
     public static final String ERROR = "gq-route-error";
 
+    /** Leaves room for the route's headers, so that consumers can still decompress a copy. */
+    private static final int RECORD_BYTES_MAX = RecordLimits.DEFAULT.decompressedBytesMax() - 1024;
+
     private final RecordHeader route;
     private final String originPrefix;
 
@@ -33,13 +37,17 @@ public final class RoutedRecords {
         this.originPrefix = source.topic() + "/" + source.partition() + "/";
     }
 
-    /** Returns why a topic can never accept the record, or null if it can. The route's own headers do not count toward the size. */
+    /** Returns why a topic can never accept the record, or null if it can. The headers that routes add do not count toward the size. */
     public static @Nullable String rejection(
             Record record, Compression codec, String topic, RouteVersion.Destination destination) {
         if (destination.needsKey() && record.key() == null) {
             return "Topic '" + topic + "' is compacted, but the record has no key.";
         }
-        return fits(record, codec, destination.batchBytesMax())
+        if (bytesMax(record) > RECORD_BYTES_MAX) {
+            return "A copy for topic '" + topic + "' would exceed 64 MB before compression.";
+        }
+        return RecordBatch.HEADER_BYTES + bytesMax(record) <= destination.batchBytesMax()
+                        || fits(with(record, keptHeaders(record)), codec, destination.batchBytesMax())
                 ? null
                 : "The record exceeds the max_message_size of topic '" + topic + "', which is "
                         + destination.batchBytesMax() + " bytes.";
@@ -55,7 +63,7 @@ public final class RoutedRecords {
         List<RecordHeader> headers = headers(record);
         headers.add(header(ERROR, error));
         Record letter = with(record, headers);
-        return fits(letter, codec, PartitionAppender.BROKER_BATCH_BYTES_MAX)
+        return bytesMax(letter) <= RECORD_BYTES_MAX && fits(letter, codec, PartitionAppender.BROKER_BATCH_BYTES_MAX)
                 ? letter
                 : deadLetter(
                         new Record(record.offset(), record.timestampMs(), null, null, List.of()),
@@ -64,14 +72,19 @@ public final class RoutedRecords {
     }
 
     private List<RecordHeader> headers(Record record) {
+        List<RecordHeader> headers = keptHeaders(record);
+        headers.add(route);
+        headers.add(header(ORIGIN, originPrefix + record.offset()));
+        return headers;
+    }
+
+    private static List<RecordHeader> keptHeaders(Record record) {
         List<RecordHeader> headers = new ArrayList<>(record.headers().size() + 3);
         for (RecordHeader header : record.headers()) {
             if (!isDropped(header)) {
                 headers.add(header);
             }
         }
-        headers.add(route);
-        headers.add(header(ORIGIN, originPrefix + record.offset()));
         return headers;
     }
 
@@ -90,13 +103,16 @@ public final class RoutedRecords {
     }
 
     private static boolean fits(Record record, Compression codec, int batchBytesMax) {
-        if (RecordBatch.HEADER_BYTES + RecordBatchBuilder.recordBytesMax(record.key(), record.value(), record.headers())
-                <= batchBytesMax) {
+        if (RecordBatch.HEADER_BYTES + bytesMax(record) <= batchBytesMax) {
             return true;
         }
         RecordBatchBuilder alone = new RecordBatchBuilder(codec, RecordBatch.HEADER_BYTES);
         alone.append(0, record.key(), record.value(), record.headers());
         return alone.build().remaining() <= batchBytesMax;
+    }
+
+    private static long bytesMax(Record record) {
+        return RecordBatchBuilder.recordBytesMax(record.key(), record.value(), record.headers());
     }
 
     private static Record with(Record record, List<RecordHeader> headers) {
