@@ -1,9 +1,11 @@
 package io.gq.broker.routes.rules;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.util.ByteBufferBackedInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -15,9 +17,18 @@ import org.jspecify.annotations.Nullable;
 
 /** Extracts the values at some JSON pointers in one streaming pass, without building a tree. Thread-safe once constructed. */
 final class JsonFields {
-    /** Field names come from producers, so they must not fill the JVM's table of interned strings. */
+    /**
+     * Field names come from producers, so they must not fill the JVM's table of interned strings. Only the numbers that a condition
+     * tests are converted, so the others may have any length.
+     */
     private static final JsonFactory JSON = JsonFactory.builder()
             .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxNestingDepth(1_000)
+                    .maxNameLength(50_000)
+                    .maxStringLength(20_000_000)
+                    .maxNumberLength(Integer.MAX_VALUE)
+                    .build())
             .build();
 
     private final Node root = new Node();
@@ -85,6 +96,11 @@ final class JsonFields {
         if (token == JsonToken.VALUE_STRING) {
             return Value.of(Value.Type.STRING, parser.getText());
         }
-        return Value.of(token.isNumeric() ? Value.Type.NUMBER : Value.Type.KEYWORD, parser.getText());
+        String text = parser.getText();
+        if (token.isNumeric() && !Value.isNumber(text)) {
+            // Otherwise it would fail every comparison, and so match their negations.
+            throw new JsonParseException(parser, "The number is too long to compare.");
+        }
+        return Value.of(token.isNumeric() ? Value.Type.NUMBER : Value.Type.KEYWORD, text);
     }
 }

@@ -19,7 +19,7 @@ record Value(Type type, ByteBuffer bytes) {
     static final Value STRUCTURE = of(Type.STRUCTURE, "");
     static final Value NULL = of(Type.KEYWORD, "null");
 
-    /** Longer numbers are slow to parse, and are treated as text. */
+    /** Longer numbers are slow to parse. */
     private static final int NUMBER_CHARS_MAX = 100;
 
     private static final Pattern NUMBER = Pattern.compile("-?\\d+(\\.\\d+)?([eE][-+]?\\d{1,9})?");
@@ -44,7 +44,7 @@ record Value(Type type, ByteBuffer bytes) {
         if (List.of("true", "false", "null").contains(word)) {
             return of(Type.KEYWORD, word);
         }
-        return of(parse(word) == null ? Type.STRING : Type.NUMBER, word);
+        return of(isNumber(word) ? Type.NUMBER : Type.STRING, word);
     }
 
     /** Keys and headers are compared byte for byte. JSON values must also have the literal's type, and numbers are compared by value. */
@@ -74,7 +74,11 @@ record Value(Type type, ByteBuffer bytes) {
                 : null;
     }
 
+    static boolean isNumber(String text) {
+        return text.length() <= NUMBER_CHARS_MAX && NUMBER.matcher(text).matches();
+    }
+
     private static @Nullable BigDecimal parse(String text) {
-        return text.length() <= NUMBER_CHARS_MAX && NUMBER.matcher(text).matches() ? new BigDecimal(text) : null;
+        return isNumber(text) ? new BigDecimal(text) : null;
     }
 }

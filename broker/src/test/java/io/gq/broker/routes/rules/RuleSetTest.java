@@ -106,8 +106,19 @@ class RuleSetTest {
                 .hasSize(1);
         assertThat(rules("json:/a = 1").match(record("[".repeat(100_000))).unparsable())
                 .isTrue();
-        assertThat(rules("json:/a > 1").match(record("{\"a\": 1e99999999999}")).targets())
-                .isEmpty();
+    }
+
+    @Test
+    void shouldTreatATestedNumberThatIsTooLongAsUnparsable() {
+        RuleSet rules = rules("json:/a > 1", "not json:/a > 1");
+        for (String number : List.of("1e99999999999", "9".repeat(101), "9".repeat(2_000))) {
+            assertThat(rules.match(record("{\"a\": " + number + "}")))
+                    .isEqualTo(new RouteMatcher.Match(List.of(), true));
+        }
+        assertThat(rules("json:/a > 1")
+                        .match(record("{\"a\": " + "9".repeat(100) + ", \"b\": " + "9".repeat(2_000) + "}"))
+                        .targets())
+                .hasSize(1);
     }
 
     @Test
