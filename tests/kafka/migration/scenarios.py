@@ -3,9 +3,12 @@
 import json
 import os
 import shutil
+import subprocess
 import urllib.request
 from collections.abc import Callable
 from dataclasses import dataclass
+
+from confluent_kafka import KafkaError, KafkaException
 
 from clients.cluster import expect, run, wait_for
 from migration.records import Client, expect_same, noise, numbered
@@ -108,6 +111,11 @@ def mirror(world: World) -> None:
     metrics = f"127.0.0.1:{9404 + gq.offset}"
     with gq.background(*world.importing("live.*", *FOLLOW)):
         world.await_copy("live.a")
+    try:
+        copy.trim("live.a", 5)
+        raise AssertionError("records were deleted from a loading topic")
+    except KafkaException as rejection:
+        expect("deleting records of a loading topic", rejection.args[0].code(), KafkaError.POLICY_VIOLATION)
     source.write("live.a", numbered("while down", 500))
     with gq.background(*world.importing("live.*", *FOLLOW, "--metrics", metrics)) as follower:
         world.await_copy("live.a")
@@ -216,7 +224,18 @@ def rejections(world: World) -> None:
         gq.rejects("SOURCE_ACTIVE", "busy-readers", *world.importing("busy"))
         gq.admin(*world.importing("busy", "--allow-active"))
     expect("a repeated import", gq.admin(*world.importing("busy"))["topics"][0]["state"], "already_open")
+    repeated = subprocess.run(gq.command(*world.importing("busy,bussy")), capture_output=True, text=True, timeout=90)
+    for warning in ("neither updated nor verified", "'bussy' selects no topic"):
+        expect(f"{repeated.stderr} mentions {warning}", warning in repeated.stderr, True)
     expect("the copied retention", "3600000" in json.dumps(gq.admin("describe-topic", "busy")), True)
+
+    source.create("named")
+    source.write("named", numbered("named", 10))
+    source.consume("g" * 256, "named")
+    plan = subprocess.run(gq.command(*world.importing("named", "--dry-run")), capture_output=True, timeout=90)
+    expect("the plan", (plan.returncode, "error" in json.loads(plan.stdout)["groups"][0]), (1, True))
+    gq.rejects("SOURCE_INCOMPATIBLE", "group name", *world.importing("named"))
+    expect("partitions after the rejection", copy.partitions("named"), 0)
 
 
 def kills(world: World) -> None:

@@ -56,6 +56,12 @@ public final class PartitionStorageService implements StorageService {
                     ErrorCode.UNSUPPORTED_VERSION,
                     "Deleting records needs feature level 3; run gq-admin finalize-upgrade once every broker is upgraded.");
         }
+        if (router.topic(topic).loading()) {
+            // A copy resumes at its end, so it would never receive the deleted records again.
+            throw new BrokerException(
+                    ErrorCode.TOPIC_LOADING,
+                    "Records of topic '" + replica.name().topic() + "' cannot be deleted while it is loading.");
+        }
         for (QueueImage queue : router.topic(topic).queues()) {
             // The partition can protect a queue's records only once its own log has the queue.
             if (!replica.queues().contains(queue.id())) {

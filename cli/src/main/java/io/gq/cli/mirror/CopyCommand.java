@@ -30,13 +30,12 @@ abstract class CopyCommand extends ClientCommand {
     }
 
     /** With {@code -o json}, notices are JSON lines on stderr. */
+    final void notice(String text) {
+        terminal.say(common.json() ? JsonText.of(Map.of("notice", text)) : text);
+    }
+
     final Clusters clusters(SourceCluster source, GqClient target, Duration limit) {
-        Clusters clusters = new Clusters(
-                source,
-                target,
-                options,
-                limit,
-                notice -> terminal.say(common.json() ? JsonText.of(Map.of("notice", notice)) : notice));
+        Clusters clusters = new Clusters(source, target, options, limit, this::notice);
         List<String> shareGroups =
                 source.shareGroups().stream().filter(options.groupPattern()).toList();
         if (!shareGroups.isEmpty()) {

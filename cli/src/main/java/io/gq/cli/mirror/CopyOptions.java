@@ -4,6 +4,8 @@ import io.gq.cli.support.UsageException;
 import io.gq.core.source.SourceCluster;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.function.Predicate;
@@ -14,6 +16,7 @@ import picocli.CommandLine.Option;
 final class CopyOptions {
 
     private static final int PARALLEL_MAX = 64;
+    private static final String ALL_GROUPS = "(?s).*";
 
     @Option(
             names = "--from",
@@ -42,7 +45,7 @@ final class CopyOptions {
             names = "--groups",
             paramLabel = "PATTERN",
             description = "Consumer groups whose offsets are copied; '' for none. Default: all.")
-    String groups = "(?s).*";
+    String groups = ALL_GROUPS;
 
     @Option(
             names = "--parallel",
@@ -67,6 +70,24 @@ final class CopyOptions {
 
     Predicate<String> groupPattern() {
         return new NamePattern("--groups", groups);
+    }
+
+    /** Returns a warning for each expression of --topics that matches none of the selected topics. */
+    List<String> unmatchedTopics(Collection<String> selected) {
+        return new NamePattern("--topics", topics)
+                .unmatched(selected).stream()
+                        .map(expression -> "--topics: '" + expression + "' selects no topic.")
+                        .toList();
+    }
+
+    /** Returns a warning for each expression of --groups that matches none of the selected groups. */
+    List<String> unmatchedGroups(Collection<String> selected) {
+        return new NamePattern("--groups", groups)
+                .unmatched(selected).stream()
+                        .filter(expression -> !expression.equals(ALL_GROUPS))
+                        .map(expression ->
+                                "--groups: '" + expression + "' selects no group with offsets in the topics to copy.")
+                        .toList();
     }
 
     /** Validates the options before it connects. */

@@ -48,6 +48,7 @@ final class Cutover {
         for (int attempt = 1; ; attempt++) {
             List<TopicPlan> plans = planner.get();
             plans.forEach(TopicPlan::requireNoConflict);
+            offsets.plan(TopicPlan.pendingNames(plans)).forEach(group -> GroupOffsets.requireNoConflict(group.name()));
             Map<String, TopicCopy> topics = new TreeMap<>();
             plans.stream()
                     .filter(TopicPlan::pending)

@@ -14,8 +14,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /** What an import or a promotion would do. It changes nothing. */
 record DryRun(Map<String, Object> json, String text, boolean possible) {
@@ -66,10 +66,16 @@ record DryRun(Map<String, Object> json, String text, boolean possible) {
         }
         Table groupTable = new Table("GROUP", "PARTITIONS", "ACTIVE IN SOURCE");
         List<Map<String, Object>> groups = new ArrayList<>();
-        for (var group : new GroupOffsets(clusters)
-                .read(pending.stream().map(TopicPlan::name).collect(Collectors.toSet()), false)) {
-            groups.add(new TreeMap<>(
-                    Map.of("group", group.name(), "partitions", group.commits().size(), "active", group.active())));
+        for (var group : new GroupOffsets(clusters).plan(TopicPlan.pendingNames(plans))) {
+            Map<String, Object> row = new TreeMap<>(
+                    Map.of("group", group.name(), "partitions", group.commits().size(), "active", group.active()));
+            Optional<GqException> conflict = GroupOffsets.conflict(group.name());
+            if (conflict.isPresent()) {
+                possible = false;
+                row.put("error", Commands.error(conflict.get()));
+                remarks.append(conflict.get().getMessage()).append('\n');
+            }
+            groups.add(row);
             groupTable.row(group.name(), group.commits().size(), group.active() ? "yes" : "no");
         }
         Map<String, Object> json = new LinkedHashMap<>();

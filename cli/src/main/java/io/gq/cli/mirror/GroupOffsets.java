@@ -4,10 +4,13 @@ import io.gq.client.GqException;
 import io.gq.client.consumer.CommittedOffset;
 import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;
+import io.gq.core.service.GroupService;
 import io.gq.core.source.SourceCluster;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** Copies committed offsets. They need no translation, but are limited to the end of the copy. */
@@ -22,6 +25,43 @@ final class GroupOffsets {
     /** @param stable whether to wait for transactions that are committing offsets */
     List<SourceCluster.Group> read(Set<String> topics, boolean stable) {
         return clusters.source().groups(clusters.options().groupPattern(), topics::contains, stable);
+    }
+
+    /** Returns the groups that a cutover of these topics would copy, and warns of expressions that select none. */
+    List<SourceCluster.Group> plan(Set<String> topics) {
+        if (topics.isEmpty()) {
+            return List.of();
+        }
+        List<SourceCluster.Group> groups = read(topics, false);
+        clusters.options()
+                .unmatchedGroups(groups.stream().map(SourceCluster.Group::name).toList())
+                .forEach(clusters::notice);
+        return groups;
+    }
+
+    /** Kafka accepts group names that gq does not. */
+    static Optional<GqException> conflict(String group) {
+        if (!group.isEmpty()
+                && group.length() <= GroupService.NAME_MAX
+                && group.chars().noneMatch(Character::isISOControl)) {
+            return Optional.empty();
+        }
+        return Optional.of(new GqException(
+                ErrorCode.SOURCE_INCOMPATIBLE,
+                "Group '" + group.replaceAll("\\p{Cc}", "?")
+                        + "' cannot be copied, because a group name in gq has 1 to " + GroupService.NAME_MAX
+                        + " characters and no control character.",
+                false,
+                false,
+                "select the other groups with --groups, or delete this one in the source",
+                Duration.ZERO,
+                null));
+    }
+
+    static void requireNoConflict(String group) {
+        conflict(group).ifPresent(conflict -> {
+            throw conflict;
+        });
     }
 
     /** Returns the offsets to commit in this cluster. Partitions that are not being copied are left out. */
@@ -39,6 +79,7 @@ final class GroupOffsets {
 
     /** @throws GqException GROUP_NOT_EMPTY if the group has members in this cluster */
     void write(String group, Map<TopicPartition, CommittedOffset> offsets) {
+        requireNoConflict(group);
         try {
             clusters.groups().setCommitted(group, offsets);
         } catch (GqException e) {

@@ -2,6 +2,7 @@ package io.gq.cli.mirror;
 
 import io.gq.cli.support.UsageException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -27,6 +28,14 @@ final class NamePattern implements Predicate<String> {
                         + "' (expected: a regular expression, such as 'orders.*', or '.*' for all)");
             }
         }
+    }
+
+    /** Returns the expressions that match none of these names. */
+    List<String> unmatched(Collection<String> names) {
+        return patterns.stream()
+                .filter(pattern -> names.stream().noneMatch(pattern.asMatchPredicate()))
+                .map(Pattern::pattern)
+                .toList();
     }
 
     @Override

@@ -102,6 +102,8 @@ public final class PromoteCommand extends CopyCommand {
         if (topics.isEmpty()) {
             throw noMirror();
         }
+        options.unmatchedTopics(topics.stream().map(TopicDescription::name).toList())
+                .forEach(this::notice);
         Failover failover = new Failover(client, limit, topics, options.groupPattern());
         if (!dryRun) {
             confirmation.require(

@@ -10,8 +10,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -74,7 +77,7 @@ record TopicPlan(
         return new TopicPlan(name, Action.CONFLICT, source, target, conflict);
     }
 
-    /** Fails unless a topic is selected. */
+    /** Fails unless a topic is selected, and warns of what the user may wrongly expect to be copied. */
     static List<TopicPlan> required(Clusters clusters) {
         List<TopicPlan> plans = of(clusters);
         if (plans.isEmpty()) {
@@ -87,13 +90,36 @@ record TopicPlan(
                     Duration.ZERO,
                     null);
         }
+        clusters.options()
+                .unmatchedTopics(plans.stream().map(TopicPlan::name).toList())
+                .forEach(clusters::notice);
+        plans.forEach(plan -> plan.warning().ifPresent(clusters::notice));
         return plans;
+    }
+
+    private Optional<String> warning() {
+        if (action == Action.DONE) {
+            return Optional.of(name + ": the topic is already open, so it is neither updated nor verified."
+                    + " Records and commits that reached the source after it was opened are not copied.");
+        }
+        if (action == Action.RESUME
+                && target != null
+                && target.partitions().size() > sourceTopic().partitions()) {
+            return Optional.of(name + ": the copy has " + target.partitions().size() + " partitions and the source "
+                    + sourceTopic().partitions()
+                    + ", so new records of a key may go to another partition than its old ones.");
+        }
+        return Optional.empty();
     }
 
     void requireNoConflict() {
         if (conflict != null) {
             throw conflict;
         }
+    }
+
+    static Set<String> pendingNames(List<TopicPlan> plans) {
+        return plans.stream().filter(TopicPlan::pending).map(TopicPlan::name).collect(Collectors.toSet());
     }
 
     boolean pending() {

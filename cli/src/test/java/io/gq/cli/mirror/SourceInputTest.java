@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -45,5 +46,30 @@ class SourceInputTest {
                 .containsExactly("orders", "log7");
         assertThat(new NamePattern("--groups", "").test("")).isFalse();
         assertThatThrownBy(() -> new NamePattern("--topics", "*")).hasMessageContaining("'.*' for all");
+    }
+
+    @Test
+    void shouldWarnOfEachExpressionThatSelectsNothing() {
+        CopyOptions options = new CopyOptions();
+        options.topics = "orders.*,paymnts";
+        assertThat(options.unmatchedTopics(List.of("orders.eu")))
+                .singleElement()
+                .asString()
+                .contains("'paymnts'");
+        assertThat(options.unmatchedGroups(List.of())).isEmpty();
+
+        options.groups = "billing,bill";
+        assertThat(options.unmatchedGroups(List.of("billing")))
+                .singleElement()
+                .asString()
+                .contains("'bill'");
+    }
+
+    @Test
+    void shouldRecognizeGroupNamesThatOnlyKafkaAccepts() {
+        assertThat(Stream.of("", "a\tb", "g".repeat(256)).map(GroupOffsets::conflict))
+                .allSatisfy(conflict -> assertThat(conflict).isPresent());
+        assertThat(Stream.of("a b/\u00fc", "g".repeat(255)).map(GroupOffsets::conflict))
+                .allSatisfy(conflict -> assertThat(conflict).isEmpty());
     }
 }

@@ -13,7 +13,8 @@ public interface StorageService {
      *
      * @param beforeOffset the first offset to keep; empty for the high watermark
      * @return the new log start offset. Fails with OFFSET_OUT_OF_RANGE above the high watermark, with UNSUPPORTED_VERSION below feature
-     *     level 3, and with RECORDS_IN_USE, deleting nothing, if a queue or a delayed delivery still needs one of the records
+     *     level 3, with TOPIC_LOADING while the topic is loading, and with RECORDS_IN_USE, deleting nothing, if a queue or a
+     *     delayed delivery still needs one of the records
      */
     CompletableFuture<Long> deleteRecords(
             Principal principal, TopicSpec topic, int partition, OptionalLong beforeOffset);
