@@ -37,7 +37,7 @@ public final class WriterLock implements AutoCloseable {
     private final ObjectStore store;
     private final Duration lease;
     private final String machine;
-    private final String name = BackupLayout.LOCKS + UUID.randomUUID();
+    private final String name = BackupLayout.lock(UUID.randomUUID());
     private final ScheduledExecutorService renewals = Executors.newSingleThreadScheduledExecutor(WriterLock::daemon);
     private long counter;
     private boolean closed;
@@ -67,7 +67,7 @@ public final class WriterLock implements AutoCloseable {
                     lock.renewals.scheduleWithFixedDelay(lock::renewQuietly, periodMs, periodMs, TimeUnit.MILLISECONDS);
             List<String> names = new ArrayList<>();
             store.list(BackupLayout.LOCKS, entry -> names.add(entry.name()));
-            names.remove(lock.name);
+            names.removeIf(other -> other.equals(lock.name) || !BackupLayout.isLock(other));
             lock.removeStale(names, notices);
             return lock;
         } catch (IOException | RuntimeException e) {

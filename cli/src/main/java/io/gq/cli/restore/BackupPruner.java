@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -41,9 +42,17 @@ public final class BackupPruner {
     public Result prune(PruneOptions options, Instant now) throws IOException {
         List<Long> points = reader.points();
         int firstKept = firstKept(points, options, now);
-        Manifest oldest = reader.manifest(points.get(firstKept));
         Manifest newest = reader.manifest(points.get(points.size() - 1));
         reader.checkPresent(newest.objects());
+        // A corrupt manifest does not say what it needs, so an earlier point is kept until this one expires too.
+        Optional<Manifest> intact = reader.intactManifest(points.get(firstKept));
+        while (intact.isEmpty() && firstKept > 0) {
+            intact = reader.intactManifest(points.get(--firstKept));
+        }
+        if (intact.isEmpty()) {
+            return new Result(List.of(), points.size(), 0, 0);
+        }
+        Manifest oldest = intact.get();
         Set<String> needed = Stream.concat(oldest.objects(), newest.objects())
                 .map(ObjectRef::name)
                 .collect(Collectors.toSet());

@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -49,14 +50,28 @@ final class BackupReader {
         return store.get(BackupLayout.manifest(point)).isEmpty();
     }
 
-    /** Returns the index of the last of the points that was taken at or before the time, or -1. */
+    /** Returns empty if the point's manifest is missing or corrupt. */
+    Optional<Manifest> intactManifest(long point) throws IOException {
+        try {
+            return Optional.of(manifest(point));
+        } catch (CorruptBackupException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns the index of the last of the points with an intact manifest that was taken at or before the time, or -1. */
     int lastIndexAt(List<Long> points, long timeMs) throws IOException {
         int low = 0;
         int high = points.size();
         while (low < high) {
             int middle = (low + high) >>> 1;
-            if (manifest(points.get(middle)).timeMs() <= timeMs) {
-                low = middle + 1;
+            int next = middle;
+            Optional<Manifest> found = Optional.empty();
+            while (found.isEmpty() && next < high) {
+                found = intactManifest(points.get(next++));
+            }
+            if (found.isPresent() && found.get().timeMs() <= timeMs) {
+                low = next;
             } else {
                 high = middle;
             }

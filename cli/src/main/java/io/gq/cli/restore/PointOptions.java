@@ -42,6 +42,10 @@ final class PointOptions {
             return reader.manifest(point == null ? newest : point);
         }
         int index = reader.lastIndexAt(points, timeMs(at));
+        if (index + 1 < points.size()) {
+            // If this manifest is corrupt, its time is unknown, and it may be the point that was asked for.
+            var unused = reader.manifest(points.get(index + 1));
+        }
         if (index < 0) {
             throw new UsageException("There is no restore point at or before " + at + ". The oldest is "
                     + BackupText.point(reader.manifest(points.get(0))) + ".");

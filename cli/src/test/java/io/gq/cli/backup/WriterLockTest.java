@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,7 @@ class WriterLockTest {
 
     private static final Duration SHORT = Duration.ofMillis(120);
     private static final Duration LONG = Duration.ofSeconds(30);
+    private static final String CRASHED = BackupLayout.lock(new UUID(1, 2));
 
     private final List<String> notices = new ArrayList<>();
     private ObjectStore store;
@@ -44,22 +46,32 @@ class WriterLockTest {
 
     @Test
     void shouldTakeOverWithoutWaitingFromAProcessThatHasExitedOnThisMachine() throws IOException {
-        store.put("locks/crashed", ByteBuffer.wrap("one 999999999 7".getBytes(UTF_8)));
+        store.put(CRASHED, ByteBuffer.wrap("one 999999999 7".getBytes(UTF_8)));
 
         try (WriterLock lock = WriterLock.acquire(store, notices::add, LONG, "one")) {
             assertThat(notices).isEmpty();
-            assertThat(locks()).hasSize(1).doesNotContain("locks/crashed");
+            assertThat(locks()).hasSize(1).doesNotContain(CRASHED);
         }
     }
 
     @Test
     void shouldTakeOverFromAnotherMachineAfterALeaseWithoutRenewal() throws IOException {
-        store.put("locks/crashed", ByteBuffer.wrap("two 999999999 7".getBytes(UTF_8)));
+        store.put(CRASHED, ByteBuffer.wrap("two 999999999 7".getBytes(UTF_8)));
 
         try (WriterLock lock = WriterLock.acquire(store, notices::add, SHORT, "one")) {
             assertThat(notices).hasSize(1);
-            assertThat(locks()).hasSize(1).doesNotContain("locks/crashed");
+            assertThat(locks()).hasSize(1).doesNotContain(CRASHED);
         }
+    }
+
+    @Test
+    void shouldNeitherWaitForNorDeleteFilesThatAreNotLocks() throws IOException {
+        store.put("locks/app.lock", ByteBuffer.wrap("mine".getBytes(UTF_8)));
+
+        WriterLock.acquire(store, notices::add, SHORT, "one").close();
+
+        assertThat(notices).isEmpty();
+        assertThat(locks()).containsExactly("locks/app.lock");
     }
 
     private List<String> locks() throws IOException {

@@ -143,6 +143,26 @@ class BackupPrunerTest {
         assertThat(stored("")).isEqualTo(before);
     }
 
+    @ParameterizedTest
+    @CsvSource({"4, , 0, 6", "4, , 2500, 3", "4, 3, , 3", "5, , 2500, 4", "1, 6, , 1", "1, 5, , 2"})
+    void shouldPruneAroundACorruptManifest(long corrupt, Integer keep, Long keepForMs, long oldestKept)
+            throws IOException {
+        String name = BackupLayout.manifest(corrupt);
+        byte[] intact = store.get(name).orElseThrow();
+        store.put(name, ByteBuffer.allocate(3));
+        PruneOptions options = new PruneOptions();
+        options.keep = keep;
+        options.keepFor = keepForMs == null ? null : Duration.ofMillis(keepForMs);
+
+        new BackupPruner(store, false).prune(options, NOW);
+
+        assertThat(reader.points()).startsWith(oldestKept).endsWith(6L);
+        if (corrupt >= oldestKept) {
+            store.put(name, ByteBuffer.wrap(intact));
+        }
+        assertThat(stored(BackupLayout.DATA)).isEqualTo(verifyAll());
+    }
+
     /** Fails like a killed process after one deletion. */
     private record OneDelete(ObjectStore store, AtomicInteger deletes) implements ObjectStore {
 

@@ -118,6 +118,15 @@ class StoreCommandsTest {
     }
 
     @Test
+    void shouldSelectByTimeUnlessTheCorruptManifestMayBeTheAnswer() throws IOException {
+        store.put(BackupLayout.manifest(3), ByteBuffer.allocate(3));
+
+        assertThat(run(0, "list-backups --at 1970-01-01T00:00:01Z")).contains("restore point 1 ");
+        assertThat(run(0, "list-backups --at 1970-01-01T00:00:04Z")).contains("restore point 4 ");
+        assertThat(run(1, "list-backups --at 1970-01-01T00:00:03Z")).contains(BackupLayout.manifest(3));
+    }
+
+    @Test
     void shouldPruneOnlyWithALimit() {
         assertThat(run(2, "prune-backups")).contains("--keep");
         assertThat(run(2, "prune-backups --keep 0")).contains("expected: >= 1");

@@ -2,6 +2,7 @@ package io.gq.cli.backup.format;
 
 import java.util.Locale;
 import java.util.OptionalLong;
+import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -18,8 +19,18 @@ public final class BackupLayout {
 
     private static final Pattern MANIFEST_NAME = Pattern.compile("points/([0-9]{10})\\.json\\.gz");
     private static final Pattern DATA_NAME = Pattern.compile("data/([0-9]{10})/[0-9a-f]+-[0-9]+\\.[a-z]+");
+    private static final Pattern LOCK_NAME = Pattern.compile("locks/[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
 
     private BackupLayout() {}
+
+    public static String lock(UUID id) {
+        return LOCKS + id;
+    }
+
+    /** A location may also hold the user's own files, which are never deleted. */
+    public static boolean isLock(String name) {
+        return LOCK_NAME.matcher(name).matches();
+    }
 
     public static String manifest(long sequence) {
         return POINTS + padded(sequence) + ".json.gz";
