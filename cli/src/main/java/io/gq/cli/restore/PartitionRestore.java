@@ -18,6 +18,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,13 +43,14 @@ record PartitionRestore(
         progress.accept(partition.bytes() - bytes(missing) - bytes(partition.rows()));
         try {
             long startOffset = partition.saved().startOffset();
-            for (Iterator<ByteBuffer> objects = new Prefetcher(missing); objects.hasNext(); ) {
+            for (Iterator<ByteBuffer> objects = new Prefetcher(missing, UnaryOperator.identity()); objects.hasNext(); ) {
                 append(objects.next(), startOffset, partition.endOffset(), loader::append);
             }
             loader.skipTo(partition.endOffset());
             loader.advanceStart(startOffset);
             if (partition.withTables()) {
-                loader.loadTables(new Prefetcher(partition.rows()), topicIds);
+                UnaryOperator<ByteBuffer> filter = partition.renamed() ? RouteRows::without : UnaryOperator.identity();
+ loader.loadTables(new Prefetcher(partition.rows(), filter), topicIds);
             }
         } catch (UncheckedIOException e) {
             throw e.getCause();
@@ -74,11 +76,13 @@ record PartitionRestore(
 
     private final class Prefetcher implements Iterator<ByteBuffer> {
         private final Iterator<ObjectRef> objects;
+ private final UnaryOperator<ByteBuffer> filter;
         private @Nullable Future<ByteBuffer> next;
 
-        Prefetcher(List<ObjectRef> objects) {
+        Prefetcher(List<ObjectRef> objects, UnaryOperator<ByteBuffer> filter) {
             this.objects = objects.iterator();
-            this.next = start();
+            this.filter = filter;
+ this.next = start();
         }
 
         private @Nullable Future<ByteBuffer> start() {
@@ -103,7 +107,7 @@ record PartitionRestore(
                 ByteBuffer content = Parallel.result(next);
                 next = start();
                 progress.accept(content.remaining());
-                return content;
+                return filter.apply(content);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

@@ -127,9 +127,9 @@ public final class RestoreCommand extends ClientCommand {
                 }
                 topics.open();
             } catch (GqException e) {
-                common.remark(
+                if (topics.started()) { common.remark(
                         terminal,
-                        "The restore from " + BackupText.point(manifest) + " is incomplete. Run it again to resume.");
+                        "The restore from " + BackupText.point(manifest) + " is incomplete. Run it again to resume."); }
                 throw e;
             }
         }

@@ -41,7 +41,8 @@ record RestorePlan(List<Topic> topics, List<BackupMetadata.Route> routes, List<S
                     .map(partition -> new Partition(
                             partition,
                             endOffsets.getOrDefault(partition.partition(), partition.endOffset()),
-                            endOffsets.isEmpty()))
+                            endOffsets.isEmpty(),
+ !name().equals(saved.name())))
                     .toList();
         }
 
@@ -50,7 +51,7 @@ record RestorePlan(List<Topic> topics, List<BackupMetadata.Route> routes, List<S
         }
     }
 
-    record Partition(Manifest.Partition saved, long endOffset, boolean withTables) {
+    record Partition(Manifest.Partition saved, long endOffset, boolean withTables, boolean renamed) {
 
         List<Manifest.Records> records() {
             return saved.records().stream()

@@ -63,6 +63,11 @@ final class TopicRestore {
         }
     }
 
+    /** Whether there is a topic for another run to continue. */
+    boolean started() {
+        return !created.isEmpty();
+    }
+
     /** Opens dead-letter topics first, so that a restored queue can use them immediately. */
     void open() throws IOException {
         Set<String> deadLetterTopics = plan.pending().stream()

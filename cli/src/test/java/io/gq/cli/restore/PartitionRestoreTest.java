@@ -9,10 +9,26 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class PartitionRestoreTest {
+
+    @Test
+    void shouldRemoveOnlyTheRowsOfRoutes() {
+        assertThat(RouteRows.without(fields("Q1", "R", "R0", "cursor", "R3", "", "q", "")))
+                .isEqualTo(fields("Q1", "R", "q", ""));
+        assertThat(RouteRows.without(fields("R0", "cursor", "R1"))).isEqualTo(fields("R1"));
+    }
+
+    private static ByteBuffer fields(String... fields) {
+        ByteBuffer rows = ByteBuffer.allocate(256);
+        for (String field : fields) {
+            rows.putInt(field.length()).put(field.getBytes(UTF_8));
+        }
+        return rows.flip();
+    }
 
     @ParameterizedTest
     @EnumSource(Compression.class)

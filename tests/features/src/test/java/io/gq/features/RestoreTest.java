@@ -272,6 +272,22 @@ class RestoreTest {
     }
 
     @Test
+    void shouldApplyRetentionToARenamedCopyOfARoutesSource() {
+        String location = folder.resolve("routed").toString();
+        ok(admin(source, "create-topic routed --partitions 1 --config retention_bytes=1MB"));
+        ok(admin(source, "create-route copy --from routed --rule", "key = none -> logs"));
+        ok(admin(source, "backup --to", location));
+        ok(admin(source, "restore --topics routed --rename routed=routed-old --from", location));
+
+        try (Producer producer = before.producer().build()) {
+            for (int i = 0; i < 4; i++) {
+                producer.sendAndWait(ProducerRecord.of("routed-old", new byte[900_000]));
+            }
+        }
+        await().atMost(PATIENCE).until(() -> start(before, new TopicPartition("routed-old", 0)) > 0);
+    }
+
+    @Test
     void shouldNameACorruptObjectAndLeaveNoTopic() throws IOException {
         Path object;
         try (Stream<Path> files = Files.walk(Path.of(backup(), "data"))) {
