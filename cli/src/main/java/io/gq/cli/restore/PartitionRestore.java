@@ -43,14 +43,15 @@ record PartitionRestore(
         progress.accept(partition.bytes() - bytes(missing) - bytes(partition.rows()));
         try {
             long startOffset = partition.saved().startOffset();
-            for (Iterator<ByteBuffer> objects = new Prefetcher(missing, UnaryOperator.identity()); objects.hasNext(); ) {
+            for (Iterator<ByteBuffer> objects = new Prefetcher(missing, UnaryOperator.identity());
+                    objects.hasNext(); ) {
                 append(objects.next(), startOffset, partition.endOffset(), loader::append);
             }
             loader.skipTo(partition.endOffset());
             loader.advanceStart(startOffset);
             if (partition.withTables()) {
                 UnaryOperator<ByteBuffer> filter = partition.renamed() ? RouteRows::without : UnaryOperator.identity();
- loader.loadTables(new Prefetcher(partition.rows(), filter), topicIds);
+                loader.loadTables(new Prefetcher(partition.rows(), filter), topicIds);
             }
         } catch (UncheckedIOException e) {
             throw e.getCause();
@@ -76,13 +77,13 @@ record PartitionRestore(
 
     private final class Prefetcher implements Iterator<ByteBuffer> {
         private final Iterator<ObjectRef> objects;
- private final UnaryOperator<ByteBuffer> filter;
+        private final UnaryOperator<ByteBuffer> filter;
         private @Nullable Future<ByteBuffer> next;
 
         Prefetcher(List<ObjectRef> objects, UnaryOperator<ByteBuffer> filter) {
             this.objects = objects.iterator();
             this.filter = filter;
- this.next = start();
+            this.next = start();
         }
 
         private @Nullable Future<ByteBuffer> start() {

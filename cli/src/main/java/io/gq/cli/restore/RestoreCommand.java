@@ -127,9 +127,12 @@ public final class RestoreCommand extends ClientCommand {
                 }
                 topics.open();
             } catch (GqException e) {
-                if (topics.started()) { common.remark(
-                        terminal,
-                        "The restore from " + BackupText.point(manifest) + " is incomplete. Run it again to resume."); }
+                if (topics.started()) {
+                    common.remark(
+                            terminal,
+                            "The restore from " + BackupText.point(manifest)
+                                    + " is incomplete. Run it again to resume.");
+                }
                 throw e;
             }
         }

@@ -42,7 +42,7 @@ record RestorePlan(List<Topic> topics, List<BackupMetadata.Route> routes, List<S
                             partition,
                             endOffsets.getOrDefault(partition.partition(), partition.endOffset()),
                             endOffsets.isEmpty(),
- !name().equals(saved.name())))
+                            !name().equals(saved.name())))
                     .toList();
         }
 

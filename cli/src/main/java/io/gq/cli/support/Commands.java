@@ -142,7 +142,8 @@ public final class Commands {
                     : e instanceof AccessDeniedException ? "permission denied" : file.getReason();
             return file.getFile() + ": " + reason;
         }
-        return e.getClass() == IOException.class
+        // The messages of the JDK's subclasses often make sense only with the class name.
+        return e.getClass() == IOException.class || e.getClass().getName().startsWith("io.gq.")
                 ? String.valueOf(e.getMessage())
                 : e.getClass().getSimpleName() + ": " + e.getMessage();
     }

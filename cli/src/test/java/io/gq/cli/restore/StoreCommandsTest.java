@@ -123,7 +123,9 @@ class StoreCommandsTest {
 
         assertThat(run(0, "list-backups --at 1970-01-01T00:00:01Z")).contains("restore point 1 ");
         assertThat(run(0, "list-backups --at 1970-01-01T00:00:04Z")).contains("restore point 4 ");
-        assertThat(run(1, "list-backups --at 1970-01-01T00:00:03Z")).contains(BackupLayout.manifest(3));
+        assertThat(run(1, "list-backups --at 1970-01-01T00:00:03Z"))
+                .contains(BackupLayout.manifest(3))
+                .doesNotContain("Exception");
     }
 
     @Test
