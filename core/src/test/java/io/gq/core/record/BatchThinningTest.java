@@ -46,6 +46,19 @@ class BatchThinningTest {
         assertThat(BatchThinning.retain(batch, record -> false)).isNull();
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void shouldCutABatchAtAnOffset(Compression compression) {
+        RecordBatch batch = batch(compression);
+
+        RecordBatch cut = RecordBatch.at(Objects.requireNonNull(BatchThinning.below(batch, 102)), 0);
+
+        cut.validate(Integer.MAX_VALUE);
+        assertThat(cut.nextOffset()).isEqualTo(102);
+        assertThat(records(cut)).isEqualTo(records(batch).subList(0, 2));
+        assertThat(BatchThinning.below(batch, 100)).isNull();
+    }
+
     @Test
     void shouldKeepTheAppendTime() {
         RecordBatch batch = batch(Compression.NONE).withLogAppendTime(5000);
