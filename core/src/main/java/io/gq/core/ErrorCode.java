@@ -38,7 +38,7 @@ public enum ErrorCode {
     TOPIC_EXISTS(1202, Kind.FATAL, "choose another name or use the existing topic"),
     INVALID_CONFIG(1203, Kind.FATAL, "correct the setting"),
     INVALID_PARTITIONS(1204, Kind.FATAL, "correct the number of partitions"),
-    INVALID_REPLICAS(1205, Kind.FATAL, "start more brokers or request fewer replicas"),
+    INVALID_REPLICAS(1205, Kind.FATAL, "start more brokers, or request fewer replicas for a new topic"),
     MESSAGE_TOO_LARGE(1206, Kind.FATAL, "send smaller records or raise max_message_size"),
     CORRUPT_BATCH(1207, Kind.FATAL, "the batch was corrupted in transit or encoded incorrectly; send it again"),
     UNSUPPORTED_COMPRESSION(1208, Kind.FATAL, "use none, gzip, snappy, lz4 or zstd"),
