@@ -165,7 +165,9 @@ public final class ClusterRouteService implements RouteService {
                                             + "' is not being loaded.");
                         }
                     });
-            return propose(route, ChangeRoute.newBuilder().setCreate(RouteWire.toRecord(route)))
+            Route kept = route.withoutFormerDestinations(
+                    topic -> !image.topic(topic).map(TopicImage::loading).orElse(false));
+            return propose(kept, ChangeRoute.newBuilder().setCreate(RouteWire.toRecord(kept)))
                     .thenApply(newer -> find(newer, route.name()));
         });
     }

@@ -43,9 +43,8 @@ public record RouteForwarder(RouteCluster cluster, DiskRoom room, TenantStorage 
     private CompletableFuture<Forward.Result> deliver(Forward forward, int targetPartitions) {
         ClusterImage image = cluster.images().image();
         TopicImage topic = image.topic(forward.target().topic()).orElse(null);
-        if (topic == null || topic.partitions().size() < targetPartitions) {
-            // A pump's metadata is at least as new as its versions, so this target was removed from the route and then
-            // deleted.
+        if (topic == null || topic.partitions().size() < targetPartitions || isReplaced(image, forward)) {
+            // A pump's metadata is at least as new as its versions, so this target was removed and then deleted.
             return completedFuture(new Forward.Result(false, forward.mark().nextOffset()));
         }
         NodeId leader = cluster.leader(topic, forward.target().partition());
@@ -65,6 +64,13 @@ public record RouteForwarder(RouteCluster cluster, DiskRoom room, TenantStorage 
         return cluster.peers()
                 .forward(leader, request, cluster.timeout())
                 .thenApply(response -> new Forward.Result(response.getAppended(), response.getMark()));
+    }
+
+    /** Whether the topic with the target's name is not the one that the route wrote to. */
+    private static boolean isReplaced(ClusterImage image, Forward forward) {
+        return image.routes().stream()
+                .anyMatch(route -> route.id().equals(forward.mark().route())
+                        && !route.mayWriteTo(forward.target().topic()));
     }
 
     /** Serves {@code RoutePeer.Forward}. */

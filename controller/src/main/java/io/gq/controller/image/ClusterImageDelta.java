@@ -159,6 +159,9 @@ public final class ClusterImageDelta {
             parts.routes.values().stream()
                     .filter(route -> route.source().equals(topic.name()))
                     .forEach(route -> deleteRoute(route.name()));
+            parts.routes.values().stream()
+                    .filter(route -> route.formerDestinations().contains(topic.name()))
+                    .forEach(route -> route(route.withoutFormerDestinations(topic.name()::equals)));
             parts.deleted =
                     parts.deleted.with(id, new DeletedTopicImage(id, topic.name(), topic.partitions(), pending));
         }

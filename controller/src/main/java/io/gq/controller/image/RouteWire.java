@@ -8,6 +8,7 @@ import io.gq.core.route.RouteId;
 import io.gq.proto.v1.RouteRecord;
 import io.gq.proto.v1.RouteRule;
 import io.gq.proto.v1.RouteSpec;
+import java.util.TreeSet;
 
 /** Converts routes to and from their protocol messages. Reading throws a {@link BrokerException} for invalid content. */
 public final class RouteWire {
@@ -22,6 +23,7 @@ public final class RouteWire {
                 .setFirstPartitions(route.firstPartitions())
                 .setRevision(route.revision())
                 .setPaused(route.paused())
+                .addAllFormerDestinations(route.formerDestinations())
                 .build();
     }
 
@@ -34,7 +36,8 @@ public final class RouteWire {
                 stored.getFromStart(),
                 stored.getFirstPartitions(),
                 stored.getRevision(),
-                stored.getPaused());
+                stored.getPaused(),
+                new TreeSet<>(stored.getFormerDestinationsList()));
     }
 
     public static RouteSpec toSpec(String source, RouteDefinition definition) {

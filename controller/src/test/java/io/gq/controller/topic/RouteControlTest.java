@@ -97,6 +97,21 @@ class RouteControlTest {
     }
 
     @Test
+    void shouldLetABacklogReachAFormerTargetOnlyUntilThatIsDeleted() {
+        Route route = create("r", "a", "b");
+        change(route, ChangeRoute.newBuilder().setAlter(RouteWire.toSpec("", to("c"))));
+        Route altered = cluster.image.route("r").orElseThrow();
+        assertThat(RouteWire.fromRecord(RouteWire.toRecord(altered)).mayWriteTo("b"))
+                .isTrue();
+
+        deleteTopic("b");
+
+        Route later = cluster.image.route("r").orElseThrow();
+        assertThat(later.mayWriteTo("b")).isFalse();
+        assertThat(later.mayWriteTo("c")).isTrue();
+    }
+
+    @Test
     void shouldNotLetALateCommandChangeASuccessor() {
         Route deleted = create("r", "a", "b");
         change(deleted, ChangeRoute.newBuilder().setDelete(true));

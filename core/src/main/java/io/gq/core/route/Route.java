@@ -3,6 +3,10 @@ package io.gq.core.route;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.TopicName;
+import java.util.Collections;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
@@ -11,6 +15,7 @@ import java.util.regex.Pattern;
  * @param fromStart whether the source's first partitions are read from their first record
  * @param firstPartitions the source's partition count at creation; later partitions are always read from their first record
  * @param revision grows with every change that can alter where a record goes
+ * @param formerDestinations topics that earlier definitions wrote to and that still exist, so that a backlog may still be copied there
  */
 public record Route(
         RouteId id,
@@ -20,7 +25,8 @@ public record Route(
         boolean fromStart,
         int firstPartitions,
         long revision,
-        boolean paused) {
+        boolean paused,
+        SortedSet<String> formerDestinations) {
     private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9._-]{1,200}");
     private static final int SHOWN_MAX = 64;
 
@@ -29,6 +35,20 @@ public record Route(
         checkName(name);
         TopicName.check(source);
         TopicName.check(definition.deadLetterTopic());
+        formerDestinations = Collections.unmodifiableSortedSet(new TreeSet<>(formerDestinations));
+    }
+
+    /** A route whose destinations have never changed. */
+    public Route(
+            RouteId id,
+            String name,
+            String source,
+            RouteDefinition definition,
+            boolean fromStart,
+            int firstPartitions,
+            long revision,
+            boolean paused) {
+        this(id, name, source, definition, fromStart, firstPartitions, revision, paused, new TreeSet<>());
     }
 
     /** Returns the dead-letter topic of a route that names none. */
@@ -46,11 +66,27 @@ public record Route(
 
     /** Returns the next revision. */
     public Route revised(RouteDefinition changed) {
-        return new Route(id, name, source, changed, fromStart, firstPartitions, revision + 1, paused);
+        SortedSet<String> former = new TreeSet<>(formerDestinations);
+        former.addAll(definition.destinations());
+        former.removeAll(changed.destinations());
+        return new Route(id, name, source, changed, fromStart, firstPartitions, revision + 1, paused, former);
     }
 
     public Route withPaused(boolean changed) {
-        return new Route(id, name, source, definition, fromStart, firstPartitions, revision, changed);
+        return new Route(
+                id, name, source, definition, fromStart, firstPartitions, revision, changed, formerDestinations);
+    }
+
+    /** Whether the route may write to the topic. A backlog names its targets, and another topic may have taken such a name since. */
+    public boolean mayWriteTo(String topic) {
+        return formerDestinations.contains(topic) || definition.destinations().contains(topic);
+    }
+
+    /** Returns this route without the former destinations that match. */
+    public Route withoutFormerDestinations(Predicate<String> gone) {
+        SortedSet<String> former = new TreeSet<>(formerDestinations);
+        former.removeIf(gone);
+        return new Route(id, name, source, definition, fromStart, firstPartitions, revision, paused, former);
     }
 
     private static String checkName(String name) {

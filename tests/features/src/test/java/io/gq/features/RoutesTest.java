@@ -168,6 +168,25 @@ class RoutesTest {
     }
 
     @Test
+    void shouldCopyABacklogToAFormerTargetButNotToANewTopicWithItsName() {
+        createTopics(1, "backlog", "kept", "replaced", "successor");
+        RouteRules before =
+                RouteRules.allMatches().when("not key exists", "kept").when("not key exists", "replaced");
+        routes.create(new NewRoute("late", "backlog", before));
+        routes.pause("late");
+        produce("backlog", "early");
+        routes.alter("late", RouteRules.firstMatch().otherwise("successor"));
+        client.admin().deleteTopic("replaced");
+        createTopics(1, "replaced");
+
+        routes.resume("late");
+
+        awaitRouted("late");
+        assertThat(read("kept")).map(ConsumedRecord::valueText).containsExactly("early");
+        assertThat(read("replaced")).isEmpty();
+    }
+
+    @Test
     void shouldContinueFromABackupThatWasTakenWhileRecordsWereInFlight(@TempDir Path backup) throws IOException {
         createTopics(2, "saved.in", "saved.middle", "saved.out", "saved.held");
         RouteRules rules = RouteRules.firstMatch().deadLettersTo("saved.dead");
