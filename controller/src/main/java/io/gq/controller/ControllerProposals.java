@@ -293,13 +293,24 @@ public final class ControllerProposals {
 
     /** @throws BrokerException UNKNOWN_TOPIC, UNKNOWN_TOPIC_ID */
     public Proposal deleteTopic(ClusterImage image, TopicSpec topic) {
-        TopicImage found = find(image, topic);
+        return propose(image, command(image).setDeleteTopic(deletion(find(image, topic))));
+    }
+
+    /**
+     * Deletes a topic only if it is still loading when the command is applied.
+     *
+     * @throws BrokerException UNKNOWN_TOPIC, UNKNOWN_TOPIC_ID, TOPIC_NOT_LOADING
+     */
+    public Proposal discardTopic(ClusterImage image, TopicSpec topic) {
         return propose(
                 image,
                 command(image)
-                        .setDeleteTopic(DeleteTopicCommand.newBuilder()
-                                .setName(found.name())
-                                .setTopicId(Wire.topicId(found.id()))));
+                        .setNeedsFeatureLevel(Feature.LOADING.level())
+                        .setDeleteTopic(deletion(find(image, topic)).setOnlyLoading(true)));
+    }
+
+    private static DeleteTopicCommand.Builder deletion(TopicImage topic) {
+        return DeleteTopicCommand.newBuilder().setName(topic.name()).setTopicId(Wire.topicId(topic.id()));
     }
 
     /**

@@ -69,6 +69,19 @@ class LoadControlTest {
         assertThatThrownBy(() -> LoadControl.checkSource("a\nb")).hasMessageContaining("control characters");
     }
 
+    @Test
+    void shouldNotDiscardATopicThatWasOpenedOrReplacedAfterTheProposal() {
+        Proposal discard = proposals.discardTopic(image, TopicSpec.named("copy"));
+        ClusterImage opened = proposals.openTopic(image, id, List.of()).preview();
+        ClusterImage replaced = loading(discard.preview(), "copy");
+
+        assertThat(discard.preview().topic("copy")).isEmpty();
+        assertThat(CommandDecider.decide(opened, discard.command()).image().topic(id))
+                .isPresent();
+        assertThat(CommandDecider.decide(replaced, discard.command()).image().topic("copy"))
+                .isPresent();
+    }
+
     private ClusterImage loading(ClusterImage before, String name) {
         return proposals
                 .loading(before, proposals.createTopic(before, Map.of(), new NewTopic(name, 1, 1, Map.of())), "backup")

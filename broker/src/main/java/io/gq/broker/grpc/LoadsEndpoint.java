@@ -9,6 +9,8 @@ import io.gq.core.service.TopicService;
 import io.gq.core.service.TopicSpec;
 import io.gq.proto.v1.AdvanceStartRequest;
 import io.gq.proto.v1.CreateLoadingTopicRequest;
+import io.gq.proto.v1.DiscardTopicRequest;
+import io.gq.proto.v1.DiscardTopicResponse;
 import io.gq.proto.v1.LoadGroupSettingsRequest;
 import io.gq.proto.v1.LoadGroupSettingsResponse;
 import io.gq.proto.v1.LoadProgress;
@@ -127,6 +129,14 @@ public final class LoadsEndpoint implements LoadsGrpc.AsyncService, BindableServ
                 out,
                 () -> service.open(Connection.currentPrincipal(), Requests.topic(request.getTopic()), queues),
                 LoadsEndpoint::response);
+    }
+
+    @Override
+    public void discard(DiscardTopicRequest request, StreamObserver<DiscardTopicResponse> out) {
+        CancellableAnswers.answer(
+                out,
+                () -> service.discard(Connection.currentPrincipal(), Requests.topic(request.getTopic())),
+                done -> DiscardTopicResponse.getDefaultInstance());
     }
 
     private static LoadService.Rows rows(LoadRowsRequest request) {

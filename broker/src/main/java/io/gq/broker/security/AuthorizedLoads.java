@@ -70,6 +70,12 @@ record AuthorizedLoads(Permissions permissions, LoadService service) implements 
         return service.open(principal, topic, queues);
     }
 
+    @Override
+    public CompletableFuture<Void> discard(Principal principal, TopicSpec topic) {
+        permissions.check(principal, Operation.DELETE, topic);
+        return service.discard(principal, topic);
+    }
+
     /** Audits only denials, because a mirror makes these calls for as long as it runs. */
     private void checkLoad(Principal principal, TopicSpec topic) {
         if (!permissions.allows(principal, Operation.ALTER, topic)) {

@@ -117,6 +117,7 @@ public final class MethodTable {
             "gq.v1.Loads/PutRows",
             "gq.v1.Loads/PutGroupSettings",
             "gq.v1.Loads/Open",
+            "gq.v1.Loads/Discard",
             "gq.v1.HalfMessages/Prepare",
             "gq.v1.HalfMessages/Commit",
             "gq.v1.HalfMessages/Rollback",

@@ -148,7 +148,10 @@ public final class ControllerTopicService implements TopicService {
     @Override
     public CompletableFuture<Void> delete(Principal principal, String topic, Duration waitMax) {
         TopicName.check(topic);
-        Proposal proposal = proposals.deleteTopic(images.ready(), TopicSpec.named(topic));
+        return delete(proposals.deleteTopic(images.ready(), TopicSpec.named(topic)), waitMax);
+    }
+
+    CompletableFuture<Void> delete(Proposal proposal, Duration waitMax) {
         TopicId id = Wire.topicId(proposal.command().getDeleteTopic().getTopicId());
         return changes.propose(
                         proposal,

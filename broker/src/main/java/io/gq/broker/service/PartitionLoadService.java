@@ -141,6 +141,11 @@ public final class PartitionLoadService implements LoadService {
                 .thenApply(opened -> env.topics().describe(principal, spec));
     }
 
+    @Override
+    public CompletableFuture<Void> discard(Principal principal, TopicSpec topic) {
+        return env.topics().delete(env.proposals().discardTopic(image(), topic), env.timeout());
+    }
+
     private static QueueImage restored(Queue queue, TopicId topic) {
         QueueImage original;
         try {

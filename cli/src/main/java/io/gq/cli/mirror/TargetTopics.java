@@ -107,12 +107,14 @@ final class TargetTopics {
     /** Replaces a compacted copy that has missed a tombstone with an empty one. */
     void reset(TopicCopy topic) {
         TopicDescription old = clusters.targetTopics().get(topic.name());
-        if (old == null || !old.loading() || !old.id().equals(topic.target().id())) {
+        if (old == null
+                || !old.id().equals(topic.target().id())
+                || !clusters.loads().discard(old)) {
             return;
         }
         clusters.notice(
                 topic.name() + ": the source removed a tombstone before it was copied, so the topic is copied again.");
-        clusters.admin().deleteTopic(topic.name());
+
         written.remove(old.id());
         int oldReplicas = old.partitions().get(0).replicas().size();
         clusters.loads()

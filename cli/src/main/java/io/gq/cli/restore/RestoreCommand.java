@@ -112,7 +112,7 @@ public final class RestoreCommand extends ClientCommand {
             Admin admin = client.admin().within(limit);
             TopicRestore topics = new TopicRestore(loads, plan, parallel);
             try {
-                load(reader, plan, topics, admin);
+                load(reader, plan, topics);
                 security.restore();
                 if (!scope.noOffsets) {
                     offsets.restore();
@@ -151,13 +151,12 @@ public final class RestoreCommand extends ClientCommand {
     }
 
     /** Loading topics are readable, so those of a corrupt backup, which can never be completed, are deleted. */
-    private void load(BackupReader reader, RestorePlan plan, TopicRestore topics, Admin admin) throws IOException {
+    private void load(BackupReader reader, RestorePlan plan, TopicRestore topics) throws IOException {
         try (RestoreProgress progress = new RestoreProgress(terminal, common.json(), plan.bytes())) {
             topics.load(reader, progress);
         } catch (CorruptBackupException e) {
             try {
-                common.remark(
-                        terminal, "deleted the partly loaded topics " + RestorePlanner.names(topics.discard(admin)));
+                common.remark(terminal, "deleted the partly loaded topics " + RestorePlanner.names(topics.discard()));
             } catch (GqException failure) {
                 common.remark(terminal, "The partly loaded topics could not be deleted: " + failure.getMessage());
             }

@@ -1,6 +1,5 @@
 package io.gq.cli.restore;
 
-import io.gq.client.admin.Admin;
 import io.gq.client.admin.TopicDescription;
 import io.gq.client.load.BackupMetadata;
 import io.gq.client.load.LoadedQueue;
@@ -14,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.function.LongConsumer;
@@ -27,7 +27,7 @@ final class TopicRestore {
     private final Loads loads;
     private final RestorePlan plan;
     private final int threads;
-    private final Map<String, TopicDescription> created = new HashMap<>();
+    private final Map<String, TopicDescription> created = new TreeMap<>();
 
     TopicRestore(Loads loads, RestorePlan plan, int threads) {
         this.loads = loads;
@@ -90,12 +90,10 @@ final class TopicRestore {
     }
 
     /** Deletes this plan's topics that are still loading, and returns their names. */
-    List<String> discard(Admin admin) {
+    List<String> discard() {
         List<String> deleted = new ArrayList<>();
-        for (TopicDescription topic : admin.listTopics()) {
-            TopicDescription ours = created.get(topic.name());
-            if (topic.loading() && ours != null && ours.id().equals(topic.id())) {
-                admin.deleteTopic(topic.name());
+        for (TopicDescription topic : created.values()) {
+            if (topic.loading() && loads.discard(topic)) {
                 deleted.add(topic.name());
             }
         }

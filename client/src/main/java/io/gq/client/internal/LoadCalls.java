@@ -7,6 +7,7 @@ import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;
 import io.gq.proto.v1.AdvanceStartRequest;
 import io.gq.proto.v1.CreateLoadingTopicRequest;
+import io.gq.proto.v1.DiscardTopicRequest;
 import io.gq.proto.v1.LoadGroupSettingsRequest;
 import io.gq.proto.v1.LoadProgress;
 import io.gq.proto.v1.LoadRowsRequest;
@@ -64,6 +65,10 @@ public record LoadCalls(ClientRuntime runtime, Duration timeout) {
 
     public LoadedTopicResponse open(OpenTopicRequest request) {
         return anyBroker(LoadsGrpc.getOpenMethod(), request);
+    }
+
+    public void discard(DiscardTopicRequest request) {
+        var unused = anyBroker(LoadsGrpc.getDiscardMethod(), request);
     }
 
     public void putGroupSettings(LoadGroupSettingsRequest request) {

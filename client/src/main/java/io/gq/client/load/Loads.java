@@ -10,6 +10,7 @@ import io.gq.client.internal.LoadCalls;
 import io.gq.client.internal.TopicDescriptions;
 import io.gq.core.ErrorCode;
 import io.gq.proto.v1.CreateLoadingTopicRequest;
+import io.gq.proto.v1.DiscardTopicRequest;
 import io.gq.proto.v1.LoadGroupSettingsRequest;
 import io.gq.proto.v1.LoadProgress;
 import io.gq.proto.v1.LoadRowsRequest;
@@ -92,6 +93,25 @@ public final class Loads {
                     .setDeadLetterTopic(queue.deadLetterTopic());
         }
         return TopicDescriptions.of(calls.open(request.build()).getTopic());
+    }
+
+    /**
+     * Deletes a topic that is still loading. The controller checks its id and state in the same step, so neither a topic that was opened in the meantime nor a new one with the same name is affected.
+     *
+     * @return false if the topic is open; true if it no longer exists
+     */
+    public boolean discard(TopicDescription topic) {
+        try {
+            calls.discard(DiscardTopicRequest.newBuilder().setTopic(ref(topic)).build());
+        } catch (GqException e) {
+            if (e.code() == ErrorCode.TOPIC_NOT_LOADING) {
+                return false;
+            }
+            if (e.code().kind() != ErrorCode.Kind.NOT_FOUND) {
+                throw e;
+            }
+        }
+        return true;
     }
 
     private void complete(LoadingPartition target) {

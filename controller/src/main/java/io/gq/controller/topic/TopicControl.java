@@ -88,6 +88,12 @@ public final class TopicControl {
         if (found.refusal() != null) {
             return found.refusal().decision(image);
         }
+        if (command.getOnlyLoading() && !found.topic().loading()) {
+            return Decision.refused(
+                    image,
+                    ErrorCode.TOPIC_NOT_LOADING,
+                    "Topic '" + command.getName() + "' is open, so it was not discarded.");
+        }
         Optional<String> inUse = RouteControl.userOf(image, found.topic().name());
         if (inUse.isPresent()) {
             return Decision.refused(image, ErrorCode.TOPIC_IN_USE, inUse.get());

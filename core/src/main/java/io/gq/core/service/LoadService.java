@@ -48,6 +48,13 @@ public interface LoadService {
     CompletableFuture<TopicDescription> open(Principal principal, TopicSpec topic, List<Queue> queues);
 
     /**
+     * Deletes a loading topic.
+     *
+     * @return exceptionally TOPIC_NOT_LOADING if the topic was opened first
+     */
+    CompletableFuture<Void> discard(Principal principal, TopicSpec topic);
+
+    /**
      * @param rows how many table rows were received
      * @param complete whether the partition accepts no further records or rows
      */

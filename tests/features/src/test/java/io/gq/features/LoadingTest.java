@@ -95,6 +95,23 @@ class LoadingTest {
     }
 
     @Test
+    void shouldDiscardOnlyTheLoadingTopicThatWasDescribed(ClusterFixture cluster) {
+        NewTopic wanted = NewTopic.of("discarded", 1, 3);
+        try (GqClient client = GqClient.connect(cluster.bootstrap())) {
+            TopicDescription first = client.loads().create(wanted, "source");
+            assertThat(client.loads().discard(first)).isTrue();
+            TopicDescription second = client.loads().create(wanted, "source");
+            assertThat(second.id()).isNotEqualTo(first.id());
+
+            assertThat(client.loads().discard(first)).isTrue();
+            client.loads().open(second, List.of());
+            assertThat(client.loads().discard(second)).isFalse();
+
+            assertThat(client.loads().create(wanted, "source").id()).isEqualTo(second.id());
+        }
+    }
+
+    @Test
     void shouldResumeTablesAndNotOpenATopicThatHasOnlySomeOfThem(ClusterFixture cluster) {
         try (GqClient client = GqClient.connect(cluster.bootstrap())) {
             TopicDescription topic = client.loads().create(NewTopic.of("half-loaded", 1, 3), "source");
