@@ -8,6 +8,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 
 /** Stands before a server and breaks its connections when told to, in the middle of whatever goes over them. */
 final class CuttingProxy implements AutoCloseable {
@@ -16,6 +17,7 @@ final class CuttingProxy implements AutoCloseable {
     private final int target;
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
     private volatile boolean dropping;
+    private volatile boolean droppingResponses;
 
     CuttingProxy(int targetPort) throws IOException {
         target = targetPort;
@@ -40,6 +42,10 @@ final class CuttingProxy implements AutoCloseable {
         dropping = true;
     }
 
+    void dropResponses(boolean drop) {
+        droppingResponses = drop;
+    }
+
     private void accept() {
         while (!listener.isClosed()) {
             try {
@@ -49,8 +55,8 @@ final class CuttingProxy implements AutoCloseable {
                 sockets.add(far);
                 near.setTcpNoDelay(true);
                 far.setTcpNoDelay(true);
-                start(() -> pump(near, far));
-                start(() -> pump(far, near));
+                start(() -> pump(near, far, () -> dropping));
+                start(() -> pump(far, near, () -> dropping || droppingResponses));
             } catch (IOException e) {
                 // closed, or the server is down: who connected notices when the proxy cuts
                 cut();
@@ -58,12 +64,12 @@ final class CuttingProxy implements AutoCloseable {
         }
     }
 
-    private void pump(Socket from, Socket to) {
+    private void pump(Socket from, Socket to, BooleanSupplier drop) {
         byte[] buffer = new byte[1000];
         try (InputStream in = from.getInputStream();
                 OutputStream out = to.getOutputStream()) {
             for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
-                out.write(buffer, 0, dropping ? 0 : count);
+                out.write(buffer, 0, drop.getAsBoolean() ? 0 : count);
             }
         } catch (IOException e) {
             close(from);

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicReference;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -102,6 +103,30 @@ final class IdleGroupsTest {
                     .until(() ->
                             cluster.host(2).group(group).leadership().leader().isEmpty()
                                     || cluster.host(2).group(group).leadership().term() > term);
+        }
+    }
+
+    @Test
+    void shouldIdleAndHandOverAfterTheResponseToTheLastAppendWasLost() throws IOException {
+        try (CuttingProxy second = proxy(2)) {
+            cluster.write(group, "b");
+            awaitNoAppends();
+            RaftLog log =
+                    cluster.host(2).raft.hosted(group).orElseThrow().division().getRaftLog();
+            long index = log.getNextIndex();
+            second.dropResponses(true);
+            cluster.write(group, "c");
+            await().until(() -> log.getFlushIndex() == index);
+            // As if the append had been a retry, which carries the commit of its own entry.
+            assertThat(log.updateCommitIndex(index, log.getLastEntryTermIndex().getTerm(), false))
+                    .isTrue();
+            second.cut();
+            second.dropResponses(false);
+
+            awaitNoAppends();
+            cluster.get(cluster.host(1).group(group).transferLeadership(new NodeId(2), TestCluster.LONG));
+
+            assertThat(cluster.awaitLeader(group).id).isEqualTo(2);
         }
     }
 

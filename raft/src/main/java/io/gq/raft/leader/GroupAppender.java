@@ -392,8 +392,9 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
                 idle.accepted(reply);
                 follower.getErrorState().updateErrorCount(false);
                 getLeaderState().onFollowerCommitIndex(follower, reply.getFollowerCommit());
-                if (follower.updateMatchIndex(reply.getMatchIndex())) {
-                    follower.updateNextIndex(reply.getMatchIndex() + 1);
+                long matched = matchIndex(reply);
+                if (follower.updateMatchIndex(matched)) {
+                    follower.updateNextIndex(matched + 1);
                     getLeaderState().onFollowerSuccessAppendEntries(follower);
                 }
                 if (search != null && window.isCurrent(sent)) {
@@ -421,6 +422,15 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
         }
         getLeaderState().onAppendEntriesReply(this, reply);
         rounds.onReply(this, reply);
+    }
+
+    /**
+     * The response to a heartbeat has no match index, and a follower rejects entries that it has already committed. After a lost response, only its commit index therefore shows that it has them. Entries that the leader has not committed are never counted this way.
+     */
+    private long matchIndex(AppendEntriesReplyProto reply) {
+        return Math.max(
+                reply.getMatchIndex(),
+                Math.min(reply.getFollowerCommit(), getRaftLog().getLastCommittedIndex()));
     }
 
     private void refused(long first, AppendEntriesReplyProto reply) {
