@@ -96,7 +96,8 @@ public final class Loads {
     }
 
     /**
-     * Deletes a topic that is still loading. The controller checks its id and state in the same step, so neither a topic that was opened in the meantime nor a new one with the same name is affected.
+     * Deletes a topic that is still loading. The controller checks its id and state in the same step, so neither a topic that was
+     * opened in the meantime nor a new one with the same name is affected.
      *
      * @return false if the topic is open; true if it no longer exists
      */

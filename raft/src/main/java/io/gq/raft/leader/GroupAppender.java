@@ -425,7 +425,9 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
     }
 
     /**
-     * The response to a heartbeat has no match index, and a follower rejects entries that it has already committed. After a lost response, only its commit index therefore shows that it has them. Entries that the leader has not committed are never counted this way.
+     * The response to a heartbeat has no match index, and a follower rejects entries that it has already committed. After a lost
+     * response, only its commit index therefore shows that it has them. Entries that the leader has not committed are never
+     * counted this way.
      */
     private long matchIndex(AppendEntriesReplyProto reply) {
         return Math.max(
