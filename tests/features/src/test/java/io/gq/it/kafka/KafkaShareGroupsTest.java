@@ -21,7 +21,7 @@ import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupNotEmptyException;
-import org.apache.kafka.common.errors.InvalidRecordStateException;
+import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -47,23 +47,25 @@ class KafkaShareGroupsTest {
 
     @Test
     void shouldShareOnePartitionAndRedeliverWhatAClosedConsumerHeld() throws Exception {
+        clients.configure(admin, Map.of("share.record.lock.duration.ms", "3600000"));
         clients.produce(30);
-        var closing = clients.share();
-        assertThat(GroupClients.acquire(closing)).hasSize(10);
-
         var other = clients.share();
-        clients.acceptUntil(other, () -> clients.read.size() >= 20);
-        assertThat(clients.read).isEqualTo(clients.written.subList(10, 30));
-        assertThat(progress().startOffset()).isZero();
-        assertThat(progress().lag()).contains(10L);
-        assertThat(admin.describeShareGroups(List.of(group))
-                        .all()
-                        .get()
-                        .get(group)
-                        .members())
-                .hasSize(2);
+        try (var closing = new RawShareMember(group, clients.topic)) {
+            assertThat(closing.acquire(10)).isEqualTo(10);
 
-        closing.close();
+            clients.acceptUntil(other, () -> clients.read.size() >= 20);
+            assertThat(clients.read).isEqualTo(clients.written.subList(10, 30));
+            assertThat(progress().startOffset()).isZero();
+            assertThat(progress().lag()).contains(10L);
+            assertThat(admin.describeShareGroups(List.of(group))
+                            .all()
+                            .get()
+                            .get(group)
+                            .members())
+                    .hasSize(2);
+
+            closing.closeSession();
+        }
         clients.acceptUntil(other, () -> clients.read.size() >= 30);
         assertThat(clients.read).containsExactlyInAnyOrderElementsOf(clients.written);
         assertThat(progress().startOffset()).isEqualTo(30);
@@ -116,20 +118,34 @@ class KafkaShareGroupsTest {
     void shouldRedeliverAfterTheRenewedLockExpiresAndRejectTheLateAcknowledgement() throws Exception {
         clients.configure(admin, Map.of("share.record.lock.duration.ms", "3600000"));
         clients.produce(1);
-        var slow = clients.share();
-        ConsumerRecord<String, String> held = GroupClients.acquire(slow).get(0);
+        try (var slow = new RawShareMember(group, clients.topic)) {
+            assertThat(slow.acquire(1)).isOne();
 
-        clients.configure(admin, Map.of("share.record.lock.duration.ms", "100"));
-        slow.acknowledge(held, AcknowledgeType.RENEW);
-        assertThat(slow.commitSync().values()).containsExactly(Optional.empty());
-        clients.configure(admin, Map.of("share.record.lock.duration.ms", "3600000"));
+            clients.configure(admin, Map.of("share.record.lock.duration.ms", "100"));
+            assertThat(slow.acknowledge(0, AcknowledgeType.RENEW)).isEqualTo(Errors.NONE);
+            clients.configure(admin, Map.of("share.record.lock.duration.ms", "3600000"));
 
-        assertThat(GroupClients.acquire(clients.share()).get(0).deliveryCount()).contains((short) 2);
-        slow.acknowledge(GroupClients.acquire(slow).get(0));
-        assertThat(slow.commitSync().values())
-                .singleElement()
-                .satisfies(failure -> assertThat(failure).containsInstanceOf(InvalidRecordStateException.class));
+            assertThat(GroupClients.acquire(clients.share()).get(0).deliveryCount())
+                    .contains((short) 2);
+            assertThat(slow.acknowledge(0, AcknowledgeType.ACCEPT)).isEqualTo(Errors.INVALID_RECORD_STATE);
+        }
         assertThat(progress().lag()).contains(1L);
+    }
+
+    @Test
+    void shouldAcceptARecordAfterItsLockWasRenewed() throws Exception {
+        clients.configure(admin, Map.of("share.record.lock.duration.ms", "3600000"));
+        clients.produce(1);
+        var consumer = clients.share();
+
+        for (AcknowledgeType type : List.of(AcknowledgeType.RENEW, AcknowledgeType.ACCEPT)) {
+            ConsumerRecord<String, String> held = GroupClients.acquire(consumer).get(0);
+            assertThat(held.deliveryCount()).contains((short) 1);
+            consumer.acknowledge(held, type);
+            assertThat(consumer.commitSync().values()).containsExactly(Optional.empty());
+        }
+
+        assertThat(progress().startOffset()).isOne();
     }
 
     @Test
