@@ -1,5 +1,6 @@
 package io.gq.cli.backup;
 
+import io.gq.cli.backup.extent.ExtentWriter;
 import io.gq.cli.backup.format.CorruptBackupException;
 import io.gq.cli.backup.format.Manifest;
 import io.gq.cli.restore.BackupPruner;
@@ -171,7 +172,8 @@ public final class BackupCommand extends ClientCommand {
     private void addPoint(GqClient client, ObjectStore store, BackupVerifier verifier, boolean copyAll, Duration limit)
             throws IOException {
         long startNs = System.nanoTime();
-        PointWriter writer = new PointWriter(store, new PointWriter.Settings(copyAll, parallel, OBJECT_BYTES));
+        PointWriter writer = new PointWriter(
+                store, new PointWriter.Settings(copyAll, parallel, OBJECT_BYTES, ExtentWriter.Limits.DEFAULT));
         Written written = write(client, writer, limit);
         Manifest manifest = written.manifest();
         if (verify) {

@@ -69,9 +69,7 @@ record BackupReport(
         return text.append('\n').toString();
     }
 
-    private int partitions() {
-        return manifest.topics().stream()
-                .mapToInt(topic -> topic.partitions().size())
-                .sum();
+    private long partitions() {
+        return manifest.partitions().count();
     }
 }

@@ -1,101 +1,134 @@
 package io.gq.cli.backup;
 
+import io.gq.cli.backup.extent.ObjectReader;
 import io.gq.cli.backup.format.BackupLayout;
 import io.gq.cli.backup.format.CorruptBackupException;
+import io.gq.cli.backup.format.Extent;
 import io.gq.cli.backup.format.Manifest;
-import io.gq.cli.backup.format.Manifest.Records;
 import io.gq.cli.backup.format.ManifestCodec;
 import io.gq.cli.store.ObjectStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
- * The stable records that the store holds for each Raft group. An attempt that fails or is killed leaves them to the next one, which
+ * The records that the store holds for each Raft group. An attempt that fails or is killed leaves them to the next one, which
  * continues from there with a new restore point. Thread-safe.
  */
 final class CopiedRecords {
 
-    record Stored(Map<String, List<Records>> groups) {}
+    private static final long NO_BASE = 0;
 
-    private final ObjectStore store;
-    private final String name;
-    private final Map<String, List<Records>> groups = new HashMap<>();
-    private long added;
-    private long addedWhenSaved;
+    /** @param usableTo objects that end above this offset hold open transactions, or follow a lost object */
+    record Copy(List<Extent> extents, long usableTo) {
 
-    private CopiedRecords(ObjectStore store, long sequence) {
-        this.store = store;
-        this.name = BackupLayout.progress(sequence);
-    }
+        static final Copy NONE = new Copy(List.of(), 0);
 
-    /** @param intact the objects that exist; a copy ends before the first one that does not */
-    static CopiedRecords load(ObjectStore store, long sequence, Optional<Manifest> previous, StoredObjects intact)
-            throws IOException {
-        CopiedRecords copied = new CopiedRecords(store, sequence);
-        Map<String, List<Records>> known = new HashMap<>();
-        previous.stream()
-                .flatMap(manifest -> manifest.topics().stream())
-                .flatMap(topic -> topic.partitions().stream())
-                .forEach(partition -> known.put(
-                        partition.source().group(),
-                        partition.records().stream()
-                                .takeWhile(object ->
-                                        object.endOffset() <= partition.source().stableOffset())
-                                .toList()));
-        known.putAll(copied.readProgress());
-        known.forEach((group, objects) -> copied.groups.put(
-                group,
-                new ArrayList<>(objects.stream()
-                        .takeWhile(object -> intact.has(object.object()))
-                        .toList())));
-        return copied;
-    }
-
-    private Map<String, List<Records>> readProgress() throws IOException {
-        Optional<byte[]> bytes = store.get(name);
-        try {
-            return bytes.isEmpty()
-                    ? Map.of()
-                    : ManifestCodec.decode(name, bytes.get(), Stored.class).groups();
-        } catch (CorruptBackupException e) {
-            return Map.of(); // the records are copied again
+        long endOffset() {
+            return Math.min(usableTo, Extent.endOf(extents, 0));
         }
     }
 
-    synchronized List<Records> of(String group) {
-        return List.copyOf(groups.getOrDefault(group, List.of()));
+    /** @param baseTimeMs identifies the restore point whose objects the copies may include */
+    record Stored(long baseTimeMs, Map<String, Copy> groups) {}
+
+    private final ObjectStore store;
+    private final String name;
+    private final long baseTimeMs;
+    private final Map<String, Copy> groups = new HashMap<>();
+    private long added;
+    private long addedWhenSaved;
+
+    private CopiedRecords(ObjectStore store, long sequence, long baseTimeMs) {
+        this.store = store;
+        this.name = BackupLayout.progress(sequence);
+        this.baseTimeMs = baseTimeMs;
     }
 
-    synchronized void replace(String group, List<Records> objects) {
-        groups.put(group, new ArrayList<>(objects));
+    /** @param base the previous restore point, unless nothing of it may be reused */
+    static CopiedRecords load(ObjectStore store, long sequence, Optional<Manifest> base) throws IOException {
+        CopiedRecords copied =
+                new CopiedRecords(store, sequence, base.map(Manifest::timeMs).orElse(NO_BASE));
+        base.stream()
+                .flatMap(Manifest::partitions)
+                .forEach(partition -> copied.groups.put(
+                        partition.source().group(),
+                        new Copy(partition.records(), partition.source().stableOffset())));
+        copied.readProgress()
+                .filter(stored -> stored.baseTimeMs() == NO_BASE || stored.baseTimeMs() == copied.baseTimeMs)
+                .ifPresent(stored -> copied.groups.putAll(stored.groups()));
+        return copied;
     }
 
-    synchronized void add(String group, Records object) {
-        groups.computeIfAbsent(group, absent -> new ArrayList<>()).add(object);
-        added++;
+    private Optional<Stored> readProgress() throws IOException {
+        Optional<byte[]> bytes = store.get(name);
+        try {
+            return bytes.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(ManifestCodec.decode(name, bytes.get(), Stored.class));
+        } catch (CorruptBackupException e) {
+            return Optional.empty(); // the records are copied again
+        }
     }
 
-    /** Counts the objects added so far. */
+    synchronized Stream<Extent> extents() {
+        return List.copyOf(groups.values()).stream().flatMap(copy -> copy.extents().stream());
+    }
+
+    /** Ends each copy before its first lost object. */
+    synchronized void limitTo(StoredObjects stored) {
+        groups.replaceAll(
+                (group, copy) -> new Copy(copy.extents(), Math.min(copy.usableTo(), stored.firstGap(copy.extents()))));
+    }
+
+    synchronized Copy of(String group) {
+        return groups.getOrDefault(group, Copy.NONE);
+    }
+
+    /** Returns the usable extents that end above the offset. The last of them holds data. */
+    List<Extent> usable(String group, long startOffset) throws IOException {
+        Copy copy = of(group);
+        ObjectReader reader = ObjectReader.of(store);
+        List<Extent> usable = reader.splitAt(copy.extents(), copy.usableTo()).stream()
+                .filter(extent -> extent.endOffset() <= copy.usableTo())
+                .toList();
+        return reader.openEnd(reader.splitAt(usable, startOffset).stream()
+                .filter(extent -> extent.endOffset() > startOffset)
+                .toList());
+    }
+
+    synchronized void replace(String group, Copy copy) {
+        groups.put(group, copy);
+    }
+
+    /** Replaces a copy with one that has another object. */
+    synchronized void extend(String group, Copy copy) {
+        if (Extent.endOf(copy.extents(), 0) <= copy.usableTo()) {
+            added++;
+        }
+        replace(group, copy);
+    }
+
+    /** Counts the usable objects added so far. */
     synchronized long added() {
         return added;
     }
 
     /** Stores the progress, if there is any. */
     void save() throws IOException {
-        Map<String, List<Records>> copy = new HashMap<>();
+        Stored progress;
         synchronized (this) {
             if (added == addedWhenSaved) {
                 return;
             }
             addedWhenSaved = added;
-            groups.forEach((group, objects) -> copy.put(group, List.copyOf(objects)));
+            progress = new Stored(baseTimeMs, Map.copyOf(groups));
         }
-        store.put(name, ByteBuffer.wrap(ManifestCodec.encode(new Stored(copy))));
+        store.put(name, ByteBuffer.wrap(ManifestCodec.encode(progress)));
     }
 
     void delete() throws IOException {

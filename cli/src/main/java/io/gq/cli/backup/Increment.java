@@ -1,6 +1,6 @@
 package io.gq.cli.backup;
 
-import io.gq.cli.backup.format.Manifest.Records;
+import io.gq.cli.backup.format.Extent;
 import io.gq.client.backup.CapturedPartition;
 import io.gq.core.record.RecordBatch;
 import java.util.List;
@@ -15,19 +15,16 @@ final class Increment {
     private Increment() {}
 
     /**
-     * @param saved contiguous objects below the last stable offset of their restore point
+     * @param live contiguous extents above the log start and below the last stable offset of their restore point; the last holds data
      * @param batchAt reads the broker's batch that contains an offset
-     * @return contiguous objects from the log start on; none if the partition needs a full copy
+     * @return contiguous extents from the log start on; none if the partition needs a full copy
      */
-    static List<Records> reusable(
-            List<Records> saved, CapturedPartition.State now, int objectBytes, LongFunction<RecordBatch> batchAt) {
-        List<Records> live = saved.stream()
-                .filter(object -> object.endOffset() > now.startOffset())
-                .toList();
+    static List<Extent> reusable(
+            List<Extent> live, CapturedPartition.State now, int objectBytes, LongFunction<RecordBatch> batchAt) {
         if (live.isEmpty()) {
             return live;
         }
-        Records last = live.get(live.size() - 1);
+        Extent last = live.get(live.size() - 1);
         boolean continues = live.get(0).firstOffset() <= now.startOffset()
                 && last.endOffset() <= now.stableOffset()
                 && last.endOffset() >= now.tombstonesRemovedTo()
@@ -37,13 +34,12 @@ final class Increment {
     }
 
     /** Increments keep what compaction removes, so the copy of a compacted partition would grow without limit. */
-    private static boolean isMostlySuperseded(List<Records> live, CapturedPartition.State now) {
-        long bytes = live.stream().mapToLong(object -> object.object().bytes()).sum();
-        return now.cleanTo() > 0 && bytes > 2 * now.storedBytes();
+    private static boolean isMostlySuperseded(List<Extent> live, CapturedPartition.State now) {
+        return now.cleanTo() > 0 && Extent.dataBytes(live) > 2 * now.storedBytes();
     }
 
     /** A recovery that loses records reuses their offsets in a later term. Compaction keeps a batch's term, but not its CRC. */
-    private static boolean hasSameHistory(Records last, RecordBatch batch, CapturedPartition.State now) {
+    private static boolean hasSameHistory(Extent last, RecordBatch batch, CapturedPartition.State now) {
         boolean mayBeCompacted = batch.baseOffset() < now.cleanTo();
         boolean ends = batch.nextOffset() == last.endOffset()
                 || (mayBeCompacted && batch.sizeInBytes() == RecordBatch.HEADER_BYTES);
@@ -51,14 +47,14 @@ final class Increment {
     }
 
     /** An object joins a merge only if that grows it by half, so a byte is copied again only a few times. */
-    private static int mergeFrom(List<Records> live, CapturedPartition.State now, int objectBytes) {
+    private static int mergeFrom(List<Extent> live, CapturedPartition.State now, int objectBytes) {
         int best = live.size();
         long bytes = 0;
         long largest = 0;
-        for (int from = live.size() - 1; from >= 0; from--) {
-            Records object = live.get(from);
-            bytes += object.object().bytes();
-            largest = Math.max(largest, object.object().bytes());
+        for (int from = live.size() - 1; from >= 0 && !live.get(from).holdsPage(); from--) {
+            Extent object = live.get(from);
+            bytes += object.dataBytes();
+            largest = Math.max(largest, object.dataBytes());
             boolean keepsTombstones = from == 0 || object.firstOffset() >= now.tombstonesRemovedTo();
             if (bytes > objectBytes || !keepsTombstones) {
                 break;

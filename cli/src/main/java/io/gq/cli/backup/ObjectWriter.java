@@ -1,8 +1,12 @@
 package io.gq.cli.backup;
 
+import io.gq.cli.backup.extent.ExtentWriter;
 import io.gq.cli.backup.format.BackupLayout;
+import io.gq.cli.backup.format.Extent;
 import io.gq.cli.backup.format.ObjectRef;
 import io.gq.cli.store.ObjectStore;
+import io.gq.cli.support.IoConsumer;
+import io.gq.client.backup.RestorePoint;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
@@ -13,7 +17,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 
 /** Writes the data objects of one restore point. Thread-safe. */
 final class ObjectWriter {
@@ -22,20 +25,17 @@ final class ObjectWriter {
     private final ExecutorService uploads;
     private final long sequence;
     private final String id;
-    private final int objectBytes;
+    private final PointWriter.Settings settings;
     private final AtomicLong named = new AtomicLong();
     private final AtomicLong bytes = new AtomicLong();
 
-    /**
-     * @param id random, in hexadecimal
-     * @param objectBytes the size at which an object is closed
-     */
-    ObjectWriter(ObjectStore store, ExecutorService uploads, long sequence, String id, int objectBytes) {
+    /** @param id random, in hexadecimal */
+    ObjectWriter(ObjectStore store, ExecutorService uploads, long sequence, String id, PointWriter.Settings settings) {
         this.store = store;
         this.uploads = uploads;
         this.sequence = sequence;
         this.id = id;
-        this.objectBytes = objectBytes;
+        this.settings = settings;
     }
 
     /** Returns the size of the objects that are stored. */
@@ -44,11 +44,39 @@ final class ObjectWriter {
     }
 
     int objectBytes() {
-        return objectBytes;
+        return settings.objectBytes();
     }
 
     Series series(String kind) {
         return new Series(kind);
+    }
+
+    /** Continues a list of extents, whose pages become objects of this restore point. */
+    ExtentWriter extend(List<Extent> extents) {
+        return new ExtentWriter(content -> put("page", content), settings.extents(), extents);
+    }
+
+    private ObjectRef put(String kind, ByteBuffer content) throws IOException {
+        ObjectRef object = ObjectRef.of(BackupLayout.data(sequence, id, named.incrementAndGet(), kind), content);
+        store.put(object.name(), content);
+        bytes.addAndGet(object.bytes());
+        return object;
+    }
+
+    interface Pieces {
+        void writeTo(RestorePoint.Sink<ByteBuffer> sink) throws IOException;
+    }
+
+    /** Stores pieces that must each stay in one object, and returns once all objects are durable and reported in order. */
+    void write(String kind, Pieces pieces, IoConsumer<ObjectRef> onStored) throws IOException {
+        Series series = series(kind);
+        pieces.writeTo(piece -> {
+            if (series.fill(piece)) {
+                series.cut(onStored);
+            }
+        });
+        series.cut(onStored);
+        series.awaitUploads();
     }
 
     /** Consecutive objects of one kind. One is uploaded while the next is filled, which bounds the memory. Not thread-safe. */
@@ -56,7 +84,6 @@ final class ObjectWriter {
 
         private final String kind;
         private final List<ByteBuffer> pieces = new ArrayList<>();
-        private final List<ObjectRef> stored = new ArrayList<>();
         private int filled;
         private Future<?> upload = CompletableFuture.completedFuture(null);
 
@@ -68,17 +95,11 @@ final class ObjectWriter {
         boolean fill(ByteBuffer piece) {
             pieces.add(piece);
             filled += piece.remaining();
-            return filled >= objectBytes;
-        }
-
-        void add(ByteBuffer piece) throws IOException {
-            if (fill(piece)) {
-                cut(object -> {});
-            }
+            return filled >= objectBytes();
         }
 
         /** Starts to upload what was filled, if anything. The listener runs once the object is durable, in the order of the objects. */
-        void cut(Consumer<ObjectRef> onStored) throws IOException {
+        void cut(IoConsumer<ObjectRef> onStored) throws IOException {
             if (filled == 0) {
                 return;
             }
@@ -88,21 +109,13 @@ final class ObjectWriter {
             filled = 0;
             await(upload);
             upload = uploads.submit(() -> {
-                ObjectRef object =
-                        ObjectRef.of(BackupLayout.data(sequence, id, named.incrementAndGet(), kind), content.flip());
-                store.put(object.name(), content);
-                bytes.addAndGet(object.bytes());
-                stored.add(object);
-                onStored.accept(object);
+                onStored.accept(put(kind, content.flip()));
                 return null;
             });
         }
 
-        /** Returns all objects once they are durable. */
-        List<ObjectRef> finish() throws IOException {
-            cut(object -> {});
+        void awaitUploads() throws IOException {
             await(upload);
-            return List.copyOf(stored);
         }
     }
 

@@ -1,16 +1,15 @@
 package io.gq.cli.backup;
 
+import io.gq.cli.backup.extent.ExtentWriter;
+import io.gq.cli.backup.format.Extent;
 import io.gq.cli.backup.format.Manifest;
-import io.gq.cli.backup.format.Manifest.Records;
-import io.gq.cli.backup.format.ObjectRef;
+import io.gq.cli.support.IoConsumer;
 import io.gq.client.backup.CapturedPartition;
 import io.gq.core.record.RecordBatch;
 import io.gq.core.record.RecordBatches;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 
 /** Copies what the store lacks of one partition. */
 record PartitionCopy(int number, CapturedPartition partition, ObjectWriter writer, CopiedRecords copied) {
@@ -21,36 +20,37 @@ record PartitionCopy(int number, CapturedPartition partition, ObjectWriter write
 
     Manifest.Partition run() throws IOException {
         CapturedPartition.State state = partition.state();
-        ObjectWriter.Series rows = writer.series("rows");
-        partition.readRows(rows::add);
-        List<ObjectRef> rowObjects = rows.finish();
+        ExtentWriter rows = writer.extend(List.of());
+        writer.write("rows", partition::readRows, object -> rows.add(Extent.ofRows(object, rows.endOffset())));
 
-        List<Records> reused = Increment.reusable(
-                copied.of(state.group()),
+        List<Extent> reused = Increment.reusable(
+                copied.usable(state.group(), state.startOffset()),
                 state,
                 writer.objectBytes(),
                 offset ->
                         RecordBatch.at(partition.readRecords(offset, offset + 1).slice(), 0));
-        copied.replace(state.group(), reused);
-        long from = reused.isEmpty()
-                ? state.startOffset()
-                : reused.get(reused.size() - 1).endOffset();
-        copy(from, state.stableOffset(), object -> copied.add(state.group(), object));
-
-        // Open transactions are emptied here, so the next restore point must copy this part again.
-        List<Records> records = new ArrayList<>(copied.of(state.group()));
-        copy(state.stableOffset(), state.endOffset(), records::add);
+        // Open transactions are emptied, so the next restore point must copy again what is above the stable offset.
+        copied.replace(state.group(), new CopiedRecords.Copy(reused, state.stableOffset()));
+        ExtentWriter records = writer.extend(reused);
+        IoConsumer<Extent> add = extent -> {
+            records.add(extent);
+            copied.extend(state.group(), new CopiedRecords.Copy(records.extents(), state.stableOffset()));
+        };
+        copy(Extent.endOf(reused, state.startOffset()), state.stableOffset(), add);
+        copy(state.stableOffset(), state.endOffset(), add);
+        List<Extent> extents = records.finish();
+        copied.replace(state.group(), new CopiedRecords.Copy(extents, state.stableOffset()));
         return new Manifest.Partition(
                 number,
                 state.startOffset(),
                 state.endOffset(),
                 state.timestampMs(),
                 sourceOf(state),
-                records,
-                rowObjects);
+                extents,
+                rows.finish());
     }
 
-    private void copy(long from, long to, Consumer<Records> onStored) throws IOException {
+    private void copy(long from, long to, IoConsumer<Extent> onStored) throws IOException {
         ObjectWriter.Series series = writer.series("records");
         long objectFrom = -1;
         for (long next = from; next < to; ) {
@@ -65,11 +65,11 @@ record PartitionCopy(int number, CapturedPartition partition, ObjectWriter write
                 long end = next;
                 int term = last.leaderEpoch();
                 int crc = last.crc();
-                series.cut(object -> onStored.accept(new Records(object, first, end, term, crc)));
+                series.cut(object -> onStored.accept(Extent.ofRecords(object, first, end, term, crc)));
                 objectFrom = -1;
             }
         }
-        series.finish();
+        series.awaitUploads();
     }
 
     /** Checks the batches before their object gets a checksum, which would otherwise vouch for damage in transit. */

@@ -1,10 +1,12 @@
 package io.gq.cli.backup;
 
+import io.gq.cli.backup.extent.ExtentWriter;
 import io.gq.cli.backup.format.BackupLayout;
 import io.gq.cli.backup.format.CorruptBackupException;
 import io.gq.cli.backup.format.GroupOffset;
 import io.gq.cli.backup.format.Manifest;
 import io.gq.cli.backup.format.ManifestCodec;
+import io.gq.cli.backup.format.ObjectRef;
 import io.gq.cli.store.ObjectStore;
 import io.gq.cli.support.UsageException;
 import io.gq.client.GqException;
@@ -29,6 +31,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 
 /** Writes the next restore point of a backup. If an attempt fails, {@link #write} can be called again with a newer capture. */
 final class PointWriter {
@@ -39,8 +42,9 @@ final class PointWriter {
     /**
      * @param full whether to reuse nothing from earlier restore points
      * @param parallel how many partitions are copied at a time
+     * @param objectBytes the size at which an object is closed
      */
-    record Settings(boolean full, int parallel, int objectBytes) {}
+    record Settings(boolean full, int parallel, int objectBytes, ExtentWriter.Limits extents) {}
 
     private final ObjectStore store;
     private final Settings settings;
@@ -55,13 +59,15 @@ final class PointWriter {
         this.settings = settings;
         this.sequence = newestSequence(store) + 1;
         this.previous = readPrevious();
-        StoredObjects stored = StoredObjects.list(store, settings.full() ? Optional.empty() : previous, sequence);
-        previous.stream()
-                .flatMap(manifest -> manifest.topics().stream())
-                .flatMap(topic -> topic.partitions().stream())
-                .filter(partition -> !settings.full() && partition.objects().allMatch(stored::has))
+        Optional<Manifest> base = previous.filter(manifest -> !settings.full());
+        this.copied = CopiedRecords.load(store, sequence, base);
+        StoredObjects stored = StoredObjects.check(
+                store, Stream.concat(base.stream().flatMap(manifest -> manifest.extents().stream()), copied.extents()));
+        copied.limitTo(stored);
+        base.stream()
+                .flatMap(Manifest::partitions)
+                .filter(partition -> partition.extents().allMatch(stored::has))
                 .forEach(partition -> intact.put(partition.source(), partition));
-        this.copied = CopiedRecords.load(store, sequence, previous, stored);
     }
 
     private static long newestSequence(ObjectStore store) throws IOException {
@@ -102,9 +108,8 @@ final class PointWriter {
         for (RestorePoint.Topic topic : point.topics()) {
             for (CapturedPartition partition : topic.partitions()) {
                 CapturedPartition.State state = partition.state();
-                long have = copied.of(state.group()).stream()
-                        .mapToLong(Manifest.Records::endOffset)
-                        .reduce(state.startOffset(), Math::max);
+                long have =
+                        Math.max(state.startOffset(), copied.of(state.group()).endOffset());
                 double missing = Math.max(0, state.endOffset() - have);
                 bytes += (long) (state.storedBytes() * missing / Math.max(1, state.endOffset() - state.startOffset()));
             }
@@ -122,7 +127,7 @@ final class PointWriter {
         ExecutorService copiers = Executors.newFixedThreadPool(settings.parallel(), WriterLock::daemon);
         ExecutorService uploads = Executors.newCachedThreadPool(WriterLock::daemon);
         String id = Long.toHexString(ThreadLocalRandom.current().nextLong());
-        ObjectWriter writer = new ObjectWriter(store, uploads, sequence, id, settings.objectBytes());
+        ObjectWriter writer = new ObjectWriter(store, uploads, sequence, id, settings);
         Manifest manifest;
         try {
             manifest = copy(point, writer, copiers, () -> progress.accept(writer.bytesWritten()));
@@ -159,12 +164,15 @@ final class PointWriter {
 
     private Manifest copy(RestorePoint point, ObjectWriter writer, ExecutorService copiers, Runnable report)
             throws IOException {
-        ObjectWriter.Series metadata = writer.series("metadata");
-        point.readMetadata(metadata::add);
-        ObjectWriter.Series offsets = writer.series("offsets");
-        point.readOffsets(offset -> offsets.add(ByteBuffer.wrap(
-                new GroupOffset(offset.group(), offset.topic(), offset.partition(), offset.offset(), offset.metadata())
-                        .encode())));
+        List<ObjectRef> metadata = new ArrayList<>();
+        writer.write("metadata", point::readMetadata, metadata::add);
+        List<ObjectRef> offsets = new ArrayList<>();
+        writer.write(
+                "offsets",
+                sink -> point.readOffsets(offset -> sink.accept(ByteBuffer.wrap(new GroupOffset(
+                                offset.group(), offset.topic(), offset.partition(), offset.offset(), offset.metadata())
+                        .encode()))),
+                offsets::add);
 
         CompletionService<Manifest.Partition> tasks = new ExecutorCompletionService<>(copiers);
         Map<CapturedPartition, Future<Manifest.Partition>> copies = new HashMap<>();
@@ -190,8 +198,8 @@ final class PointWriter {
                 point.time().toEpochMilli(),
                 point.clusterId(),
                 point.featureLevel(),
-                metadata.finish(),
-                offsets.finish(),
+                metadata,
+                offsets,
                 topics);
     }
 

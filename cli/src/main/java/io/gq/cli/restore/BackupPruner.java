@@ -1,17 +1,16 @@
 package io.gq.cli.restore;
 
+import io.gq.cli.backup.extent.Inventory;
 import io.gq.cli.backup.format.BackupLayout;
+import io.gq.cli.backup.format.CorruptBackupException;
 import io.gq.cli.backup.format.Manifest;
-import io.gq.cli.backup.format.ObjectRef;
 import io.gq.cli.store.ObjectStore;
+import io.gq.cli.support.Batcher;
+import io.gq.cli.support.Parallel;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.LongSummaryStatistics;
 
 /**
  * Deletes old restore points, and then the data that only they needed. Manifests go first, so a kill leaves no incomplete point, and the
@@ -24,6 +23,7 @@ import java.util.stream.Stream;
 public final class BackupPruner {
 
     private static final int THREADS = 8;
+    private static final int BATCH_OBJECTS = 1_000;
 
     /** @param points the deleted restore points */
     public record Result(List<Long> points, int kept, long objects, long bytes) {}
@@ -43,38 +43,57 @@ public final class BackupPruner {
         List<Long> points = reader.points();
         int firstKept = firstKept(points, options, now);
         Manifest newest = reader.manifest(points.get(points.size() - 1));
-        reader.checkPresent(newest.objects());
-        // A corrupt manifest does not say what it needs, so an earlier point is kept until this one expires too.
-        Optional<Manifest> intact = reader.intactManifest(points.get(firstKept));
-        while (intact.isEmpty() && firstKept > 0) {
-            intact = reader.intactManifest(points.get(--firstKept));
+        reader.checkPresent(newest.clusterObjects(), newest.extents());
+        try (Inventory inventory = new Inventory(store)) {
+            // A corrupt manifest or page does not say what it needs, so an earlier point is kept until this one expires
+            // too.
+            while (!declareNeeds(points.get(firstKept), inventory)) {
+                if (firstKept-- == 0) {
+                    return new Result(List.of(), points.size(), 0, 0);
+                }
+            }
+            if (firstKept < points.size() - 1) {
+                inventory.need(newest.clusterObjects(), newest.extents());
+            }
+            List<Long> expired = List.copyOf(points.subList(0, firstKept));
+            for (long point : expired) {
+                delete(BackupLayout.manifest(point));
+            }
+            LongSummaryStatistics deleted = deleteUnneeded(inventory, points.get(firstKept));
+            return new Result(expired, points.size() - firstKept, deleted.getCount(), deleted.getSum());
         }
-        if (intact.isEmpty()) {
-            return new Result(List.of(), points.size(), 0, 0);
+    }
+
+    /** Returns false if they are not all known. */
+    private boolean declareNeeds(long point, Inventory inventory) throws IOException {
+        try {
+            Manifest manifest = reader.manifest(point);
+            inventory.need(manifest.clusterObjects(), manifest.extents());
+            return true;
+        } catch (CorruptBackupException e) {
+            return false;
         }
-        Manifest oldest = intact.get();
-        Set<String> needed = Stream.concat(oldest.objects(), newest.objects())
-                .map(ObjectRef::name)
-                .collect(Collectors.toSet());
-        List<ObjectStore.Entry> unneeded = new ArrayList<>();
-        store.list(BackupLayout.DATA, entry -> {
-            if (BackupLayout.sequenceOfData(entry.name()).orElse(Long.MAX_VALUE) <= oldest.sequence()
-                    && !needed.contains(entry.name())) {
-                unneeded.add(entry);
+    }
+
+    /** Returns the sizes of the deleted objects. */
+    private LongSummaryStatistics deleteUnneeded(Inventory inventory, long oldestKept) throws IOException {
+        LongSummaryStatistics sizes = new LongSummaryStatistics();
+        Batcher<String> deletions =
+                new Batcher<>(BATCH_OBJECTS, names -> Parallel.forEach(names, THREADS, this::delete));
+        inventory.forEachUnneeded(object -> {
+            if (BackupLayout.sequenceOfData(object.name()).orElse(Long.MAX_VALUE) <= oldestKept) {
+                sizes.accept(object.bytes());
+                deletions.accept(object.name());
             }
         });
-        List<Long> expired = List.copyOf(points.subList(0, firstKept));
+        deletions.flush();
+        return sizes;
+    }
+
+    private void delete(String name) throws IOException {
         if (!dryRun) {
-            for (long point : expired) {
-                store.delete(BackupLayout.manifest(point));
-            }
-            Parallel.forEach(unneeded, THREADS, entry -> store.delete(entry.name()));
+            store.delete(name);
         }
-        return new Result(
-                expired,
-                points.size() - firstKept,
-                unneeded.size(),
-                unneeded.stream().mapToLong(ObjectStore.Entry::bytes).sum());
     }
 
     private int firstKept(List<Long> points, PruneOptions options, Instant now) throws IOException {

@@ -1,7 +1,10 @@
 package io.gq.cli.restore;
 
+import io.gq.cli.backup.extent.Inventory;
+import io.gq.cli.backup.extent.ObjectReader;
 import io.gq.cli.backup.format.BackupLayout;
 import io.gq.cli.backup.format.CorruptBackupException;
+import io.gq.cli.backup.format.Extent;
 import io.gq.cli.backup.format.GroupOffset;
 import io.gq.cli.backup.format.Manifest;
 import io.gq.cli.backup.format.ManifestCodec;
@@ -12,14 +15,12 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /** Reads the objects of a backup, and checks each against its manifest. Thread-safe. */
-final class BackupReader {
+final class BackupReader implements ObjectReader {
 
     private final ObjectStore store;
 
@@ -37,12 +38,14 @@ final class BackupReader {
             throw new IOException("There is no restore point in " + store.locationOf("")
                     + ". Check the location, and whether the first backup has finished.");
         }
+        Collections.sort(points);
         return points;
     }
 
     Manifest manifest(long point) throws IOException {
         String name = BackupLayout.manifest(point);
-        return ManifestCodec.decode(name, get(name));
+        return ManifestCodec.decode(
+                name, store.get(name).orElseThrow(() -> new CorruptBackupException(name, "is missing")));
     }
 
     /** Whether the manifest of a listed point has been deleted since. */
@@ -79,18 +82,19 @@ final class BackupReader {
         return low - 1;
     }
 
-    ByteBuffer read(ObjectRef object) throws IOException {
-        return ByteBuffer.wrap(object.check(get(object.name())));
+    @Override
+    public byte[] read(ObjectRef object) throws IOException {
+        return ObjectReader.of(store).read(object);
     }
 
     List<GroupOffset> offsets(ObjectRef object) throws IOException {
-        return GroupOffset.decode(object.name(), read(object).array());
+        return GroupOffset.decode(object.name(), read(object));
     }
 
     BackupMetadata metadata(Manifest manifest) throws IOException {
         ByteArrayOutputStream image = new ByteArrayOutputStream();
         for (ObjectRef object : manifest.metadata()) {
-            image.writeBytes(read(object).array());
+            image.writeBytes(read(object));
         }
         String name = BackupLayout.manifest(manifest.sequence());
         BackupMetadata metadata;
@@ -107,23 +111,12 @@ final class BackupReader {
         return metadata;
     }
 
-    /** Checks that the objects exist and have the right sizes, without reading them. */
-    void checkPresent(Stream<ObjectRef> objects) throws IOException {
-        TreeMap<String, ObjectRef> unseen = new TreeMap<>();
-        objects.forEach(object -> unseen.put(object.name(), object));
-        store.list(BackupLayout.DATA, entry -> {
-            ObjectRef expected = unseen.get(entry.name());
-            if (expected != null && expected.bytes() == entry.bytes()) {
-                unseen.remove(entry.name());
-            }
-        });
-        // Reading names the exact problem, and tolerates a listing that is not up to date.
-        for (Map.Entry<String, ObjectRef> suspect : unseen.entrySet()) {
-            read(suspect.getValue());
+    /** Checks that the objects exist and have the right sizes. Only pages are read. */
+    void checkPresent(List<ObjectRef> objects, List<Extent> extents) throws IOException {
+        try (Inventory inventory = new Inventory(store)) {
+            inventory.need(objects, extents);
+            // Reading names the exact problem, and tolerates a listing that is not up to date.
+            inventory.forEachMissing(suspect -> read(suspect.object()));
         }
-    }
-
-    private byte[] get(String name) throws IOException {
-        return store.get(name).orElseThrow(() -> new CorruptBackupException(name, "is missing"));
     }
 }

@@ -1,38 +1,61 @@
 package io.gq.cli.restore;
 
+import io.gq.cli.backup.extent.ExtentCursor;
 import io.gq.cli.backup.format.CorruptBackupException;
+import io.gq.cli.backup.format.Extent;
 import io.gq.cli.backup.format.Manifest;
 import io.gq.cli.backup.format.ObjectRef;
 import io.gq.cli.store.ObjectStore;
-import io.gq.core.record.CorruptBatchException;
-import io.gq.core.record.RecordBatch;
-import io.gq.core.record.RecordBatches;
+import io.gq.cli.support.Batcher;
+import io.gq.cli.support.IoConsumer;
+import io.gq.cli.support.Parallel;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.LongConsumer;
 
-/** Reads everything that a restore would read, and checks sizes, checksums and offsets. Not thread-safe. */
+/**
+ * Reads everything that a restore would read, and checks sizes, checksums and offsets. Objects that a point shares with the one verified
+ * before it are not read again. Not thread-safe.
+ */
 public final class BackupVerifier {
 
     private static final int THREADS = 4;
+    private static final int BATCH_OBJECTS = 1_000;
 
-    private interface Check {
+    /** After a point with more problems, the next point is read in full. */
+    static final int PROBLEMS_REMEMBERED_MAX = 10_000;
+
+    private interface Action {
         void run() throws IOException;
     }
 
-    private final BackupReader reader;
+    private interface DataCheck {
+        void run(Extent extent, ByteBuffer content) throws CorruptBackupException;
+    }
 
-    /** The results for the previous manifest, most of whose objects the next one shares. */
-    private Map<ObjectRef, Optional<CorruptBackupException>> known = Map.of();
+    private record Check(long bytes, Action action) {}
+
+    /** @param problems by object name, each as it continues "The backup object NAME …" */
+    private record Result(Map<String, Manifest.Partition> byGroup, Map<String, String> problems) {
+
+        static final Result NONE = new Result(Map.of(), Map.of());
+
+        void checkNoProblem(ObjectRef object) throws CorruptBackupException {
+            String problem = problems.get(object.name());
+            if (problem != null) {
+                throw new CorruptBackupException(object.name(), problem);
+            }
+        }
+    }
+
+    private final BackupReader reader;
+    private Result previous = Result.NONE;
 
     public BackupVerifier(ObjectStore store) {
         this.reader = new BackupReader(store);
@@ -43,88 +66,124 @@ public final class BackupVerifier {
      * @throws CorruptBackupException for the first missing or corrupt object
      */
     public void verify(Manifest manifest, LongConsumer bytesChecked) throws IOException {
-        List<CorruptBackupException> problems = problems(manifest, bytesChecked);
-        if (!problems.isEmpty()) {
-            throw problems.get(0);
-        }
-    }
-
-    /** Returns one problem for each missing or corrupt object. A store that cannot be read is an exception instead. */
-    List<CorruptBackupException> problems(Manifest manifest, LongConsumer bytesChecked) throws IOException {
-        Map<ObjectRef, Optional<CorruptBackupException>> results = new ConcurrentHashMap<>();
-        AtomicLong total = new AtomicLong();
-        Parallel.forEach(checks(manifest).entrySet(), THREADS, check -> {
-            Optional<CorruptBackupException> earlier = known.get(check.getKey());
-            results.put(check.getKey(), earlier != null ? earlier : outcome(check.getValue()));
-            synchronized (results) {
-                bytesChecked.accept(total.addAndGet(check.getKey().bytes()));
-            }
+        var unused = verify(manifest, bytesChecked, problem -> {
+            throw problem;
         });
-        known = results;
-        List<CorruptBackupException> problems = new ArrayList<>();
-        results.values().forEach(result -> result.ifPresent(problems::add));
-        if (manifest.metadata().stream()
-                .allMatch(object -> Objects.requireNonNull(results.get(object)).isEmpty())) {
-            outcome(() -> reader.metadata(manifest)).ifPresent(problems::add);
-        }
-        problems.sort(Comparator.comparing(CorruptBackupException::object));
-        return problems;
     }
 
-    private Map<ObjectRef, Check> checks(Manifest manifest) {
-        Map<ObjectRef, Check> checks = new HashMap<>();
-        manifest.metadata().forEach(object -> checks.put(object, () -> reader.read(object)));
-        manifest.offsets().forEach(object -> checks.put(object, () -> reader.offsets(object)));
-        for (Manifest.Topic topic : manifest.topics()) {
-            for (Manifest.Partition partition : topic.partitions()) {
-                partition.records().forEach(records -> checks.put(records.object(), () -> checkRecords(records)));
-                partition.rows().forEach(object -> checks.put(object, () -> checkRows(object)));
+    /** Reports each missing or corrupt object, and returns whether there was none. A store that cannot be read is an exception instead. */
+    boolean verify(Manifest manifest, LongConsumer bytesChecked, IoConsumer<CorruptBackupException> problems)
+            throws IOException {
+        Result result = new Pass(bytesChecked, problems).run(manifest);
+        previous = result.problems().size() > PROBLEMS_REMEMBERED_MAX ? Result.NONE : result;
+        return result.problems().isEmpty();
+    }
+
+    /** The verification of one restore point. */
+    private final class Pass {
+        private final LongConsumer bytesChecked;
+        private final IoConsumer<CorruptBackupException> problems;
+        private final Result result = new Result(new HashMap<>(), new HashMap<>());
+        private final Batcher<Check> checks = new Batcher<>(BATCH_OBJECTS, this::runInParallel);
+        private long bytes;
+
+        Pass(LongConsumer bytesChecked, IoConsumer<CorruptBackupException> problems) {
+            this.bytesChecked = bytesChecked;
+            this.problems = problems;
+        }
+
+        Result run(Manifest manifest) throws IOException {
+            for (ObjectRef object : manifest.metadata()) {
+                checks.accept(new Check(object.bytes(), () -> reader.read(object)));
             }
+            checks.flush();
+            if (result.problems().isEmpty()) {
+                checks.accept(new Check(0, () -> reader.metadata(manifest)));
+            }
+            for (ObjectRef object : manifest.offsets()) {
+                checks.accept(new Check(object.bytes(), () -> reader.offsets(object)));
+            }
+            for (Manifest.Partition partition : manifest.partitions().toList()) {
+                Manifest.Partition before =
+                        previous.byGroup().get(partition.source().group());
+                check(partition.records(), before == null ? List.of() : before.records(), ObjectChecks::checkRecords);
+                check(partition.rows(), before == null ? List.of() : before.rows(), ObjectChecks::checkRows);
+                result.byGroup().put(partition.source().group(), partition);
+            }
+            checks.flush();
+            return result;
         }
-        return checks;
-    }
 
-    private static Optional<CorruptBackupException> outcome(Check check) throws IOException {
-        try {
-            check.run();
-            return Optional.empty();
-        } catch (CorruptBackupException e) {
-            return Optional.of(e);
-        }
-    }
-
-    private void checkRecords(Manifest.Records records) throws IOException {
-        String name = records.object().name();
-        ByteBuffer content = reader.read(records.object());
-        long next = records.firstOffset();
-        int bytes = 0;
-        try {
-            for (RecordBatch batch : RecordBatches.in(content)) {
-                batch.validate(ObjectRef.BYTES_MAX);
-                if (batch.baseOffset() != next) {
-                    throw new CorruptBackupException(
-                            name, "has a batch at offset " + batch.baseOffset() + " instead of " + next);
+        private void check(List<Extent> extents, List<Extent> before, DataCheck check) throws IOException {
+            ExtentCursor cursor = new ExtentCursor(reader, extents);
+            ExtentCursor verified = new ExtentCursor(this::readVerifiedPage, before);
+            for (Extent next = cursor.next(); next != null; next = cursor.next()) {
+                Extent extent = next;
+                boolean shared = contains(verified, extent);
+                if (shared && previous.problems().isEmpty()) {
+                    advance(extent.dataBytes());
+                } else if (extent.holdsPage()) {
+                    enter(cursor, extent);
+                } else if (shared) {
+                    checks.accept(new Check(extent.dataBytes(), () -> previous.checkNoProblem(extent.object())));
+                } else {
+                    checks.accept(new Check(
+                            extent.dataBytes(),
+                            () -> check.run(extent, ByteBuffer.wrap(reader.read(extent.object())))));
                 }
-                next = batch.nextOffset();
-                bytes += batch.sizeInBytes();
             }
-        } catch (CorruptBatchException e) {
-            throw new CorruptBackupException(name, "has an invalid batch at offset " + next);
         }
-        if (next != records.endOffset() || bytes != records.object().bytes()) {
-            throw new CorruptBackupException(name, "does not end at offset " + records.endOffset());
-        }
-    }
 
-    /** Keys and values alternate, each after its length. */
-    private void checkRows(ObjectRef object) throws IOException {
-        ByteBuffer content = reader.read(object);
-        for (int field = 0; content.hasRemaining() || field % 2 == 1; field++) {
-            int length = content.remaining() < Integer.BYTES ? -1 : content.getInt();
-            if (length < 0 || length > content.remaining()) {
-                throw new CorruptBackupException(object.name(), "has an incomplete row");
+        /** The content of a page that had a problem has not been verified, even if the page is readable now. */
+        private byte[] readVerifiedPage(ObjectRef page) throws IOException {
+            previous.checkNoProblem(page);
+            return reader.read(page);
+        }
+
+        private static boolean contains(ExtentCursor verified, Extent extent) throws IOException {
+            try {
+                return verified.seek(extent);
+            } catch (CorruptBackupException e) {
+                return false;
             }
-            content.position(content.position() + length);
+        }
+
+        private void enter(ExtentCursor cursor, Extent page) throws IOException {
+            try {
+                cursor.enter(page);
+            } catch (CorruptBackupException e) {
+                report(e);
+                advance(page.dataBytes());
+            }
+        }
+
+        private void runInParallel(List<Check> batch) throws IOException {
+            Queue<CorruptBackupException> found = new ConcurrentLinkedQueue<>();
+            Parallel.forEach(batch, THREADS, check -> {
+                try {
+                    check.action().run();
+                } catch (CorruptBackupException e) {
+                    found.add(e);
+                }
+                advance(check.bytes());
+            });
+            for (CorruptBackupException problem : found.stream()
+                    .sorted(Comparator.comparing(CorruptBackupException::object))
+                    .toList()) {
+                report(problem);
+            }
+        }
+
+        private void report(CorruptBackupException problem) throws IOException {
+            if (result.problems().size() <= PROBLEMS_REMEMBERED_MAX) {
+                result.problems().put(problem.object(), problem.problem());
+            }
+            problems.accept(problem);
+        }
+
+        private synchronized void advance(long checked) {
+            bytes += checked;
+            bytesChecked.accept(bytes);
         }
     }
 }

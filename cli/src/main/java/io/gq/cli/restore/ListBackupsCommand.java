@@ -2,7 +2,6 @@ package io.gq.cli.restore;
 
 import io.gq.cli.backup.format.CorruptBackupException;
 import io.gq.cli.backup.format.Manifest;
-import io.gq.cli.backup.format.ObjectRef;
 import io.gq.cli.store.ObjectStore;
 import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
@@ -73,7 +72,7 @@ public final class ListBackupsCommand extends StoreCommand {
         ListOutput out = new ListOutput(terminal, common.json(), "TOPIC", "PARTITION", "START", "END", "SIZE");
         for (Manifest.Topic topic : manifest.topics()) {
             for (Manifest.Partition saved : topic.partitions()) {
-                long bytes = saved.objects().mapToLong(ObjectRef::bytes).sum();
+                long bytes = saved.bytes();
                 Map<String, Object> json = new LinkedHashMap<>();
                 json.put("point", manifest.sequence());
                 json.put("topic", topic.name());

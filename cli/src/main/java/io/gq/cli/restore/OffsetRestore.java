@@ -3,6 +3,7 @@ package io.gq.cli.restore;
 import io.gq.cli.backup.format.GroupOffset;
 import io.gq.cli.backup.format.Manifest;
 import io.gq.cli.backup.format.ObjectRef;
+import io.gq.cli.support.Parallel;
 import io.gq.client.consumer.CommittedOffset;
 import io.gq.client.group.GroupSummary;
 import io.gq.client.group.Groups;

@@ -1,7 +1,8 @@
 package io.gq.cli.restore;
 
-import io.gq.cli.backup.format.Manifest;
-import io.gq.cli.backup.format.ObjectRef;
+import io.gq.cli.backup.extent.ExtentCursor;
+import io.gq.cli.backup.format.Extent;
+import io.gq.cli.support.Parallel;
 import io.gq.client.load.PartitionLoader;
 import io.gq.core.record.BatchThinning;
 import io.gq.core.record.RecordBatch;
@@ -36,11 +37,10 @@ record PartitionRestore(
             return;
         }
         long resumeAt = loader.endOffset();
-        List<ObjectRef> missing = partition.records().stream()
+        List<Extent> missing = reader.splitAt(partition.records(), resumeAt).stream()
                 .filter(records -> Math.min(records.endOffset(), partition.endOffset()) > resumeAt)
-                .map(Manifest.Records::object)
                 .toList();
-        progress.accept(partition.bytes() - bytes(missing) - bytes(partition.rows()));
+        progress.accept(Extent.dataBytes(partition.records()) - Extent.dataBytes(missing));
         try {
             long startOffset = partition.saved().startOffset();
             for (Iterator<ByteBuffer> objects = new Prefetcher(missing, UnaryOperator.identity());
@@ -71,27 +71,20 @@ record PartitionRestore(
         }
     }
 
-    private static long bytes(List<ObjectRef> objects) {
-        return objects.stream().mapToLong(ObjectRef::bytes).sum();
-    }
-
     private final class Prefetcher implements Iterator<ByteBuffer> {
-        private final Iterator<ObjectRef> objects;
+        private final ExtentCursor extents;
         private final UnaryOperator<ByteBuffer> filter;
         private @Nullable Future<ByteBuffer> next;
 
-        Prefetcher(List<ObjectRef> objects, UnaryOperator<ByteBuffer> filter) {
-            this.objects = objects.iterator();
+        Prefetcher(List<Extent> extents, UnaryOperator<ByteBuffer> filter) throws IOException {
+            this.extents = new ExtentCursor(reader, extents);
             this.filter = filter;
             this.next = start();
         }
 
-        private @Nullable Future<ByteBuffer> start() {
-            if (!objects.hasNext()) {
-                return null;
-            }
-            ObjectRef object = objects.next();
-            return readAhead.submit(() -> reader.read(object));
+        private @Nullable Future<ByteBuffer> start() throws IOException {
+            Extent extent = extents.nextData();
+            return extent == null ? null : readAhead.submit(() -> ByteBuffer.wrap(reader.read(extent.object())));
         }
 
         @Override

@@ -95,8 +95,9 @@ public final class RestoreCommand extends ClientCommand {
         TargetCluster cluster = TargetCluster.describe(client, limit);
         Manifest manifest = point.given() ? chosen : resumed(reader, chosen, cluster);
         BackupMetadata metadata = reader.metadata(manifest);
-        RestorePlan plan = RestorePlanner.plan(scope, manifest, metadata, cluster);
-        reader.checkPresent(plan.objects());
+        RestorePlan plan =
+                RestorePlanner.plan(scope, manifest, metadata, cluster).splitAtEndOffsets(reader);
+        reader.checkPresent(List.of(), plan.extents());
 
         OffsetRestore offsets =
                 new OffsetRestore(reader, manifest, plan, client.groups().within(limit));

@@ -1,9 +1,12 @@
 package io.gq.cli.restore;
 
+import io.gq.cli.backup.extent.ObjectReader;
+import io.gq.cli.backup.format.Extent;
 import io.gq.cli.backup.format.Manifest;
-import io.gq.cli.backup.format.ObjectRef;
 import io.gq.client.admin.NewTopic;
 import io.gq.client.load.BackupMetadata;
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -53,23 +56,40 @@ record RestorePlan(List<Topic> topics, List<BackupMetadata.Route> routes, List<S
 
     record Partition(Manifest.Partition saved, long endOffset, boolean withTables, boolean renamed) {
 
-        List<Manifest.Records> records() {
+        List<Extent> records() {
             return saved.records().stream()
                     .filter(records -> records.firstOffset() < endOffset && records.endOffset() > saved.startOffset())
                     .toList();
         }
 
-        List<ObjectRef> rows() {
+        List<Extent> rows() {
             return withTables ? saved.rows() : List.of();
         }
 
-        Stream<ObjectRef> objects() {
-            return Stream.concat(records().stream().map(Manifest.Records::object), rows().stream());
+        Stream<Extent> extents() {
+            return Stream.concat(records().stream(), rows().stream());
         }
 
         long bytes() {
-            return objects().mapToLong(ObjectRef::bytes).sum();
+            return extents().mapToLong(Extent::dataBytes).sum();
         }
+    }
+
+    /** Opens the pages in which a partition is cut, so that the plan includes no object beyond the cut. */
+    RestorePlan splitAtEndOffsets(ObjectReader reader) throws IOException {
+        List<Topic> split = new ArrayList<>();
+        for (Topic topic : topics) {
+            List<Manifest.Partition> partitions = new ArrayList<>();
+            for (Partition partition : topic.partitions()) {
+                Manifest.Partition saved = partition.saved();
+                partitions.add(saved.withRecords(reader.splitAt(saved.records(), partition.endOffset())));
+            }
+            Manifest.Topic saved =
+                    new Manifest.Topic(topic.saved().name(), topic.saved().id(), partitions);
+            split.add(new Topic(
+                    saved, topic.target(), topic.source(), topic.endOffsets(), topic.queues(), topic.action()));
+        }
+        return new RestorePlan(split, routes, notices);
     }
 
     /** The topics that are not finished yet. */
@@ -77,8 +97,11 @@ record RestorePlan(List<Topic> topics, List<BackupMetadata.Route> routes, List<S
         return topics.stream().filter(topic -> topic.action() != Action.NONE).toList();
     }
 
-    Stream<ObjectRef> objects() {
-        return pending().stream().flatMap(topic -> topic.partitions().stream()).flatMap(Partition::objects);
+    List<Extent> extents() {
+        return pending().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .flatMap(Partition::extents)
+                .toList();
     }
 
     long bytes() {

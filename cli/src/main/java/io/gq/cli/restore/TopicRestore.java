@@ -1,5 +1,6 @@
 package io.gq.cli.restore;
 
+import io.gq.cli.support.Parallel;
 import io.gq.client.admin.TopicDescription;
 import io.gq.client.load.BackupMetadata;
 import io.gq.client.load.LoadedQueue;

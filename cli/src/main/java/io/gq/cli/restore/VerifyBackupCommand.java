@@ -5,6 +5,7 @@ import io.gq.cli.backup.format.Manifest;
 import io.gq.cli.store.ObjectStore;
 import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.IoConsumer;
 import io.gq.cli.support.ListOutput;
 import io.gq.cli.support.ProgressMeter;
 import io.gq.cli.support.Subject;
@@ -14,6 +15,7 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -51,33 +53,37 @@ public final class VerifyBackupCommand extends StoreCommand {
         BackupReader reader = new BackupReader(store);
         BackupVerifier verifier = new BackupVerifier(store);
         ListOutput out = new ListOutput(terminal, common.json(), "POINT", "RESULT");
-        int exitCode = ExitCodes.OK;
+        AtomicBoolean failed = new AtomicBoolean();
         for (long sequence :
                 all ? reader.points() : List.of(point.select(reader).sequence())) {
-            List<CorruptBackupException> problems = problems(reader, verifier, sequence);
-            if (problems.isEmpty()) {
+            boolean ok = verify(reader, verifier, sequence, problem -> {
+                if (!all || !reader.wasPruned(sequence)) {
+                    out.add(json(sequence, problem), sequence, problem.getMessage());
+                    failed.set(true);
+                }
+            });
+            if (ok) {
                 out.add(Map.of("point", sequence, "ok", true), sequence, "ok");
-            } else if (!all || !reader.wasPruned(sequence)) {
-                problems.forEach(problem -> out.add(json(sequence, problem), sequence, problem.getMessage()));
-                exitCode = ExitCodes.ERROR;
             }
         }
         out.finish();
-        return exitCode;
+        return failed.get() ? ExitCodes.ERROR : ExitCodes.OK;
     }
 
-    private List<CorruptBackupException> problems(BackupReader reader, BackupVerifier verifier, long sequence)
+    private boolean verify(
+            BackupReader reader, BackupVerifier verifier, long sequence, IoConsumer<CorruptBackupException> problems)
             throws IOException {
         Manifest manifest;
         try {
             manifest = reader.manifest(sequence);
         } catch (CorruptBackupException e) {
-            return List.of(e);
+            problems.accept(e);
+            return false;
         }
         try (ProgressMeter meter = common.json()
                 ? ProgressMeter.none()
                 : ProgressMeter.start(terminal, "point " + sequence, manifest.bytes())) {
-            return verifier.problems(manifest, meter::advanceTo);
+            return verifier.verify(manifest, meter::advanceTo, problems);
         }
     }
 

@@ -1,9 +1,12 @@
 package io.gq.cli.store;
 
+import com.google.errorprone.annotations.MustBeClosed;
+import io.gq.cli.support.IoConsumer;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
@@ -16,11 +19,10 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Map;
+import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Stores each object as a file that only its owner can read. A file is written and synced under a temporary name first. */
 public final class DirectoryStore implements ObjectStore {
@@ -126,11 +128,11 @@ public final class DirectoryStore implements ObjectStore {
         }
         if (!swept.getAndSet(true)) {
             Instant limit = Instant.now().minus(ABANDONED_AFTER);
-            for (Map.Entry<String, BasicFileAttributes> file : children(staging).entrySet()) {
-                if (file.getValue().lastModifiedTime().toInstant().isBefore(limit)) {
-                    Files.deleteIfExists(staging.resolve(file.getKey()));
+            forEachChild(staging, child -> {
+                if (child.attributes().lastModifiedTime().toInstant().isBefore(limit)) {
+                    Files.deleteIfExists(staging.resolve(child.name()));
                 }
-            }
+            });
         }
         return staging;
     }
@@ -158,7 +160,7 @@ public final class DirectoryStore implements ObjectStore {
     }
 
     @Override
-    public void list(String prefix, Consumer<Entry> entries) throws IOException {
+    public void list(String prefix, IoConsumer<Entry> entries) throws IOException {
         ObjectRules.checkPrefix(prefix);
         if (Files.exists(root) && !Files.isDirectory(root)) {
             throw new IOException(root + " is not a directory.");
@@ -166,13 +168,12 @@ public final class DirectoryStore implements ObjectStore {
         list(prefix.substring(0, prefix.lastIndexOf('/') + 1), prefix, entries);
     }
 
-    private void list(String directory, String prefix, Consumer<Entry> entries) throws IOException {
-        for (Map.Entry<String, BasicFileAttributes> child :
-                children(root.resolve(directory)).entrySet()) {
-            String name = directory + child.getKey();
-            BasicFileAttributes file = child.getValue();
+    private void list(String directory, String prefix, IoConsumer<Entry> entries) throws IOException {
+        forEachChild(root.resolve(directory), child -> {
+            BasicFileAttributes file = child.attributes();
+            String name = directory + child.name() + (file.isDirectory() ? "/" : "");
             if (!name.startsWith(prefix)) {
-                continue;
+                return;
             }
             // lost+found is at the top of a mounted volume, and only root can read it.
             if (file.isDirectory() && ObjectRules.isName(name + "x") && !name.equals("lost+found/")) {
@@ -181,25 +182,34 @@ public final class DirectoryStore implements ObjectStore {
                 entries.accept(
                         new Entry(name, file.size(), file.lastModifiedTime().toInstant()));
             }
+        });
+    }
+
+    private record Child(String name, BasicFileAttributes attributes) {}
+
+    private static void forEachChild(Path directory, IoConsumer<Child> children) throws IOException {
+        try (DirectoryStream<Path> files = openIfPresent(directory)) {
+            for (Path file : files == null ? List.<Path>of() : files) {
+                BasicFileAttributes attributes;
+                try {
+                    attributes = Files.readAttributes(file, BasicFileAttributes.class);
+                } catch (NoSuchFileException e) {
+                    continue; // deleted meanwhile
+                }
+                children.accept(new Child(file.getFileName().toString(), attributes));
+            }
+        } catch (DirectoryIteratorException e) {
+            throw e.getCause();
         }
     }
 
-    /** The name of a directory ends with a slash, so that the order is that of complete object names. */
-    private static Map<String, BasicFileAttributes> children(Path directory) throws IOException {
-        Map<String, BasicFileAttributes> children = new TreeMap<>();
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
-            for (Path file : files) {
-                try {
-                    BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
-                    children.put(file.getFileName() + (attributes.isDirectory() ? "/" : ""), attributes);
-                } catch (NoSuchFileException e) {
-                    // deleted meanwhile
-                }
-            }
+    @MustBeClosed
+    private static @Nullable DirectoryStream<Path> openIfPresent(Path directory) throws IOException {
+        try {
+            return Files.newDirectoryStream(directory);
         } catch (NoSuchFileException e) {
-            // never written to, or deleted meanwhile
+            return null; // never written to, or deleted meanwhile
         }
-        return children;
     }
 
     @Override

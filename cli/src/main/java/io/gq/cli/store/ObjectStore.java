@@ -1,10 +1,10 @@
 package io.gq.cli.store;
 
+import io.gq.cli.support.IoConsumer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /**
  * Named objects of at most {@link #OBJECT_BYTES_MAX} bytes. Implementations are thread-safe, and every call is safe to retry.
@@ -36,10 +36,10 @@ public interface ObjectStore extends AutoCloseable {
     Optional<byte[]> get(String name) throws IOException;
 
     /**
-     * Streams the objects whose names start with the prefix, in ascending order of name. Files with invalid names are skipped. Objects
+     * Streams the objects whose names start with the prefix, in no particular order. Files with invalid names are skipped. Objects
      * that are written or deleted meanwhile may be included or not.
      */
-    void list(String prefix, Consumer<Entry> entries) throws IOException;
+    void list(String prefix, IoConsumer<Entry> entries) throws IOException;
 
     /** Deletes the object durably. It is not an error if the object does not exist. */
     void delete(String name) throws IOException;

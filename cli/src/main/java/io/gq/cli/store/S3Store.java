@@ -1,5 +1,6 @@
 package io.gq.cli.store;
 
+import io.gq.cli.support.IoConsumer;
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -7,7 +8,6 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
@@ -131,7 +131,7 @@ final class S3Store implements ObjectStore {
     }
 
     @Override
-    public void list(String prefix, Consumer<Entry> entries) throws IOException {
+    public void list(String prefix, IoConsumer<Entry> entries) throws IOException {
         ObjectRules.checkPrefix(prefix);
         try {
             for (S3Object object : s3.listObjectsV2Paginator(

@@ -3,14 +3,17 @@ package io.gq.cli.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gq.cli.backup.format.BackupLayout;
-import io.gq.cli.backup.format.Manifest.Records;
+import io.gq.cli.backup.format.Extent;
 import io.gq.cli.backup.format.ObjectRef;
+import io.gq.cli.backup.format.Page;
 import io.gq.client.backup.CapturedPartition.State;
 import io.gq.core.record.BatchThinning;
 import io.gq.core.record.RecordBatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class IncrementTest {
@@ -18,14 +21,25 @@ class IncrementTest {
     private static final int OBJECT_BYTES = 1_000_000;
     private static final int TERM = 3;
 
-    private final List<Records> saved = List.of(object(0, 10, OBJECT_BYTES), object(10, 20, OBJECT_BYTES));
+    private final List<Extent> saved = List.of(object(0, 10, OBJECT_BYTES), object(10, 20, OBJECT_BYTES));
 
     @Test
-    void shouldReuseTheObjectsThatRetentionHasNotPassed() {
+    void shouldReuseTheObjectsThatReachBackToTheLogStart() {
         assertThat(reusable(state(0, 30, 0, 0), IncrementTest::same)).isEqualTo(saved);
         assertThat(reusable(state(9, 30, 0, 0), IncrementTest::same)).isEqualTo(saved);
-        assertThat(reusable(state(10, 30, 0, 0), IncrementTest::same)).containsExactly(saved.get(1));
-        assertThat(reusable(state(20, 30, 0, 0), IncrementTest::same)).isEmpty();
+    }
+
+    @Test
+    void shouldNotMergeIntoAPage() {
+        List<Extent> small = IntStream.range(0, 2 * Increment.MERGE_OBJECTS)
+                .mapToObj(i -> object(i, i + 1, 100))
+                .toList();
+        Extent page = new Page(small.subList(0, 2)).storedAs(small.get(0).object());
+        List<Extent> live =
+                Stream.concat(Stream.of(page), small.stream().skip(2)).toList();
+
+        assertThat(Increment.reusable(live, state(0, 30, 0, 0), OBJECT_BYTES, IncrementTest::same))
+                .containsExactly(page);
     }
 
     @Test
@@ -58,7 +72,7 @@ class IncrementTest {
 
     @Test
     void shouldBoundTheObjectsAndTheRewritesOfFrequentSmallIncrements() {
-        List<Records> objects = new ArrayList<>();
+        List<Extent> objects = new ArrayList<>();
         long written = 0;
         int bytesEach = 100;
         int points = 20_000;
@@ -75,7 +89,7 @@ class IncrementTest {
 
     @Test
     void shouldNotMergeObjectsWhoseTombstonesTheBrokerHasRemoved() {
-        List<Records> small = new ArrayList<>(List.of(object(0, 1, OBJECT_BYTES)));
+        List<Extent> small = new ArrayList<>(List.of(object(0, 1, OBJECT_BYTES)));
         for (int i = 1; i <= Increment.MERGE_OBJECTS; i++) {
             small.add(object(i, i + 1, 100));
         }
@@ -86,7 +100,7 @@ class IncrementTest {
                 .isEqualTo(small);
     }
 
-    private List<Records> reusable(State state, LongFunction<RecordBatch> broker) {
+    private List<Extent> reusable(State state, LongFunction<RecordBatch> broker) {
         return Increment.reusable(saved, state, OBJECT_BYTES, broker);
     }
 
@@ -94,8 +108,8 @@ class IncrementTest {
         return new State("g", TERM, 1, 0, start, end, end, cleanTo, tombstonesRemovedTo, 2L * OBJECT_BYTES);
     }
 
-    private static Records object(long from, long to, int bytes) {
-        return new Records(
+    private static Extent object(long from, long to, int bytes) {
+        return Extent.ofRecords(
                 new ObjectRef(BackupLayout.data(1, "ab", from, "records"), bytes, 0),
                 from,
                 to,

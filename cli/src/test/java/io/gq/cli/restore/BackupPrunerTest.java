@@ -10,6 +10,7 @@ import io.gq.cli.backup.format.Manifest;
 import io.gq.cli.backup.format.ObjectRef;
 import io.gq.cli.store.DirectoryStore;
 import io.gq.cli.store.ObjectStore;
+import io.gq.cli.support.IoConsumer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -19,7 +20,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,7 +61,7 @@ class BackupPrunerTest {
         for (long point : reader.points()) {
             Manifest manifest = reader.manifest(point);
             new BackupVerifier(store).verify(manifest, bytes -> {});
-            manifest.objects().map(ObjectRef::name).forEach(needed::add);
+            needed.addAll(backup.objects(manifest));
         }
         return needed;
     }
@@ -163,6 +163,34 @@ class BackupPrunerTest {
         assertThat(stored(BackupLayout.DATA)).isEqualTo(verifyAll());
     }
 
+    @Test
+    void shouldKeepAnEarlierPointIfAPageOfTheOldestIsCorrupt() throws IOException {
+        backup.add(6);
+        String page = backup.objects(reader.manifest(6)).stream()
+                .filter(name -> name.startsWith("data/0000000006/") && name.endsWith(".page"))
+                .findFirst()
+                .orElseThrow();
+        byte[] intact = store.get(page).orElseThrow();
+        store.put(page, ByteBuffer.allocate(intact.length));
+
+        new BackupPruner(store, false).prune(keep(7), NOW);
+
+        assertThat(reader.points()).startsWith(5L);
+        store.put(page, ByteBuffer.wrap(intact));
+        assertThat(stored(BackupLayout.DATA)).isEqualTo(verifyAll());
+    }
+
+    @Test
+    void shouldDeleteNothingWhileAPageOfTheNewestPointIsCorrupt() throws IOException {
+        ObjectRef page = newest.extents().get(0).object();
+        store.put(page.name(), ByteBuffer.allocate(page.bytes()));
+        Set<String> before = stored("");
+
+        assertThatThrownBy(() -> new BackupPruner(store, false).prune(keep(1), NOW))
+                .hasMessageContainingAll(page.name(), ".page", "checksum");
+        assertThat(stored("")).isEqualTo(before);
+    }
+
     /** Fails like a killed process after one deletion. */
     private record OneDelete(ObjectStore store, AtomicInteger deletes) implements ObjectStore {
 
@@ -194,7 +222,7 @@ class BackupPrunerTest {
         }
 
         @Override
-        public void list(String prefix, Consumer<Entry> entries) throws IOException {
+        public void list(String prefix, IoConsumer<Entry> entries) throws IOException {
             store.list(prefix, entries);
         }
 

@@ -2,7 +2,11 @@ package io.gq.cli.restore;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.gq.cli.backup.extent.ExtentCursor;
+import io.gq.cli.backup.extent.ExtentWriter;
+import io.gq.cli.backup.extent.ObjectReader;
 import io.gq.cli.backup.format.BackupLayout;
+import io.gq.cli.backup.format.Extent;
 import io.gq.cli.backup.format.Manifest;
 import io.gq.cli.backup.format.ManifestCodec;
 import io.gq.cli.backup.format.ObjectRef;
@@ -18,13 +22,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 
-/** Writes restore points of one partition. Point n is taken at second n, adds ten records, and retains the last thirty. */
+/** Writes restore points of one partition. Point n is taken at second n, adds ten records, and retains the last fifty, partly in pages. */
 final class SampleBackup {
 
     static final Manifest.Source SOURCE = new Manifest.Source("group", 1, 1, 0);
 
+    private static final ExtentWriter.Limits LIMITS = new ExtentWriter.Limits(2, 2);
+
     private final ObjectStore store;
-    private final List<Manifest.Records> records = new ArrayList<>();
+    private List<Extent> records = List.of();
     private long sequence;
     private long objects;
 
@@ -35,8 +41,15 @@ final class SampleBackup {
     /** Writes the data of the next point, but not its manifest. */
     Manifest begin() throws IOException {
         long first = 10 * sequence++;
-        records.add(new Manifest.Records(put("records", batch(Compression.NONE, first, 10)), first, first + 10, 1, 0));
-        records.removeIf(object -> object.endOffset() <= first - 20);
+        long start = Math.max(0, first - 40);
+        ExtentWriter writer = new ExtentWriter(
+                content -> put("page", content),
+                LIMITS,
+                ObjectReader.of(store).splitAt(records, start).stream()
+                        .filter(extent -> extent.endOffset() > start)
+                        .toList());
+        writer.add(Extent.ofRecords(put("records", batch(Compression.NONE, first, 10)), first, first + 10, 1, 0));
+        records = writer.finish();
         ByteBuffer row =
                 ByteBuffer.allocate(9).putInt(1).put((byte) 'Q').putInt(0).flip();
         ByteBuffer image = ClusterImageRecord.newBuilder()
@@ -45,7 +58,13 @@ final class SampleBackup {
                 .toByteString()
                 .asReadOnlyByteBuffer();
         Manifest.Partition partition = new Manifest.Partition(
-                0, records.get(0).firstOffset(), first + 10, 0, SOURCE, records, List.of(put("rows", row)));
+                0,
+                records.get(0).firstOffset(),
+                first + 10,
+                0,
+                SOURCE,
+                records,
+                List.of(Extent.ofRows(put("rows", row), 0)));
         return new Manifest(
                 sequence,
                 sequence * 1000,
@@ -67,6 +86,20 @@ final class SampleBackup {
             finish(begin());
         }
         return finish(begin());
+    }
+
+    /** Returns the names of all objects that the point needs, except its manifest. */
+    List<String> objects(Manifest manifest) throws IOException {
+        List<String> names = new ArrayList<>();
+        manifest.clusterObjects().forEach(object -> names.add(object.name()));
+        ExtentCursor cursor = new ExtentCursor(ObjectReader.of(store), manifest.extents());
+        for (Extent extent = cursor.next(); extent != null; extent = cursor.next()) {
+            names.add(extent.object().name());
+            if (extent.holdsPage()) {
+                cursor.enter(extent);
+            }
+        }
+        return names;
     }
 
     ObjectRef put(String kind, ByteBuffer content) throws IOException {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gq.cli.backup.format.BackupLayout;
+import io.gq.cli.backup.format.Extent;
 import io.gq.cli.backup.format.Manifest;
 import io.gq.cli.backup.format.ObjectRef;
 import io.gq.cli.store.DirectoryStore;
@@ -65,9 +66,9 @@ class StoreCommandsTest {
 
     @Test
     void shouldNameEveryObjectThatIsFlippedTruncatedOrMissing() throws IOException {
-        List<String> names = Stream.concat(newest.objects().map(ObjectRef::name), Stream.of(BackupLayout.manifest(4)))
+        List<String> names = Stream.concat(backup.objects(newest).stream(), Stream.of(BackupLayout.manifest(4)))
                 .toList();
-        assertThat(names).hasSize(6);
+        assertThat(names).hasSize(12).anyMatch(name -> name.endsWith(".page"));
         for (String name : names) {
             Path file = directory.resolve(name);
             byte[] intact = Files.readAllBytes(file);
@@ -92,7 +93,7 @@ class StoreCommandsTest {
     void shouldRejectRecordsAtOtherOffsetsThanTheManifestStates() throws IOException {
         ObjectRef object = backup.put("records", SampleBackup.batch(Compression.NONE, 0, 9));
         Manifest.Partition partition = new Manifest.Partition(
-                0, 0, 10, 0, SampleBackup.SOURCE, List.of(new Manifest.Records(object, 0, 10, 1, 0)), List.of());
+                0, 0, 10, 0, SampleBackup.SOURCE, List.of(Extent.ofRecords(object, 0, 10, 1, 0)), List.of());
         Manifest manifest = new Manifest(
                 5, 0, "", 3, newest.metadata(), List.of(), List.of(new Manifest.Topic("logs", "", List.of(partition))));
 
@@ -104,7 +105,7 @@ class StoreCommandsTest {
     void shouldSelectTheLastPointAtOrBeforeATime() {
         assertThat(run(0, "list-backups --at 1970-01-01T00:00:02.999Z")).contains("restore point 2 ");
         assertThat(run(0, "list-backups --at 1970-01-01T00:00:03Z")).contains("restore point 3 ");
-        assertThat(run(0, "list-backups --at -1s -o json")).contains("\"start_offset\":10,\"end_offset\":40");
+        assertThat(run(0, "list-backups --at -1s -o json")).contains("\"start_offset\":0,\"end_offset\":40");
         assertThat(run(2, "list-backups --at 1970-01-01T00:00:00Z")).contains("The oldest is restore point 1 ");
         assertThat(run(2, "list-backups --at yesterday")).contains("--at: 'yesterday'");
         assertThat(run(2, "list-backups --point 5")).contains("from 1 to 4");

@@ -44,7 +44,7 @@ public final class BackupLayout {
      * Names a data object.
      *
      * @param writer a random hexadecimal id, so that a restarted writer never reuses a name
-     * @param kind {@code records}, {@code rows}, {@code offsets} or {@code metadata}
+     * @param kind {@code records}, {@code rows}, {@code page}, {@code offsets} or {@code metadata}
      */
     public static String data(long sequence, String writer, long number, String kind) {
         return DATA + padded(sequence) + "/" + writer + "-" + number + "." + kind;

@@ -8,14 +8,20 @@ public final class CorruptBackupException extends IOException {
     private static final long serialVersionUID = 1;
 
     private final String object;
+    private final String problem;
 
     /** @param problem continues the sentence "The backup object NAME …" */
     public CorruptBackupException(String object, String problem) {
         super("The backup object " + object + " " + problem + ".");
         this.object = object;
+        this.problem = problem;
     }
 
     public String object() {
         return object;
+    }
+
+    public String problem() {
+        return problem;
     }
 }

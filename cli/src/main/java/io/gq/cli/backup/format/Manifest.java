@@ -1,11 +1,10 @@
 package io.gq.cli.backup.format;
 
 import java.util.List;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * One restore point. It names every object that a restore needs, including those written for earlier points.
+ * One restore point. It leads to every object that a restore needs, including those written for earlier points.
  *
  * @param sequence starts at 1 and rises by one with each restore point of the backup
  * @param timeMs when the cluster was captured, in milliseconds since 1970
@@ -39,10 +38,6 @@ public record Manifest(
                 }
             }
         }
-
-        public Stream<ObjectRef> objects() {
-            return partitions.stream().flatMap(Partition::objects);
-        }
     }
 
     /**
@@ -51,7 +46,7 @@ public record Manifest(
      * @param endOffset the high watermark
      * @param timestampMs the time of the last applied entry, or {@code Long.MIN_VALUE} if there was none
      * @param records contiguous and ending at {@code endOffset}; the first may begin below {@code startOffset}
-     * @param rows each holds whole rows of the row table, in key order
+     * @param rows the row table in key order; each object holds whole rows
      */
     public record Partition(
             int partition,
@@ -59,30 +54,35 @@ public record Manifest(
             long endOffset,
             long timestampMs,
             Source source,
-            List<Records> records,
-            List<ObjectRef> rows) {
+            List<Extent> records,
+            List<Extent> rows) {
 
         public Partition {
             records = List.copyOf(records);
             rows = List.copyOf(rows);
-            long next = records.isEmpty()
-                    ? startOffset
-                    : Math.min(startOffset, records.get(0).firstOffset());
-            for (Records object : records) {
-                if (object.firstOffset() != next) {
-                    throw new IllegalArgumentException(
-                            "firstOffset: " + object.firstOffset() + " (expected: " + next + ")");
-                }
-                next = object.endOffset();
+            Extent.checkContiguous(rows, 0);
+            if (!records.isEmpty()) {
+                Extent.checkContiguous(
+                        records, Math.min(startOffset, records.get(0).firstOffset()));
             }
+            long next = Extent.endOf(records, startOffset);
             if (startOffset < 0 || endOffset < startOffset || next != endOffset) {
                 throw new IllegalArgumentException("offsets of partition " + partition + ": " + startOffset + " to "
                         + endOffset + " (expected: the range of its records, which end at " + next + ")");
             }
         }
 
-        public Stream<ObjectRef> objects() {
-            return Stream.concat(records.stream().map(Records::object), rows.stream());
+        /** @param extents the same records, with other pages opened */
+        public Partition withRecords(List<Extent> extents) {
+            return new Partition(partition, startOffset, endOffset, timestampMs, source, extents, rows);
+        }
+
+        public Stream<Extent> extents() {
+            return Stream.concat(records.stream(), rows.stream());
+        }
+
+        public long bytes() {
+            return extents().mapToLong(Extent::dataBytes).sum();
         }
     }
 
@@ -94,28 +94,22 @@ public record Manifest(
      */
     public record Source(String group, long term, long index, long stableOffset) {}
 
-    /**
-     * An object of whole record batches for the offsets from {@code firstOffset} up to {@code endOffset}.
-     *
-     * @param lastTerm and {@code lastCrc}: the leader epoch and CRC of its last batch
-     */
-    public record Records(ObjectRef object, long firstOffset, long endOffset, int lastTerm, int lastCrc) {
-
-        public Records {
-            if (firstOffset < 0 || endOffset <= firstOffset) {
-                throw new IllegalArgumentException("offsets of " + object.name() + ": " + firstOffset + " to "
-                        + endOffset + " (expected: at least one)");
-            }
-        }
+    public Stream<Partition> partitions() {
+        return topics.stream().flatMap(topic -> topic.partitions().stream());
     }
 
-    public Stream<ObjectRef> objects() {
-        return Stream.of(metadata.stream(), offsets.stream(), topics.stream().flatMap(Topic::objects))
-                .flatMap(Function.identity());
+    public List<Extent> extents() {
+        return partitions().flatMap(Partition::extents).toList();
     }
 
-    /** Returns the size of all objects that this restore point needs. */
+    /** Returns the objects that belong to no partition. */
+    public List<ObjectRef> clusterObjects() {
+        return Stream.concat(metadata.stream(), offsets.stream()).toList();
+    }
+
+    /** Returns the size of the data that this restore point needs, without its pages. */
     public long bytes() {
-        return objects().mapToLong(ObjectRef::bytes).sum();
+        return clusterObjects().stream().mapToLong(ObjectRef::bytes).sum()
+                + partitions().mapToLong(Partition::bytes).sum();
     }
 }

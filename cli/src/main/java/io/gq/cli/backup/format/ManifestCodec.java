@@ -14,10 +14,10 @@ import java.io.OutputStream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
-/** Stores a manifest as gzipped JSON, {@code {"version":1,"content":{…}}}. The gzip trailer is its checksum. */
+/** Stores a manifest as gzipped JSON, {@code {"version":2,"content":{…}}}. The gzip trailer is its checksum. */
 public final class ManifestCodec {
 
-    public static final int VERSION = 1;
+    public static final int VERSION = 2;
 
     static final ObjectMapper JSON = JsonMapper.builder()
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
@@ -62,18 +62,22 @@ public final class ManifestCodec {
                 throw new CorruptBackupException(name, "is not a manifest");
             }
             int version = json.nextIntValue(0);
-            if (version != VERSION) {
+            boolean upgrade = version == 1 && type == Manifest.class;
+            if (version != VERSION && !upgrade) {
                 throw new CorruptBackupException(
                         name,
-                        "has format version " + version + ", but this version of gq reads only version " + VERSION);
+                        "has format version " + version + ", but this version of gq reads only up to version "
+                                + VERSION);
             }
             if (!"content".equals(json.nextFieldName()) || json.nextToken() != JsonToken.START_OBJECT) {
                 throw new CorruptBackupException(name, "is not a manifest");
             }
-            return json.readValueAs(type);
+            return upgrade
+                    ? JSON.treeToValue(ManifestUpgrade.fromVersionOne(JSON.readTree(json)), type)
+                    : json.readValueAs(type);
         } catch (CorruptBackupException e) {
             throw e;
-        } catch (IOException e) {
+        } catch (IOException | IllegalArgumentException e) {
             String cause = e instanceof JsonProcessingException invalid ? invalid.getOriginalMessage() : e.getMessage();
             throw new CorruptBackupException(name, "is not a valid manifest: " + cause);
         }

@@ -21,22 +21,69 @@ class ManifestCodecTest {
 
     private static final String NAME = "points/0000000002.json.gz";
 
-    /** Version 1 as it is stored; this text must stay readable. */
+    /** Each version as it is stored; these texts must stay readable. */
     private static final String GOLDEN = """
+            {"version":2,"content":{"sequence":2,"timeMs":1700000000000,"clusterId":"c","featureLevel":3,\
+            "metadata":[{"name":"data/0000000002/ab-1.metadata","bytes":3,"crc32c":7}],"offsets":[],\
+            "topics":[{"name":"orders","id":"t","partitions":[{"partition":0,"startOffset":4,"endOffset":9,"timestampMs":5,\
+            "source":{"group":"g","term":1,"index":12,"stableOffset":9},\
+            "records":[{"object":{"name":"data/0000000001/cd-2.records","bytes":80,"crc32c":4294967295},\
+            "firstOffset":0,"endOffset":9,"lastTerm":1,"lastCrc":-6,"level":0,"dataBytes":80}],\
+            "rows":[{"object":{"name":"data/0000000002/ab-2.rows","bytes":10,"crc32c":1},\
+            "firstOffset":0,"endOffset":10,"lastTerm":0,"lastCrc":0,"level":0,"dataBytes":10},\
+            {"object":{"name":"data/0000000002/ab-3.rows","bytes":7,"crc32c":2},\
+            "firstOffset":10,"endOffset":17,"lastTerm":0,"lastCrc":0,"level":0,"dataBytes":7}]}]}]}}""";
+
+    private static final String GOLDEN_PAGE = """
+            {"version":2,"content":{"extents":[{"object":{"name":"data/0000000001/cd-2.page","bytes":80,"crc32c":4},\
+            "firstOffset":3,"endOffset":9,"lastTerm":0,"lastCrc":0,"level":1,"dataBytes":5000000000}]}}""";
+
+    private static final String VERSION_ONE = """
             {"version":1,"content":{"sequence":2,"timeMs":1700000000000,"clusterId":"c","featureLevel":3,\
             "metadata":[{"name":"data/0000000002/ab-1.metadata","bytes":3,"crc32c":7}],"offsets":[],\
             "topics":[{"name":"orders","id":"t","partitions":[{"partition":0,"startOffset":4,"endOffset":9,"timestampMs":5,\
             "source":{"group":"g","term":1,"index":12,"stableOffset":9},\
             "records":[{"object":{"name":"data/0000000001/cd-2.records","bytes":80,"crc32c":4294967295},\
-            "firstOffset":0,"endOffset":9,"lastTerm":1,"lastCrc":-6}],"rows":[]}]}]}}""";
+            "firstOffset":0,"endOffset":9,"lastTerm":1,"lastCrc":-6}],\
+            "rows":[{"name":"data/0000000002/ab-2.rows","bytes":10,"crc32c":1},\
+            {"name":"data/0000000002/ab-3.rows","bytes":7,"crc32c":2}]}]}]}}""";
 
     @Test
-    void shouldReadAndWriteVersionOne() throws IOException {
+    void shouldReadAndWriteVersionTwo() throws IOException {
         Manifest manifest = ManifestCodec.decode(NAME, gzip(GOLDEN));
 
-        assertThat(manifest.bytes()).isEqualTo(83);
+        assertThat(manifest.bytes()).isEqualTo(100);
         assertThat(new GZIPInputStream(new ByteArrayInputStream(ManifestCodec.encode(manifest))))
                 .hasContent(GOLDEN);
+    }
+
+    @Test
+    void shouldReadVersionOne() throws IOException {
+        assertThat(ManifestCodec.decode(NAME, gzip(VERSION_ONE))).isEqualTo(ManifestCodec.decode(NAME, gzip(GOLDEN)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "3, 9, 2, 5000000000, true",
+        "2, 9, 2, 5000000000, false",
+        "3, 10, 2, 5000000000, false",
+        "3, 9, 1, 5000000000, false",
+        "3, 9, 2, 5000000001, false"
+    })
+    void shouldReadAPageOnlyIfItAgreesWithItsExtent(long first, long end, int level, long dataBytes, boolean agrees)
+            throws IOException {
+        byte[] stored = gzip(GOLDEN_PAGE);
+        ObjectRef object = ObjectRef.of(BackupLayout.data(1, "ab", 1, "page"), ByteBuffer.wrap(stored));
+        Extent extent = new Extent(object, first, end, 0, 0, level, dataBytes);
+
+        if (agrees) {
+            byte[] encoded = ManifestCodec.encode(Page.decode(extent, stored));
+            assertThat(new GZIPInputStream(new ByteArrayInputStream(encoded))).hasContent(GOLDEN_PAGE);
+        } else {
+            assertThatThrownBy(() -> Page.decode(extent, stored))
+                    .isInstanceOf(CorruptBackupException.class)
+                    .hasMessageContaining(object.name());
+        }
     }
 
     @Test
@@ -58,9 +105,11 @@ class ManifestCodecTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            "version":1          | "version":2     | has format version 2
+            "version":2          | "version":3     | has format version 3
             "sequence":2         | "sequence":3    | holds the manifest of restore point 3
-            "firstOffset":0      | "firstOffset":5 | firstOffset: 5 (expected: 4)
+            "firstOffset":0,"endOffset":9 | "firstOffset":5,"endOffset":9 | firstOffset: 5 (expected: 4)
+            "firstOffset":10     | "firstOffset":11 | firstOffset: 11 (expected: 10)
+            "dataBytes":80       | "dataBytes":81  | (expected: the size of its data)
             "endOffset":9,"time  | "endOffset":10,"time | which end at 9
             data/0000000001/cd-2 | ../../etc/cd-2  | (expected: a data object)
             "offsets":[],        | ''              | offsets

@@ -5,7 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.gq.cli.Tool;
+import io.gq.cli.backup.extent.ExtentCursor;
+import io.gq.cli.backup.extent.ExtentWriter;
+import io.gq.cli.backup.extent.ObjectReader;
 import io.gq.cli.backup.format.BackupLayout;
+import io.gq.cli.backup.format.Extent;
 import io.gq.cli.backup.format.Manifest;
 import io.gq.cli.backup.format.ManifestCodec;
 import io.gq.cli.restore.BackupVerifier;
@@ -52,6 +56,7 @@ import org.junit.jupiter.api.io.TempDir;
 class BackupClusterTest {
 
     private static final Duration LONG = Duration.ofSeconds(90);
+    private static final ExtentWriter.Limits SMALL_PAGES = new ExtentWriter.Limits(2, 2);
 
     private ClusterFixture cluster;
     private Topics topics;
@@ -106,16 +111,7 @@ class BackupClusterTest {
                 .until(() -> cluster.node(2).metric("gq_backup_age_seconds").isPresent());
         for (int point = 1; point <= 2; point++) {
             topics.delete("orders");
-            admin(
-                    "restore",
-                    "--from",
-                    directory.toString(),
-                    "--point",
-                    "" + point,
-                    "--topics",
-                    "orders",
-                    "--timeout",
-                    "60s");
+            restore("--point", "" + point, "--topics", "orders");
             assertThat(consume("orders")).isEqualTo(point == 1 ? "a\nb\nc\n" : "a\nb\nopen\nc\n");
             assertThat(client.queues().depth("shipping").acknowledged()).isEqualTo(point - 1);
         }
@@ -160,7 +156,7 @@ class BackupClusterTest {
                         topics.leader("bulk", 0).kill();
                     }
                 }),
-                new PointWriter.Settings(false, 2, 1));
+                new PointWriter.Settings(false, 2, 1, SMALL_PAGES));
 
         try (RestorePoint point = RestorePointTest.capture(client)) {
             assertThatThrownBy(() -> writer.write(point, bytes -> {})).isInstanceOf(GqException.class);
@@ -171,7 +167,7 @@ class BackupClusterTest {
         new BackupVerifier(store).verify(manifest(1), bytes -> {});
         assertThat(firstObject(1)).isEqualTo(beforeKill.get(0));
         int stored = 0;
-        for (Manifest.Records object : partition(1, "bulk").records()) {
+        for (Extent object : data(1, "bulk")) {
             for (RecordBatch batch : RecordBatches.in(
                     ByteBuffer.wrap(store.get(object.object().name()).orElseThrow()))) {
                 stored += batch.recordsCount();
@@ -181,8 +177,50 @@ class BackupClusterTest {
     }
 
     @Test
+    void shouldKeepPagedListsCorrectThroughRetentionTransactionsAndALostPage() throws IOException {
+        topics.create("orders", 1, 3, Map.of("segment_bytes", "1048576"));
+        for (int i = 0; i < 12; i++) {
+            send("orders", i < 3 ? "x".repeat(900_000) : "r" + i);
+            backUpInSmallPages();
+        }
+        assertThat(partition(12, "orders").records()).hasSizeLessThan(3).anyMatch(extent -> extent.level() > 2);
+        List<Extent> objects = data(12, "orders");
+
+        admin("alter-topic", "orders", "--config", "retention_bytes=1MB");
+        await().atMost(LONG).until(() -> consume("orders").length() < 3 * 900_000);
+        admin("alter-topic", "orders", "--config", "retention_bytes=-1");
+        TransactionalProducer producer = client.producer().buildTransactional("backup-paged");
+        producer.begin();
+        var unused = producer.send(ProducerRecord.ofText("orders", "open"));
+        producer.flush();
+        backUpInSmallPages();
+        producer.commit();
+        send("orders", "last");
+        backUpInSmallPages();
+        int start = (int) partition(14, "orders").startOffset();
+        assertThat(start).isBetween(1, 3);
+        assertThat(data(14, "orders")).startsWith(objects.subList(start, 12).toArray(Extent[]::new));
+
+        Extent lost = partition(14, "orders").records().get(1);
+        assertThat(lost.holdsPage()).isTrue();
+        Files.delete(directory.resolve(lost.object().name()));
+        assertThat(backUp("--verify", "--keep", "1")).contains("\"pruned_points\":14");
+        assertThat(data(15, "orders")).startsWith(objects.get(start));
+
+        String expected = consume("orders");
+        assertThat(expected).endsWith("r11\nopen\nlast\n");
+        topics.delete("orders");
+        restore("--topics", "orders");
+        assertThat(consume("orders")).isEqualTo(expected);
+        topics.delete("orders");
+        assertThat(restore("--topics", "orders", "--end-offset", "0=5", "-o", "json"))
+                .contains("\"bytes\":" + Extent.dataBytes(objects.subList(start, 5)) + ",");
+        assertThat(consume("orders")).isEqualTo(expected.substring(0, expected.indexOf("r5")));
+    }
+
+    @Test
     void shouldLetOnlyOneOfTwoWritersStoreARestorePoint() throws IOException {
-        PointWriter slow = new PointWriter(store, new PointWriter.Settings(false, 1, 1000));
+        PointWriter slow = new PointWriter(store, new PointWriter.Settings(false, 1, 1000, SMALL_PAGES));
         backUp();
         backUp("--keep", "1");
 
@@ -205,6 +243,20 @@ class BackupClusterTest {
 
     private String backUp(String... options) {
         return admin(Stream.concat(Stream.of("backup", "--to", directory.toString(), "-o", "json"), Stream.of(options))
+                .toArray(String[]::new));
+    }
+
+    /** Every record becomes an object that is too large to be merged. */
+    private void backUpInSmallPages() throws IOException {
+        PointWriter writer = new PointWriter(store, new PointWriter.Settings(false, 1, 1, SMALL_PAGES));
+        try (RestorePoint point = RestorePointTest.capture(client)) {
+            var unused = writer.write(point, bytes -> {});
+        }
+    }
+
+    private String restore(String... options) {
+        return admin(Stream.concat(
+                        Stream.of("restore", "--from", directory.toString(), "--timeout", "60s"), Stream.of(options))
                 .toArray(String[]::new));
     }
 
@@ -231,13 +283,18 @@ class BackupClusterTest {
                 .get(0);
     }
 
+    private List<Extent> data(long point, String topic) throws IOException {
+        List<Extent> data = new ArrayList<>();
+        ExtentCursor cursor =
+                new ExtentCursor(ObjectReader.of(store), partition(point, topic).records());
+        for (Extent extent = cursor.nextData(); extent != null; extent = cursor.nextData()) {
+            data.add(extent);
+        }
+        return data;
+    }
+
     private String firstObject(long point) throws IOException {
-        return manifest(point)
-                .topics()
-                .get(0)
-                .partitions()
-                .get(0)
-                .records()
+        return data(point, manifest(point).topics().get(0).name())
                 .get(0)
                 .object()
                 .name();

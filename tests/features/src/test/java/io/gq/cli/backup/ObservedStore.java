@@ -1,6 +1,7 @@
 package io.gq.cli.backup;
 
 import io.gq.cli.store.ObjectStore;
+import io.gq.cli.support.IoConsumer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -26,7 +27,7 @@ record ObservedStore(ObjectStore store, Consumer<String> onPut) implements Objec
     }
 
     @Override
-    public void list(String prefix, Consumer<Entry> entries) throws IOException {
+    public void list(String prefix, IoConsumer<Entry> entries) throws IOException {
         store.list(prefix, entries);
     }
 

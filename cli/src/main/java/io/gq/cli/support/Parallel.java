@@ -1,4 +1,4 @@
-package io.gq.cli.restore;
+package io.gq.cli.support;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -14,16 +14,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /** Runs blocking work on a few threads. */
-final class Parallel {
-
-    interface Task<T> {
-        void run(T item) throws IOException;
-    }
+public final class Parallel {
 
     private Parallel() {}
 
     /** Starts the items in order, and returns when all are done. The first failure interrupts the others and is thrown. */
-    static <T> void forEach(Collection<T> items, int threads, Task<T> task) throws IOException {
+    public static <T> void forEach(Collection<T> items, int threads, IoConsumer<T> task) throws IOException {
         Queue<T> waiting = new ConcurrentLinkedQueue<>(items);
         ExecutorService pool = threads();
         try {
@@ -32,7 +28,7 @@ final class Parallel {
             for (int i = 0; i < count; i++) {
                 var unused = workers.submit(() -> {
                     for (T item = waiting.poll(); item != null; item = waiting.poll()) {
-                        task.run(item);
+                        task.accept(item);
                     }
                     return true;
                 });
@@ -48,16 +44,16 @@ final class Parallel {
         }
     }
 
-    static ExecutorService threads() {
+    public static ExecutorService threads() {
         return Executors.newCachedThreadPool(task -> {
-            Thread thread = new Thread(task, "gq-restore");
+            Thread thread = new Thread(task, "gq-worker");
             thread.setDaemon(true);
             return thread;
         });
     }
 
     /** Waits for a task, and throws its failure unwrapped. */
-    static <T> T result(Future<T> future) throws IOException {
+    public static <T> T result(Future<T> future) throws IOException {
         try {
             return future.get();
         } catch (InterruptedException e) {

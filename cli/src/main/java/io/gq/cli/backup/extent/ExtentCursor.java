@@ -1,0 +1,58 @@
+package io.gq.cli.backup.extent;
+
+import io.gq.cli.backup.format.Extent;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Visits extents in the order of their offsets, with one page of each level in memory. Not thread-safe. */
+public final class ExtentCursor {
+
+    private final ObjectReader reader;
+    private final Deque<Extent> ahead;
+
+    public ExtentCursor(ObjectReader reader, List<Extent> extents) {
+        this.reader = reader;
+        this.ahead = new ArrayDeque<>(extents);
+    }
+
+    /** Returns null at the end. The content of a page is skipped unless the caller {@linkplain #enter enters} it. */
+    public @Nullable Extent next() {
+        return ahead.poll();
+    }
+
+    /** Continues with the content of the page that {@link #next} has returned. After a failure, the cursor continues behind it. */
+    public void enter(Extent page) throws IOException {
+        List<Extent> content = reader.open(page);
+        for (int i = content.size() - 1; i >= 0; i--) {
+            ahead.push(content.get(i));
+        }
+    }
+
+    /** Returns the next extent of data, or null at the end. */
+    public @Nullable Extent nextData() throws IOException {
+        Extent extent = next();
+        while (extent != null && extent.holdsPage()) {
+            enter(extent);
+            extent = next();
+        }
+        return extent;
+    }
+
+    /** Advances to where the extent would be, and returns whether it is there. */
+    public boolean seek(Extent wanted) throws IOException {
+        while (!ahead.isEmpty() && ahead.element().firstOffset() <= wanted.firstOffset()) {
+            Extent head = ahead.element();
+            if (head.endOffset() <= wanted.firstOffset()) {
+                ahead.remove();
+            } else if (head.level() > wanted.level()) {
+                enter(ahead.remove());
+            } else {
+                return head.equals(wanted);
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,48 @@
+package io.gq.cli.backup.extent;
+
+import io.gq.cli.backup.format.CorruptBackupException;
+import io.gq.cli.backup.format.Extent;
+import io.gq.cli.backup.format.ObjectRef;
+import io.gq.cli.backup.format.Page;
+import io.gq.cli.store.ObjectStore;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Reads objects and the pages among them. A missing or corrupt one is a {@link CorruptBackupException}. */
+public interface ObjectReader {
+
+    byte[] read(ObjectRef object) throws IOException;
+
+    static ObjectReader of(ObjectStore store) {
+        return object -> object.check(
+                store.get(object.name()).orElseThrow(() -> new CorruptBackupException(object.name(), "is missing")));
+    }
+
+    /** Returns the extents in a page. */
+    default List<Extent> open(Extent page) throws IOException {
+        return Page.decode(page, read(page.object())).extents();
+    }
+
+    /** Opens the pages that extend to both sides of the offset, so that a filter on it keeps or drops exactly the right data. */
+    default List<Extent> splitAt(List<Extent> extents, long offset) throws IOException {
+        List<Extent> split = new ArrayList<>();
+        for (Extent extent : extents) {
+            if (extent.holdsPage() && extent.firstOffset() < offset && offset < extent.endOffset()) {
+                split.addAll(splitAt(open(extent), offset));
+            } else {
+                split.add(extent);
+            }
+        }
+        return split;
+    }
+
+    /** Opens the last page of each level, so that the list ends in data, and those pages can be filled further. */
+    default List<Extent> openEnd(List<Extent> extents) throws IOException {
+        List<Extent> opened = new ArrayList<>(extents);
+        while (!opened.isEmpty() && opened.get(opened.size() - 1).holdsPage()) {
+            opened.addAll(open(opened.remove(opened.size() - 1)));
+        }
+        return opened;
+    }
+}

@@ -1,0 +1,9 @@
+package io.gq.cli.support;
+
+import java.io.IOException;
+
+/** A consumer that may fail with an {@link IOException}. */
+public interface IoConsumer<T> {
+
+    void accept(T item) throws IOException;
+}
