@@ -187,6 +187,26 @@ class RoutesTest {
     }
 
     @Test
+    void shouldNotCopyARestoredBacklogToAFormerTargetThatWasNotRestored(@TempDir Path backup) throws IOException {
+        createTopics(1, "moved.in", "moved.out", "left");
+        routes.create(
+                new NewRoute("moved.route", "moved.in", RouteRules.firstMatch().otherwise("left")));
+        routes.pause("moved.route");
+        produce("moved.in", "early");
+        routes.alter("moved.route", RouteRules.firstMatch().otherwise("moved.out"));
+        produce("moved.in", "late");
+        json("backup", "--to", backup.toString());
+        List.of("moved.in", "moved.out", "moved.route-dead").forEach(client.admin()::deleteTopic);
+
+        json("restore", "--from", backup.toString(), "--topics", "moved.*");
+        routes.resume("moved.route");
+
+        awaitRouted("moved.route");
+        assertThat(read("moved.out")).map(ConsumedRecord::valueText).containsExactly("late");
+        assertThat(read("left")).isEmpty();
+    }
+
+    @Test
     void shouldContinueFromABackupThatWasTakenWhileRecordsWereInFlight(@TempDir Path backup) throws IOException {
         createTopics(2, "saved.in", "saved.middle", "saved.out", "saved.held");
         RouteRules rules = RouteRules.firstMatch().deadLettersTo("saved.dead");
