@@ -60,7 +60,9 @@ unset GQ_USER GQ_PASSWORD_FILE GQ_TOKEN GQ_TLS_CA GQ_TLS_CERT GQ_TLS_KEY
 attach
 
 # Each record fills a batch.
-produce() { seq -f '%0100.0f' "$1" | gq produce bulk --batch-bytes 128 2> /dev/null; }
+produce() {
+  seq -f '%0100.0f' "$1" | gq produce bulk --batch-bytes 128 --timeout 1h 2> messages || fail "producing failed: $(tail -n 5 messages)"
+}
 records() { gq consume bulk --from-beginning --exit-at-end --timeout 60s --format '%p %o %v\n' | LC_ALL=C sort -s -k 1,1 | cksum; }
 
 # measure <name> <argument>...: runs gq-admin, whose JSON output goes to the file "result".

@@ -174,6 +174,12 @@ public final class BackupCommand extends ClientCommand {
         long startNs = System.nanoTime();
         PointWriter writer = new PointWriter(
                 store, new PointWriter.Settings(copyAll, parallel, OBJECT_BYTES, ExtentWriter.Limits.DEFAULT));
+        writer.lostObject()
+                .ifPresent(
+                        name -> common.remark(
+                                terminal,
+                                "The backup object " + name
+                                        + " is missing or corrupt, so its data is copied again. Check the earlier restore points with verify-backup --all."));
         Written written = write(client, writer, limit);
         Manifest manifest = written.manifest();
         if (verify) {
@@ -188,12 +194,7 @@ public final class BackupCommand extends ClientCommand {
                     terminal,
                     "The restore point is stored, but gq_backup_age_seconds was not reset: " + e.getMessage());
         }
-        int pruned = keep.given()
-                ? new BackupPruner(store, false)
-                        .prune(keep, Instant.now())
-                        .points()
-                        .size()
-                : 0;
+        int pruned = keep.given() ? prune(store) : 0;
         BackupReport report = new BackupReport(
                 manifest,
                 writer.bytesWritten(),
@@ -203,6 +204,12 @@ public final class BackupCommand extends ClientCommand {
                 pruned,
                 written.point().loadingTopics());
         reply(report.json(), report.text());
+    }
+
+    private int prune(ObjectStore store) throws IOException {
+        BackupPruner.Result result = new BackupPruner(store, false).prune(keep, Instant.now());
+        result.notice().ifPresent(notice -> common.remark(terminal, notice));
+        return result.points().size();
     }
 
     private record Written(RestorePoint point, Manifest manifest) {}

@@ -18,6 +18,13 @@ record PartitionCopy(int number, CapturedPartition partition, ObjectWriter write
         return new Manifest.Source(state.group(), state.term(), state.index(), state.stableOffset());
     }
 
+    /** Copies nothing, but moves the long lists of a version 1 manifest into pages. */
+    Manifest.Partition reuse(Manifest.Partition unchanged) throws IOException {
+        return unchanged.withExtents(
+                writer.extend(unchanged.records()).finish(),
+                writer.extend(unchanged.rows()).finish());
+    }
+
     Manifest.Partition run() throws IOException {
         CapturedPartition.State state = partition.state();
         ExtentWriter rows = writer.extend(List.of());

@@ -52,6 +52,7 @@ final class PointWriter {
     private final Optional<Manifest> previous;
     private final Map<Manifest.Source, Manifest.Partition> intact = new HashMap<>();
     private final CopiedRecords copied;
+    private final Optional<String> lostObject;
     private long bytesWritten;
 
     PointWriter(ObjectStore store, Settings settings) throws IOException {
@@ -64,6 +65,7 @@ final class PointWriter {
         StoredObjects stored = StoredObjects.check(
                 store, Stream.concat(base.stream().flatMap(manifest -> manifest.extents().stream()), copied.extents()));
         copied.limitTo(stored);
+        this.lostObject = stored.anyLost();
         base.stream()
                 .flatMap(Manifest::partitions)
                 .filter(partition -> partition.extents().allMatch(stored::has))
@@ -90,6 +92,11 @@ final class PointWriter {
             }
             throw e;
         }
+    }
+
+    /** Names an object that could have been reused, but is missing or corrupt. */
+    Optional<String> lostObject() {
+        return lostObject;
     }
 
     /** Returns the size of the data objects that all attempts have stored. */
@@ -206,7 +213,7 @@ final class PointWriter {
     private Manifest.Partition run(PartitionCopy copy) throws IOException {
         Manifest.Partition unchanged =
                 intact.get(PartitionCopy.sourceOf(copy.partition().state()));
-        Manifest.Partition stored = unchanged != null ? unchanged : copy.run();
+        Manifest.Partition stored = unchanged != null ? copy.reuse(unchanged) : copy.run();
         copy.partition().release();
         return stored;
     }

@@ -5,29 +5,39 @@ import io.gq.cli.backup.format.Extent;
 import io.gq.cli.store.ObjectStore;
 import io.gq.cli.support.IoConsumer;
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 
 /** Which of the extents that a new restore point may reuse are complete. Without this check, one lost object would ruin every later point. */
 final class StoredObjects {
 
-    /** The first offset of each incomplete extent whose object is lost. */
-    private final Map<Extent, Long> gaps = new ConcurrentHashMap<>();
+    /** The first lost object of each incomplete extent. */
+    private final Map<Extent, Inventory.Need> gaps = new ConcurrentHashMap<>();
 
     private StoredObjects() {}
 
     static StoredObjects check(ObjectStore store, Stream<Extent> extents) throws IOException {
         StoredObjects stored = new StoredObjects();
         List<Extent> roots = extents.distinct().toList();
-        IoConsumer<Inventory.Need> lost =
-                need -> stored.gaps.merge(roots.get(need.root()), need.firstOffset(), Math::min);
+        IoConsumer<Inventory.Need> lost = need -> stored.gaps.merge(
+                roots.get(need.root()),
+                need,
+                BinaryOperator.minBy(Comparator.comparingLong(Inventory.Need::firstOffset)));
         try (Inventory inventory = new Inventory(store)) {
             inventory.need(roots, (page, problem) -> lost.accept(page));
             inventory.forEachMissing(lost);
         }
         return stored;
+    }
+
+    Optional<String> anyLost() {
+        return gaps.values().stream().map(need -> need.object().name()).min(Comparator.naturalOrder());
     }
 
     boolean has(Extent extent) {
@@ -37,7 +47,9 @@ final class StoredObjects {
     /** Returns the offset of the first lost object, or {@code Long.MAX_VALUE}. */
     long firstGap(List<Extent> extents) {
         return extents.stream()
-                .mapToLong(extent -> gaps.getOrDefault(extent, Long.MAX_VALUE))
+                .map(gaps::get)
+                .filter(Objects::nonNull)
+                .mapToLong(Inventory.Need::firstOffset)
                 .reduce(Long.MAX_VALUE, Math::min);
     }
 }

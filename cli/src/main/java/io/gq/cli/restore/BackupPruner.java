@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.LongSummaryStatistics;
+import java.util.Optional;
 
 /**
  * Deletes old restore points, and then the data that only they needed. Manifests go first, so a kill leaves no incomplete point, and the
@@ -25,8 +26,11 @@ public final class BackupPruner {
     private static final int THREADS = 8;
     private static final int BATCH_OBJECTS = 1_000;
 
-    /** @param points the deleted restore points */
-    public record Result(List<Long> points, int kept, long objects, long bytes) {}
+    /**
+     * @param points the deleted restore points
+     * @param notice says why more points are kept than requested
+     */
+    public record Result(List<Long> points, int kept, long objects, long bytes, Optional<String> notice) {}
 
     private final ObjectStore store;
     private final BackupReader reader;
@@ -44,35 +48,42 @@ public final class BackupPruner {
         int firstKept = firstKept(points, options, now);
         Manifest newest = reader.manifest(points.get(points.size() - 1));
         reader.checkPresent(newest.clusterObjects(), newest.extents());
-        try (Inventory inventory = new Inventory(store)) {
-            // A corrupt manifest or page does not say what it needs, so an earlier point is kept until this one expires
-            // too.
-            while (!declareNeeds(points.get(firstKept), inventory)) {
-                if (firstKept-- == 0) {
-                    return new Result(List.of(), points.size(), 0, 0);
+        Optional<String> notice = Optional.empty();
+        while (firstKept >= 0) {
+            long oldest = points.get(firstKept);
+            try (Inventory inventory = new Inventory(store)) {
+                try {
+                    Manifest manifest = reader.manifest(oldest);
+                    inventory.need(manifest.clusterObjects(), manifest.extents());
+                } catch (CorruptBackupException e) {
+                    // The needs of this point are unknown, so an earlier one is kept until this one expires too.
+                    notice = Optional.of(
+                            e.getMessage() + " Earlier restore points are kept until those that need it expire.");
+                    firstKept = lastIndexWithout(e.object(), points, firstKept);
+                    continue;
                 }
+                if (oldest != newest.sequence()) {
+                    inventory.need(newest.clusterObjects(), newest.extents());
+                }
+                List<Long> expired = List.copyOf(points.subList(0, firstKept));
+                for (long point : expired) {
+                    delete(BackupLayout.manifest(point));
+                }
+                LongSummaryStatistics deleted = deleteUnneeded(inventory, oldest);
+                return new Result(expired, points.size() - firstKept, deleted.getCount(), deleted.getSum(), notice);
             }
-            if (firstKept < points.size() - 1) {
-                inventory.need(newest.clusterObjects(), newest.extents());
-            }
-            List<Long> expired = List.copyOf(points.subList(0, firstKept));
-            for (long point : expired) {
-                delete(BackupLayout.manifest(point));
-            }
-            LongSummaryStatistics deleted = deleteUnneeded(inventory, points.get(firstKept));
-            return new Result(expired, points.size() - firstKept, deleted.getCount(), deleted.getSum());
         }
+        return new Result(List.of(), points.size(), 0, 0, notice);
     }
 
-    /** Returns false if they are not all known. */
-    private boolean declareNeeds(long point, Inventory inventory) throws IOException {
-        try {
-            Manifest manifest = reader.manifest(point);
-            inventory.need(manifest.clusterObjects(), manifest.extents());
-            return true;
-        } catch (CorruptBackupException e) {
-            return false;
+    /** A page that the point at the index needs is needed by every point since it was written. Returns -1 if no point is left. */
+    private static int lastIndexWithout(String object, List<Long> points, int index) {
+        long written = BackupLayout.sequenceOfData(object).orElse(Long.MAX_VALUE);
+        int earlier = index - 1;
+        while (earlier >= 0 && points.get(earlier) >= written) {
+            earlier--;
         }
+        return earlier;
     }
 
     /** Returns the sizes of the deleted objects. */

@@ -43,6 +43,7 @@ public final class PruneBackupsCommand extends StoreCommand {
             throw new UsageException("Specify what to keep with --keep or --keep-for.");
         }
         BackupPruner.Result result = new BackupPruner(store, dryRun).prune(keep, Instant.now());
+        result.notice().ifPresent(notice -> common.remark(terminal, notice));
         if (common.json()) {
             Map<String, Object> json = new LinkedHashMap<>();
             json.put("dry_run", dryRun);

@@ -156,10 +156,10 @@ public final class RestoreCommand extends ClientCommand {
         try (RestoreProgress progress = new RestoreProgress(terminal, common.json(), plan.bytes())) {
             topics.load(reader, progress);
         } catch (CorruptBackupException e) {
-            try {
-                common.remark(terminal, "deleted the partly loaded topics " + RestorePlanner.names(topics.discard()));
-            } catch (GqException failure) {
-                common.remark(terminal, "The partly loaded topics could not be deleted: " + failure.getMessage());
+            List<String> deleted = topics.discard((topic, failure) -> common.remark(
+                    terminal, "The partly loaded topic " + topic + " could not be deleted: " + failure.getMessage()));
+            if (!deleted.isEmpty()) {
+                common.remark(terminal, "deleted the partly loaded topics " + RestorePlanner.names(deleted));
             }
             throw e;
         }

@@ -82,7 +82,7 @@ record RestorePlan(List<Topic> topics, List<BackupMetadata.Route> routes, List<S
             List<Manifest.Partition> partitions = new ArrayList<>();
             for (Partition partition : topic.partitions()) {
                 Manifest.Partition saved = partition.saved();
-                partitions.add(saved.withRecords(reader.splitAt(saved.records(), partition.endOffset())));
+                partitions.add(saved.withExtents(reader.splitAt(saved.records(), partition.endOffset()), saved.rows()));
             }
             Manifest.Topic saved =
                     new Manifest.Topic(topic.saved().name(), topic.saved().id(), partitions);

@@ -1,6 +1,7 @@
 package io.gq.cli.restore;
 
 import io.gq.cli.support.Parallel;
+import io.gq.client.GqException;
 import io.gq.client.admin.TopicDescription;
 import io.gq.client.load.BackupMetadata;
 import io.gq.client.load.LoadedQueue;
@@ -17,6 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ExecutorService;
+import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 
@@ -90,12 +92,20 @@ final class TopicRestore {
                         .toList());
     }
 
-    /** Deletes this plan's topics that are still loading, and returns their names. */
-    List<String> discard() {
+    /**
+     * Deletes this plan's topics that are still loading, and returns their names.
+     *
+     * @param failures receives each topic that could not be deleted
+     */
+    List<String> discard(BiConsumer<String, GqException> failures) {
         List<String> deleted = new ArrayList<>();
         for (TopicDescription topic : created.values()) {
-            if (topic.loading() && loads.discard(topic)) {
-                deleted.add(topic.name());
+            try {
+                if (topic.loading() && loads.discard(topic)) {
+                    deleted.add(topic.name());
+                }
+            } catch (GqException e) {
+                failures.accept(topic.name(), e);
             }
         }
         return deleted;

@@ -45,8 +45,7 @@ final class ObjectRules {
 
     static int checkStoredSize(String location, long bytes) throws IOException {
         if (bytes > ObjectStore.OBJECT_BYTES_MAX) {
-            throw new IOException(location + " is not a backup object: it has " + bytes + " bytes, and the maximum is "
-                    + ObjectStore.OBJECT_BYTES_MAX + ".");
+            throw new OversizedObjectException(location, bytes);
         }
         return (int) bytes;
     }

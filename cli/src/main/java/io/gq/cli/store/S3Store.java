@@ -126,7 +126,7 @@ final class S3Store implements ObjectStore {
         } catch (NoSuchKeyException e) {
             return Optional.empty();
         } catch (SdkException e) {
-            throw failure("read", name, e);
+            throw e.getCause() instanceof OversizedObjectException oversized ? oversized : failure("read", name, e);
         }
     }
 

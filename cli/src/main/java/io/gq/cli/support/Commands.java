@@ -135,7 +135,8 @@ public final class Commands {
         return ExitCodes.ERROR;
     }
 
-    private static String describe(IOException e) {
+    /** Returns a message that makes sense without the exception's class. */
+    public static String describe(IOException e) {
         if (e instanceof FileSystemException file && file.getFile() != null) {
             String reason = e instanceof NoSuchFileException
                     ? "no such file or directory"

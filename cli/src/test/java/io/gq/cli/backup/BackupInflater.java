@@ -46,7 +46,7 @@ public final class BackupInflater {
         for (Manifest.Topic topic : manifest.topics()) {
             List<Manifest.Partition> partitions = new ArrayList<>();
             for (Manifest.Partition partition : topic.partitions()) {
-                partitions.add(partition.withRecords(inflate(partition.records())));
+                partitions.add(partition.withExtents(inflate(partition.records()), partition.rows()));
             }
             topics.add(new Manifest.Topic(topic.name(), topic.id(), partitions));
         }

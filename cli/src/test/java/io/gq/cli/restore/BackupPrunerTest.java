@@ -168,13 +168,15 @@ class BackupPrunerTest {
         backup.add(6);
         String page = backup.objects(reader.manifest(6)).stream()
                 .filter(name -> name.startsWith("data/0000000006/") && name.endsWith(".page"))
+                .filter(backup.objects(reader.manifest(7))::contains)
                 .findFirst()
                 .orElseThrow();
         byte[] intact = store.get(page).orElseThrow();
         store.put(page, ByteBuffer.allocate(intact.length));
 
-        new BackupPruner(store, false).prune(keep(7), NOW);
+        BackupPruner.Result result = new BackupPruner(store, false).prune(keep(6), NOW);
 
+        assertThat(result.notice()).get().asString().contains(page);
         assertThat(reader.points()).startsWith(5L);
         store.put(page, ByteBuffer.wrap(intact));
         assertThat(stored(BackupLayout.DATA)).isEqualTo(verifyAll());

@@ -17,6 +17,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
+import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -80,6 +81,10 @@ class StoreCommandsTest {
             Files.write(file, Arrays.copyOf(intact, intact.length - 1));
             assertThat(run(1, "verify-backup --all -o json")).contains("\"object\":\"" + name + "\"", "\"point\":1");
             if (name.startsWith(BackupLayout.DATA)) {
+                try (RandomAccessFile sparse = new RandomAccessFile(file.toFile(), "rw")) {
+                    sparse.setLength(ObjectStore.OBJECT_BYTES_MAX + 1);
+                }
+                assertThat(run(1, "verify-backup")).contains(name + " has more than the expected");
                 Files.delete(file);
                 assertThat(run(1, "verify-backup")).contains(name + " is missing");
             }

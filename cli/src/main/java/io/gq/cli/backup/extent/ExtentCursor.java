@@ -23,7 +23,7 @@ public final class ExtentCursor {
         return ahead.poll();
     }
 
-    /** Continues with the content of the page that {@link #next} has returned. After a failure, the cursor continues behind it. */
+    /** Continues with the content of the page that {@link #next} has returned. After a failure, the cursor continues after it. */
     public void enter(Extent page) throws IOException {
         List<Extent> content = reader.open(page);
         for (int i = content.size() - 1; i >= 0; i--) {

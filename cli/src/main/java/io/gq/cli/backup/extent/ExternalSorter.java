@@ -1,5 +1,6 @@
 package io.gq.cli.backup.extent;
 
+import io.gq.cli.support.Commands;
 import io.gq.cli.support.IoConsumer;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -94,7 +95,7 @@ final class ExternalSorter<T> implements AutoCloseable {
             }
         } catch (IOException e) {
             throw new IOException(
-                    "Cannot sort the backup's object names in " + directory + " (" + e
+                    "Cannot sort the backup's object names in " + directory + " (" + Commands.describe(e)
                             + "). To use another directory, set GQ_JAVA_OPTS=-Djava.io.tmpdir=DIR.",
                     e);
         }

@@ -66,7 +66,7 @@ public final class Inventory implements AutoCloseable {
         for (ObjectRef object : objects) {
             add(new Need(object, -1, 0));
         }
-        // Failing at once would interrupt the other threads, which closes any temporary file that they are writing.
+        // Failing immediately would interrupt the other threads, which closes any temporary file that they are writing.
         AtomicReference<@Nullable CorruptBackupException> corrupt = new AtomicReference<>();
         need(roots, (page, problem) -> corrupt.compareAndSet(null, problem));
         CorruptBackupException first = corrupt.get();

@@ -5,6 +5,7 @@ import io.gq.cli.backup.format.Extent;
 import io.gq.cli.backup.format.ObjectRef;
 import io.gq.cli.backup.format.Page;
 import io.gq.cli.store.ObjectStore;
+import io.gq.cli.store.OversizedObjectException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,8 +16,15 @@ public interface ObjectReader {
     byte[] read(ObjectRef object) throws IOException;
 
     static ObjectReader of(ObjectStore store) {
-        return object -> object.check(
-                store.get(object.name()).orElseThrow(() -> new CorruptBackupException(object.name(), "is missing")));
+        return object -> {
+            try {
+                return object.check(store.get(object.name())
+                        .orElseThrow(() -> new CorruptBackupException(object.name(), "is missing")));
+            } catch (OversizedObjectException e) {
+                throw new CorruptBackupException(
+                        object.name(), "has more than the expected " + object.bytes() + " bytes");
+            }
+        };
     }
 
     /** Returns the extents in a page. */

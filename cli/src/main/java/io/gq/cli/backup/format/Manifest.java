@@ -72,9 +72,9 @@ public record Manifest(
             }
         }
 
-        /** @param extents the same records, with other pages opened */
-        public Partition withRecords(List<Extent> extents) {
-            return new Partition(partition, startOffset, endOffset, timestampMs, source, extents, rows);
+        /** Returns this partition with the same data in other pages. */
+        public Partition withExtents(List<Extent> newRecords, List<Extent> newRows) {
+            return new Partition(partition, startOffset, endOffset, timestampMs, source, newRecords, newRows);
         }
 
         public Stream<Extent> extents() {

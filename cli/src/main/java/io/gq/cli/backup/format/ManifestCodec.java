@@ -25,6 +25,8 @@ public final class ManifestCodec {
             .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
             .build();
 
+    private static final ObjectMapper VERSION_ONE = JSON.copy().registerModule(ManifestUpgrade.fromVersionOne());
+
     private record Envelope(int version, Object content) {}
 
     private ManifestCodec() {}
@@ -57,9 +59,10 @@ public final class ManifestCodec {
         } catch (IOException e) {
             throw new CorruptBackupException(name, "is truncated or does not match its checksum");
         }
+        String kind = type == Page.class ? "page" : "manifest";
         try (JsonParser json = JSON.createParser(new GZIPInputStream(new ByteArrayInputStream(bytes)))) {
             if (json.nextToken() != JsonToken.START_OBJECT || !"version".equals(json.nextFieldName())) {
-                throw new CorruptBackupException(name, "is not a manifest");
+                throw new CorruptBackupException(name, "is not a " + kind);
             }
             int version = json.nextIntValue(0);
             boolean upgrade = version == 1 && type == Manifest.class;
@@ -70,16 +73,14 @@ public final class ManifestCodec {
                                 + VERSION);
             }
             if (!"content".equals(json.nextFieldName()) || json.nextToken() != JsonToken.START_OBJECT) {
-                throw new CorruptBackupException(name, "is not a manifest");
+                throw new CorruptBackupException(name, "is not a " + kind);
             }
-            return upgrade
-                    ? JSON.treeToValue(ManifestUpgrade.fromVersionOne(JSON.readTree(json)), type)
-                    : json.readValueAs(type);
+            return (upgrade ? VERSION_ONE : JSON).readValue(json, type);
         } catch (CorruptBackupException e) {
             throw e;
-        } catch (IOException | IllegalArgumentException e) {
+        } catch (IOException e) {
             String cause = e instanceof JsonProcessingException invalid ? invalid.getOriginalMessage() : e.getMessage();
-            throw new CorruptBackupException(name, "is not a valid manifest: " + cause);
+            throw new CorruptBackupException(name, "is not a valid " + kind + ": " + cause);
         }
     }
 }

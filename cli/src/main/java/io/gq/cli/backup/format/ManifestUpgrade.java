@@ -1,38 +1,52 @@
 package io.gq.cli.backup.format;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.module.SimpleModule;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 
-/** Converts a manifest of version 1, which has no pages and lists rows as plain objects. */
-final class ManifestUpgrade {
+/** Reads a partition of version 1, which has no pages and lists rows as plain objects. */
+final class ManifestUpgrade extends JsonDeserializer<Manifest.Partition> {
+
+    private record Records(ObjectRef object, long firstOffset, long endOffset, int lastTerm, int lastCrc) {
+
+        Extent toExtent() {
+            return Extent.ofRecords(object, firstOffset, endOffset, lastTerm, lastCrc);
+        }
+    }
+
+    private record Partition(
+            int partition,
+            long startOffset,
+            long endOffset,
+            long timestampMs,
+            Manifest.Source source,
+            List<Records> records,
+            List<ObjectRef> rows) {}
 
     private ManifestUpgrade() {}
 
-    /** Changes the tree in place. Anything malformed is left for the decoder to reject. */
-    static JsonNode fromVersionOne(JsonNode manifest) throws IOException {
-        for (JsonNode topic : manifest.path("topics")) {
-            for (JsonNode partition : topic.path("partitions")) {
-                for (JsonNode records : partition.path("records")) {
-                    if (records instanceof ObjectNode extent) {
-                        extent.put("level", 0).set("dataBytes", extent.at("/object/bytes"));
-                    }
-                }
-                if (partition.path("rows") instanceof ArrayNode rows) {
-                    upgradeRows(rows);
-                }
-            }
-        }
-        return manifest;
+    static SimpleModule fromVersionOne() {
+        return new SimpleModule().addDeserializer(Manifest.Partition.class, new ManifestUpgrade());
     }
 
-    private static void upgradeRows(ArrayNode rows) throws IOException {
-        long offset = 0;
-        for (int i = 0; i < rows.size() && rows.get(i).isObject(); i++) {
-            Extent extent = Extent.ofRows(ManifestCodec.JSON.treeToValue(rows.get(i), ObjectRef.class), offset);
-            rows.set(i, ManifestCodec.JSON.<JsonNode>valueToTree(extent));
-            offset = extent.endOffset();
+    @Override
+    public Manifest.Partition deserialize(JsonParser json, DeserializationContext context) throws IOException {
+        Partition old = context.readValue(json, Partition.class);
+        List<Extent> rows = new ArrayList<>();
+        for (ObjectRef object : old.rows()) {
+            rows.add(Extent.ofRows(object, Extent.endOf(rows, 0)));
         }
+        return new Manifest.Partition(
+                old.partition(),
+                old.startOffset(),
+                old.endOffset(),
+                old.timestampMs(),
+                old.source(),
+                old.records().stream().map(Records::toExtent).toList(),
+                rows);
     }
 }

@@ -12,7 +12,8 @@ public record Page(List<Extent> extents) {
     public Page {
         extents = List.copyOf(extents);
         if (extents.stream().mapToInt(Extent::level).distinct().count() != 1) {
-            throw new IllegalArgumentException("extents: " + extents.size() + " (expected: some, all of one level)");
+            throw new IllegalArgumentException(
+                    "extents: " + extents.size() + " (expected: at least one, all of the same level)");
         }
         Extent.checkContiguous(extents, extents.get(0).firstOffset());
     }

@@ -60,6 +60,12 @@ class ManifestCodecTest {
     @Test
     void shouldReadVersionOne() throws IOException {
         assertThat(ManifestCodec.decode(NAME, gzip(VERSION_ONE))).isEqualTo(ManifestCodec.decode(NAME, gzip(GOLDEN)));
+        for (String invalid : List.of(
+                VERSION_ONE.replace("\"rows\":[", "\"rows\":[null,"),
+                VERSION_ONE.replace("\"firstOffset\":0", "\"firstOffset\":5"))) {
+            assertThatThrownBy(() -> ManifestCodec.decode(NAME, gzip(invalid)))
+                    .isInstanceOf(CorruptBackupException.class);
+        }
     }
 
     @ParameterizedTest

@@ -124,7 +124,9 @@ class BackupClusterTest {
         send("orders", "a");
         backUp();
         Files.delete(directory.resolve(firstObject(1)));
-        backUp("--verify");
+        Tool.Run repaired = new AdminTool(cluster).run("backup", "--to", directory.toString(), "--verify");
+        assertThat(output(repaired)).contains("verified");
+        assertThat(repaired.err()).contains(firstObject(1) + " is missing or corrupt");
 
         Path object = directory.resolve(firstObject(2));
         Files.write(object, new byte[(int) Files.size(object)]);
@@ -216,6 +218,21 @@ class BackupClusterTest {
         assertThat(restore("--topics", "orders", "--end-offset", "0=5", "-o", "json"))
                 .contains("\"bytes\":" + Extent.dataBytes(objects.subList(start, 5)) + ",");
         assertThat(consume("orders")).isEqualTo(expected.substring(0, expected.indexOf("r5")));
+    }
+
+    @Test
+    void shouldMoveTheLongListOfAnUnchangedPartitionIntoPages() throws IOException {
+        topics.create("idle", 1, 3);
+        for (int i = 0; i < 3; i++) {
+            send("idle", "r" + i);
+            backUp();
+        }
+        assertThat(partition(3, "idle").records()).hasSize(3);
+
+        backUpInSmallPages();
+
+        assertThat(partition(4, "idle").records()).hasSize(2);
+        assertThat(data(4, "idle")).isEqualTo(data(3, "idle"));
     }
 
     @Test

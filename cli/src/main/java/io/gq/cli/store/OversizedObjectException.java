@@ -1,0 +1,14 @@
+package io.gq.cli.store;
+
+import java.io.IOException;
+
+/** Something larger than {@link ObjectStore#OBJECT_BYTES_MAX} is stored under an object's name. */
+public final class OversizedObjectException extends IOException {
+
+    private static final long serialVersionUID = 1;
+
+    OversizedObjectException(String location, long bytes) {
+        super(location + " is not a backup object: it has " + bytes + " bytes, and the maximum is "
+                + ObjectStore.OBJECT_BYTES_MAX + ".");
+    }
+}
