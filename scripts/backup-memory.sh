@@ -59,7 +59,7 @@ unset GQ_USER GQ_PASSWORD_FILE GQ_TOKEN GQ_TLS_CA GQ_TLS_CERT GQ_TLS_KEY
 "$GQ_ROOT/scripts/start-cluster.sh" --nodes 1 --dir "$DIR" --port-offset "$OFFSET" > /dev/null
 attach
 
-# Each record fills a batch.
+# Each record fills a batch, so a full buffer takes longer to send than the default timeout allows.
 produce() {
   seq -f '%0100.0f' "$1" | gq produce bulk --batch-bytes 128 --timeout 1h 2> messages || fail "producing failed: $(tail -n 5 messages)"
 }
