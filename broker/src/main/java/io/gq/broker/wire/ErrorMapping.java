@@ -117,8 +117,16 @@ public final class ErrorMapping {
             case INVALID_ARGUMENT -> ErrorCode.INVALID_REQUEST;
             default -> ErrorCode.INTERNAL;
         };
-        return new BrokerException(
-                code, "call failed: " + status.getCode() + " " + status.getDescription(), status.getCause());
+        return new BrokerException(code, describe(status), status.getCause());
+    }
+
+    /** Clients show this text. gRPC describes a deadline with the internals of its channel. */
+    private static String describe(Status status) {
+        if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
+            return "Another broker did not respond in time.";
+        }
+        String detail = status.getDescription() == null ? "" : ": " + status.getDescription();
+        return "A call to another broker failed with " + status.getCode() + detail;
     }
 
     private static Status.Code statusCode(ErrorCode code) {

@@ -69,6 +69,14 @@ class ErrorMappingTest {
     }
 
     @Test
+    void shouldDescribeFailedCallsWithoutInternalsOfGrpc() {
+        Status late = Status.DEADLINE_EXCEEDED.withDescription("CallOptions deadline exceeded after 0.8s.");
+        assertThat(ErrorMapping.fromStatus(late, null)).hasMessage("Another broker did not respond in time.");
+        assertThat(ErrorMapping.fromStatus(Status.UNAVAILABLE, null))
+                .hasMessage("A call to another broker failed with UNAVAILABLE");
+    }
+
+    @Test
     void shouldReadAStatusWithoutOurTrailer() {
         assertThat(ErrorMapping.fromStatus(Status.UNAVAILABLE, null).code()).isEqualTo(ErrorCode.BROKER_UNAVAILABLE);
         assertThat(ErrorMapping.fromStatus(Status.DEADLINE_EXCEEDED, new Metadata())
