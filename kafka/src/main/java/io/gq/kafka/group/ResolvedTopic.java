@@ -69,12 +69,13 @@ public record ResolvedTopic(@Nullable TopicDescription description, Errors error
     }
 
     /**
-     * Keeps the current term, and 0, which is no term and ends at the high watermark. Any other epoch may come from another history and end
-     * before the offset in this one, so that a consumer would rewind as if the log had been truncated.
+     * In a loaded topic, an earlier epoch may be the source's. It could end before the offset in this log, so that a consumer would rewind
+     * as if the log had been truncated. Epoch 0 is no term, and ends at the high watermark.
      */
     private int storedEpoch(int partition, int leaderEpoch) {
         long term = get().partitions().get(partition).leaderTerm();
-        return leaderEpoch == 0 || leaderEpoch == term ? leaderEpoch : RecordBatch.NO_LEADER_EPOCH;
+        boolean maybeForeign = !get().source().isEmpty() && leaderEpoch != 0 && leaderEpoch != term;
+        return maybeForeign ? RecordBatch.NO_LEADER_EPOCH : reachedEpoch(partition, leaderEpoch);
     }
 
     /**
