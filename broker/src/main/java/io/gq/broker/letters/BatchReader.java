@@ -4,7 +4,9 @@ import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.record.RecordBatch;
 import io.gq.partition.PartitionView;
+import io.gq.partition.log.Slice;
 import java.nio.ByteBuffer;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the batches that hold ascending offsets, with one read for neighbouring batches. Not thread-safe. */
@@ -13,10 +15,21 @@ final class BatchReader {
     private static final int READ_BYTES = 64 << 10;
 
     private final PartitionView log;
+    private final LongFunction<Slice> read;
     private ByteBuffer unread = ByteBuffer.allocate(0);
 
     BatchReader(PartitionView log) {
+        this(log, offset -> log.read(offset, READ_BYTES));
+    }
+
+    private BatchReader(PartitionView log, LongFunction<Slice> read) {
         this.log = log;
+        this.read = read;
+    }
+
+    /** Returns aborted batches without their records. */
+    static BatchReader committed(PartitionView log) {
+        return new BatchReader(log, offset -> log.readCommitted(offset, READ_BYTES));
     }
 
     /** Returns null if the offset is outside the committed log. */
@@ -30,7 +43,7 @@ final class BatchReader {
         }
         if (!unread.hasRemaining()) {
             try {
-                unread = log.read(offset, READ_BYTES).batches().duplicate();
+                unread = read.apply(offset).batches().duplicate();
             } catch (BrokerException e) {
                 if (offset < log.logStartOffset()) {
                     return null;

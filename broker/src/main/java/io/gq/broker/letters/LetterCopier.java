@@ -54,7 +54,11 @@ final class LetterCopier {
     boolean step() {
         lock.lock();
         try {
-            List<DeadLetter> page = ledger.uncopied(nextOffset, QueueService.PAGE_MAX);
+            // A queue that reads uncommitted records can reject one whose transaction may still abort.
+            long stableEnd = log.lastStableOffset();
+            List<DeadLetter> page = ledger.uncopied(nextOffset, QueueService.PAGE_MAX).stream()
+                    .takeWhile(dead -> dead.offset() < stableEnd)
+                    .toList();
             if (!page.isEmpty()) {
                 Blocking.await(ledger.resumed());
                 nextOffset = copy(page);

@@ -24,10 +24,10 @@ final class LetterEncoder {
 
     LetterEncoder(LetterSource source, PartitionView log) {
         this.source = source;
-        this.batches = new BatchReader(log);
+        this.batches = BatchReader.committed(log);
     }
 
-    /** Returns null if the offset holds no record. */
+    /** Returns null if the offset holds no record, or an aborted one, which a letter or its redrive would publish. */
     @Nullable
     LetterBatch encode(DeadLetter dead) {
         ByteBuffer batch = batches.at(dead.offset());

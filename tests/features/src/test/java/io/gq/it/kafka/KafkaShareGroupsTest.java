@@ -217,6 +217,41 @@ class KafkaShareGroupsTest {
     }
 
     @Test
+    void shouldCopyOnlyCommittedRecordsToTheDeadLetterTopic() throws Exception {
+        String letters = KafkaTestBroker.topic(1);
+        clients.configure(
+                admin,
+                Map.of("share.isolation.level", "read_uncommitted", "errors.deadletterqueue.topic.name", letters));
+        var consumer = clients.share();
+        try (var producer = TextClients.producer(KafkaTestBroker.address(), Map.of("transactional.id", group))) {
+            producer.initTransactions();
+            for (String outcome : List.of("aborted", "committed")) {
+                producer.beginTransaction();
+                producer.send(TextClients.record(clients.topic, outcome)).get();
+                List<String> rejected = new ArrayList<>();
+                until(() -> {
+                    clients.process(consumer, record -> {
+                        rejected.add(record.value());
+                        return AcknowledgeType.REJECT;
+                    });
+                    return rejected.contains(outcome);
+                });
+                if (outcome.equals("aborted")) {
+                    producer.abortTransaction();
+                } else {
+                    producer.commitTransaction();
+                }
+            }
+        }
+
+        try (var reader = TextClients.consumer(KafkaTestBroker.address(), letters, Map.of())) {
+            assertThat(TextClients.readTo(reader, 1))
+                    .extracting(ConsumerRecord::value)
+                    .containsExactly("committed");
+        }
+    }
+
+    @Test
     void shouldCopyDeadLettersToTheNamedTopicAndKeepIt() throws Exception {
         String letters = "dlq." + clients.topic;
         clients.configure(admin, Map.of("errors.deadletterqueue.topic.name", letters));
