@@ -33,6 +33,7 @@ final class DryRun {
 
     private Backlog backlog = new Backlog(Map.of(), Map.of(), Map.of());
     private List<SourceCluster.Group> groups = List.of();
+    private int batchBytesMax;
 
     /** @param opens false for a mirror */
     DryRun(Clusters clusters, TargetTopics targets, Verification.Scope scope, boolean opens) {
@@ -46,6 +47,7 @@ final class DryRun {
     DryRunReport of(List<TopicPlan> plans) {
         List<TopicPlan> pending = plans.stream().filter(TopicPlan::pending).toList();
         backlog = Backlog.measure(clusters, pending);
+        batchBytesMax = clusters.loads().batchBytesMax();
         groups = new GroupOffsets(clusters).plan(TopicPlan.pendingNames(plans));
         List<String> unsized = pending.stream()
                 .filter(plan -> !backlog.isSized(plan))
@@ -201,7 +203,7 @@ final class DryRun {
                 targets.change(plan.sourceTopic(), plan.target()).settings();
         notes.addAll(targets.notes(plan.sourceTopic(), result, settings));
         if (backlog.remainingOffsets(plan) > 0) {
-            largeRecordsNote(plan.sourceTopic()).ifPresent(notes::add);
+            largeRecordsNote(plan.sourceTopic(), batchBytesMax).ifPresent(notes::add);
         }
         report.topic(plan, backlog.remainingOffsets(plan), result.config(), notes, error);
     }
@@ -225,14 +227,19 @@ final class DryRun {
         }
     }
 
-    /** Loading ignores max_message_size, so only a record that no gq batch can hold stops a copy. */
-    static Optional<String> largeRecordsNote(SourceCluster.Topic source) {
+    /** Loading ignores max_message_size, so only a record that no batch of the cluster can hold stops a copy. */
+    static Optional<String> largeRecordsNote(SourceCluster.Topic source, int batchBytesMax) {
         long allowed = Long.parseLong(source.settings().getOrDefault(CopySettings.MESSAGE_SIZE, "0"));
-        return allowed <= RecordLimits.BATCH_BYTES_MAX
+        String remedy = batchBytesMax < RecordLimits.BATCH_BYTES_MAX
+                ? " To allow " + RecordLimits.BATCH_BYTES_MAX
+                        + " bytes, run gq-admin finalize-upgrade once every broker is upgraded."
+                : "";
+        return allowed <= batchBytesMax
                 ? Optional.empty()
-                : Optional.of("The source accepts batches of " + allowed + " bytes, and gq stores at most "
-                        + RecordLimits.BATCH_BYTES_MAX
-                        + ". A single larger record would stop the copy, and a dry run does not search for one.");
+                : Optional.of("The source accepts batches of " + allowed + " bytes, and this cluster stores at most "
+                        + batchBytesMax
+                        + ". A single larger record would stop the copy, and a dry run does not search for one."
+                        + remedy);
     }
 
     private static BrokerException active(String activity) {

@@ -3,6 +3,7 @@ package io.gq.cli.mirror;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gq.core.TopicPartition;
+import io.gq.core.record.BatchLimit;
 import io.gq.core.record.RecordLimits;
 import io.gq.core.source.SourceCluster;
 import java.util.List;
@@ -32,9 +33,20 @@ class DryRunTest {
     void shouldNameASourceThatAcceptsLargerBatchesThanGqStores() {
         int max = RecordLimits.BATCH_BYTES_MAX;
 
-        assertThat(DryRun.largeRecordsNote(source(max))).isEmpty();
-        assertThat(DryRun.largeRecordsNote(source(max + 1)))
-                .hasValueSatisfying(note -> assertThat(note).contains("batches of " + (max + 1), "at most " + max));
+        assertThat(DryRun.largeRecordsNote(source(max), max)).isEmpty();
+        assertThat(DryRun.largeRecordsNote(source(max + 1), max))
+                .hasValueSatisfying(note -> assertThat(note)
+                        .contains("batches of " + (max + 1), "at most " + max)
+                        .doesNotContain("finalize-upgrade"));
+    }
+
+    @Test
+    void shouldNameASourceWhoseBatchesNeedTheUpgradeToBeFinalized() {
+        int max = BatchLimit.of(() -> 3).producedBytesMax();
+
+        assertThat(DryRun.largeRecordsNote(source(max), max)).isEmpty();
+        assertThat(DryRun.largeRecordsNote(source(10 << 20), max))
+                .hasValueSatisfying(note -> assertThat(note).contains("at most " + max, "gq-admin finalize-upgrade"));
     }
 
     private static SourceCluster.Topic source(int messageBytes) {

@@ -10,6 +10,7 @@ import io.gq.client.internal.Errors;
 import io.gq.client.internal.LoadCalls;
 import io.gq.client.internal.TopicDescriptions;
 import io.gq.core.ErrorCode;
+import io.gq.core.record.BatchLimit;
 import io.gq.proto.v1.CreateLoadingTopicRequest;
 import io.gq.proto.v1.DiscardTopicRequest;
 import io.gq.proto.v1.LoadGroupSettingsRequest;
@@ -53,6 +54,11 @@ public final class Loads {
     /** Returns a copy with another limit on how long a call, or one of its loaders, may make no progress. */
     public Loads within(Duration limit) {
         return new Loads(new LoadCalls(calls.runtime(), limit));
+    }
+
+    /** Returns the size of the largest batch that the cluster can load. It depends on the feature level, and not on max_message_size. */
+    public int batchBytesMax() {
+        return BatchLimit.of(calls::featureLevel).producedBytesMax();
     }
 
     /**
