@@ -53,7 +53,7 @@ record HostedShardReplica(HostedPartition partition) implements ShardReplica {
 
     @Override
     public CompletableFuture<Long> append(ByteBuffer batch) {
-        return partition.appender().append(batch).thenApply(appended -> appended.baseOffset());
+        return partition.appender().appendInternal(batch).thenApply(appended -> appended.baseOffset());
     }
 
     @Override

@@ -119,6 +119,14 @@ public final class PartitionAppender implements AutoCloseable {
         return append(waiting(batch), () -> checkSize(batch.remaining()));
     }
 
+    /** As {@link #append(ByteBuffer)}, for a batch that the broker writes itself, which is exempt from the topic's size limit. */
+    public CompletableFuture<Appended> appendInternal(ByteBuffer batch) {
+        return append(
+                waiting(batch),
+                () -> checkSize(
+                        batch.remaining(), BatchLimit.of(machine.features()).producedBytesMax()));
+    }
+
     /** With what stands for its records, if the topic leaves out what repeats others: a single record is known by its id, if it has one. */
     private WaitingBatch waiting(ByteBuffer batch) {
         if (!compares()) {
