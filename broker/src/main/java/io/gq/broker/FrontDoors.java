@@ -114,7 +114,9 @@ final class FrontDoors {
                         new TransactionsEndpoint(node.services().transactions()),
                         node.maintenance().configEndpoint(),
                         node.maintenance().diagnosticsEndpoint(),
-                        new QueuesEndpoint(node.services().queues()),
+                        new QueuesEndpoint(
+                                node.services().queues(),
+                                node.services().budgets().fetch()),
                         new ScalingEndpoint(node.services().scaling()),
                         new HalfMessagesEndpoint(node.services().halfMessages()),
                         new LoadsEndpoint(

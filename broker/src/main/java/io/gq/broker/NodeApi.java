@@ -45,7 +45,8 @@ final class NodeApi implements AutoCloseable {
                 node.quotas().rates(),
                 runtime.nanoClock(),
                 runtime.random(),
-                workers);
+                workers,
+                node.services().budgets().fetch());
         Optional<SslContext> tls = runtime.certificates()
                 .of(runtime.config().grpcListeners().get(0))
                 .map(TlsContexts::client);

@@ -17,6 +17,7 @@ import io.gq.broker.queues.QueueMetrics;
 import io.gq.broker.queues.QueueSync;
 import io.gq.broker.queues.ShareQueues;
 import io.gq.broker.service.DiskRoom;
+import io.gq.core.service.ByteBudget;
 import io.gq.core.service.GroupProtocols;
 import io.gq.core.service.GroupService;
 import io.gq.core.service.TopicService;
@@ -33,7 +34,12 @@ final class NodeQueues {
     private final LedQueues queues;
 
     /** Starts to lead queues; that ends with the runtime's scheduler. */
-    NodeQueues(BrokerRuntime runtime, NodeState state, ClusterLetterTopic.Cluster cluster, DiskRoom room) {
+    NodeQueues(
+            BrokerRuntime runtime,
+            NodeState state,
+            ClusterLetterTopic.Cluster cluster,
+            DiskRoom room,
+            ByteBudget fetchBudget) {
         this.runtime = runtime;
         this.state = state;
         this.cluster = cluster;
@@ -50,7 +56,8 @@ final class NodeQueues {
                         runtime.random(),
                         threads.reads(),
                         state.member()::steadyMs,
-                        state.pauseGate()),
+                        state.pauseGate(),
+                        fetchBudget),
                 new DeadLetters.Environment(
                         state.images(),
                         runtime.nanoClock(),

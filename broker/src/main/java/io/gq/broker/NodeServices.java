@@ -164,11 +164,11 @@ final class NodeServices {
                         changes,
                         config.cluster().requestTimeout()),
                 authorizer);
-        NodeQueues queues = queues(clients, topics);
+        ProcessBudgets budgets = budgets();
+        NodeQueues queues = queues(clients, topics, budgets);
         queuePeer = queues.peer(groups);
         ResourceNames names = new ImageNames(state.images()::image);
         LeaderQueueService queueService = queues.service(AuthorizingServices.topics(authorizer, names, topics));
-        ProcessBudgets budgets = budgets();
         loads = AuthorizingServices.loads(authorizer, names, loads(topics));
         TransactionService transactionService = transactions.service(produce(), proposals);
         TransactionMeters.register(
@@ -395,7 +395,7 @@ final class NodeServices {
         return groups;
     }
 
-    private NodeQueues queues(PeerClients clients, TopicService topics) {
+    private NodeQueues queues(PeerClients clients, TopicService topics, ProcessBudgets budgets) {
         Duration timeout = config.cluster().requestTimeout();
         QueuePeerClient peers = new QueuePeerClient(storage::clusterId, clients, timeout);
         return new NodeQueues(
@@ -403,7 +403,8 @@ final class NodeServices {
                 state,
                 new ClusterLetterTopic.Cluster(
                         state.images(), state.leaders(), peers, proposals, changes, topics, timeout),
-                new DiskRoom(runtime.node(), storage.guard()::refusal, state.peers()));
+                new DiskRoom(runtime.node(), storage.guard()::refusal, state.peers()),
+                budgets.fetch());
     }
 
     private ScheduleService schedules() {

@@ -11,6 +11,7 @@ import io.gq.core.quota.ThrottledException;
 import io.gq.core.security.AuditEvent;
 import io.gq.core.security.SecurityMode;
 import io.gq.core.service.ByteBudget;
+import io.gq.core.service.LargeCharge;
 import io.gq.core.service.Principal;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -151,6 +152,7 @@ final class ApiRouter {
                             authenticator,
                             caller,
                             env.quotas(),
+                            new LargeCharge(env.fetchBudget()),
                             settings.access() != HttpSettings.Access.READ));
         } catch (RuntimeException e) {
             caller.release();

@@ -11,6 +11,7 @@ import io.gq.console.http.Routes;
 import io.gq.core.BrokerException;
 import io.gq.core.quota.Delay;
 import io.gq.core.quota.Quotas;
+import io.gq.core.service.LargeCharge;
 import io.gq.core.service.Principal;
 import io.gq.core.time.Scheduler;
 import io.vertx.core.Context;
@@ -33,6 +34,7 @@ final class Exchange implements Request {
     private final HttpAuthenticator authenticator;
     private final Scheduler.Cancellable watch;
     private final RequestQuota quota;
+    private final LargeCharge unwritten;
     private final boolean writable;
     private final Map<String, String> query = new HashMap<>();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
@@ -46,6 +48,7 @@ final class Exchange implements Request {
             HttpAuthenticator authenticator,
             Caller caller,
             Quotas quotas,
+            LargeCharge unwritten,
             boolean writable) {
         this.context = context;
         this.loop = context.vertx().getOrCreateContext();
@@ -53,6 +56,7 @@ final class Exchange implements Request {
         this.authenticator = authenticator;
         this.caller = caller;
         this.quota = new RequestQuota(quotas, route, caller.principal());
+        this.unwritten = unwritten;
         this.writable = writable;
         for (Map.Entry<String, String> parameter :
                 Urls.parameters(context.request().query())) {
@@ -219,8 +223,7 @@ final class Exchange implements Request {
         watch.cancel();
         caller.release();
         if (result instanceof Problem problem) {
-            finish(response -> reject(response, problem));
-            return problem.status();
+            return fail(problem);
         }
         if (result == null) {
             finish(response -> response.setStatusCode(204).end());
@@ -228,23 +231,46 @@ final class Exchange implements Request {
         }
         Response full = result instanceof Response explicit ? explicit : new Response(200, result);
         Buffer json = encode(full.body());
+        try {
+            charge(json);
+        } catch (BrokerException e) {
+            return fail(Problem.of(e));
+        }
         quota.responded(json.length());
         finish(response -> response.setStatusCode(full.status())
                 .putHeader("Content-Type", "application/json")
-                .end(json));
+                .end(json)
+                .onComplete(written -> unwritten.close()));
         return full.status();
+    }
+
+    /** Only a read can be throttled this late, because a change has already been applied. */
+    private void charge(Buffer json) {
+        if (route.method().equals("GET")) {
+            unwritten.admit(json.length());
+        } else {
+            unwritten.add(json.length());
+        }
+    }
+
+    private int fail(Problem problem) {
+        finish(response -> reject(response, problem));
+        return problem.status();
     }
 
     private void finish(Consumer<HttpServerResponse> writer) {
         loop.runOnContext(none -> {
             HttpServerResponse response = context.response();
             if (response.closed() || response.ended()) {
+                unwritten.close();
+                closed.complete(null); // the connection may have closed before this exchange listened to it
                 return;
             }
             if (setCookie != null) {
                 response.putHeader("Set-Cookie", setCookie);
             }
             if (response.headWritten()) {
+                unwritten.close();
                 response.end();
             } else {
                 writer.accept(response);

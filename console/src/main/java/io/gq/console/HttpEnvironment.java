@@ -3,6 +3,7 @@ package io.gq.console;
 import io.gq.core.NodeId;
 import io.gq.core.quota.Quotas;
 import io.gq.core.security.SecurityServices;
+import io.gq.core.service.ByteBudget;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -14,6 +15,7 @@ import java.util.random.RandomGenerator;
  * @param clusterId empty until the broker has joined its cluster
  * @param secrets cryptographically strong and thread-safe
  * @param workers runs the handlers
+ * @param fetchBudget bounds the large responses that are not yet written
  */
 public record HttpEnvironment(
         NodeId node,
@@ -22,4 +24,5 @@ public record HttpEnvironment(
         Quotas quotas,
         LongSupplier nanoTime,
         RandomGenerator secrets,
-        Executor workers) {}
+        Executor workers,
+        ByteBudget fetchBudget) {}

@@ -17,6 +17,7 @@ import io.gq.core.security.Quota;
 import io.gq.core.security.QuotaEntity;
 import io.gq.core.security.SecurityServices;
 import io.gq.core.service.Address;
+import io.gq.core.service.ByteBudget;
 import io.gq.core.service.HealthReport;
 import io.gq.core.tls.TlsFiles;
 import io.gq.testing.FakeAuthentication;
@@ -52,6 +53,7 @@ class ApiAccessTest {
     private final CompletableFuture<Request> waiting = new CompletableFuture<>();
     private final AtomicLong nanos = new AtomicLong();
     private final Quotas quotas = Quotas.unmetered(nanos::get);
+    private final ByteBudget fetchBudget = new ByteBudget(1);
     private HttpListener listener;
 
     private void start(Access access, HttpSettings.@Nullable Tls tls) throws IOException {
@@ -66,6 +68,7 @@ class ApiAccessTest {
         routes.data("/queues/{queue}/jobs", request -> completedFuture(null));
         routes.data("/queues/{queue}/leases", request -> completedFuture("x".repeat(250)));
         routes.data("/queues/{queue}/leases/{lease}/complete", request -> completedFuture(null));
+        routes.get("/large", request -> completedFuture("x".repeat(16 << 20)));
         routes.get("/wait", request -> {
             waiting.complete(request);
             return request.closed();
@@ -83,7 +86,8 @@ class ApiAccessTest {
                         quotas,
                         System::nanoTime,
                         new SecureRandom(),
-                        Runnable::run));
+                        Runnable::run,
+                        fetchBudget));
     }
 
     @AfterEach
@@ -141,6 +145,28 @@ class ApiAccessTest {
         assertThat(send(lease + "/1/complete", "{}", HOST, JSON)).contains("204");
         nanos.addAndGet(4_000_000_000L);
         assertThat(send(enqueue, "{}", HOST, JSON)).contains("204");
+    }
+
+    @Test
+    void shouldThrottleOnlyLargeReadsWhileALargeResponseIsUnwritten() throws Exception {
+        start(Access.READ, null);
+
+        try (Socket slow = open("GET /api/v1/large", "", HOST)) {
+            assertThat(slow.getInputStream().read()).isPositive();
+
+            assertThat(fetchBudget.hasRoom()).isFalse();
+            assertThat(send("GET /api/v1/large", "", HOST)).contains("429", "fetch.process_bytes_max");
+            assertThat(send("GET /api/v1/names/a", "", HOST)).contains("200 OK");
+        }
+        awaitFetchBudget();
+        assertThat(send("GET /api/v1/large", "", HOST).length()).isGreaterThan(16 << 20);
+        awaitFetchBudget();
+    }
+
+    private void awaitFetchBudget() throws Exception {
+        CompletableFuture<Void> released = new CompletableFuture<>();
+        fetchBudget.whenRoom(() -> released.complete(null));
+        released.get();
     }
 
     @Test

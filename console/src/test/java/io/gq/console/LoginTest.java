@@ -13,6 +13,7 @@ import io.gq.core.security.AuditEvent;
 import io.gq.core.security.SecurityMode;
 import io.gq.core.security.SecurityServices;
 import io.gq.core.service.Address;
+import io.gq.core.service.ByteBudget;
 import io.gq.core.service.HealthReport;
 import io.gq.testing.FakeAuthentication;
 import java.io.IOException;
@@ -80,7 +81,8 @@ class LoginTest {
                         Quotas.unmetered(nanoTime::get),
                         nanoTime::get,
                         new SecureRandom(),
-                        Runnable::run));
+                        Runnable::run,
+                        new ByteBudget(1)));
     }
 
     @AfterEach

@@ -14,6 +14,7 @@ import io.gq.core.record.BrokerHeaders;
 import io.gq.core.record.Compression;
 import io.gq.core.record.RecordBatchBuilder;
 import io.gq.core.record.RecordHeader;
+import io.gq.core.service.ByteBudget;
 import io.gq.partition.append.Appended;
 import io.gq.partition.append.AppenderConfig;
 import io.gq.partition.append.PartitionAppender;
@@ -55,6 +56,7 @@ final class DirectQueue {
     final DirectGroup group = new DirectGroup();
     final ManualClock clock = new ManualClock();
     final PauseGate pauseGate = new PauseGate();
+    final ByteBudget fetchBudget = new ByteBudget(4 << 20);
     /** The wall time, as the cluster agrees on it. */
     Supplier<OptionalLong> agreedMs = () -> OptionalLong.of(clock.millis());
 
@@ -99,7 +101,8 @@ final class DirectQueue {
                         random,
                         this::execute,
                         () -> agreedMs.get(),
-                        pauseGate));
+                        pauseGate,
+                        fetchBudget));
         queue.tick(); // applies a changed layout
         return queue;
     }

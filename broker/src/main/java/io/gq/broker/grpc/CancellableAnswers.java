@@ -1,6 +1,7 @@
 package io.gq.broker.grpc;
 
 import io.gq.broker.wire.ErrorMapping;
+import io.gq.core.BrokerException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
@@ -13,6 +14,15 @@ final class CancellableAnswers {
     private CancellableAnswers() {}
 
     static <T, R> void answer(StreamObserver<R> out, Supplier<CompletableFuture<T>> call, Function<T, R> response) {
+        answer(out, call, response, () -> {});
+    }
+
+    /**
+     * @param response may throw a {@link BrokerException}, which fails the call
+     * @param onCancel also runs if the caller is gone
+     */
+    static <T, R> void answer(
+            StreamObserver<R> out, Supplier<CompletableFuture<T>> call, Function<T, R> response, Runnable onCancel) {
         CompletableFuture<T> answer;
         try {
             answer = call.get();
@@ -20,16 +30,23 @@ final class CancellableAnswers {
             answer = CompletableFuture.failedFuture(e);
         }
         CompletableFuture<T> asked = answer;
-        ((ServerCallStreamObserver<R>) out).setOnCancelHandler(() -> asked.cancel(false));
+        ((ServerCallStreamObserver<R>) out).setOnCancelHandler(() -> {
+            onCancel.run();
+            asked.cancel(false);
+        });
         CompletableFuture<?> unused = asked.whenComplete((value, failure) -> {
             if (asked.isCancelled()) {
                 return;
             }
-            if (failure == null) {
+            if (failure != null) {
+                out.onError(ErrorMapping.toStatus(failure));
+                return;
+            }
+            try {
                 out.onNext(response.apply(value));
                 out.onCompleted();
-            } else {
-                out.onError(ErrorMapping.toStatus(failure));
+            } catch (BrokerException e) {
+                out.onError(ErrorMapping.toStatus(e));
             }
         });
     }

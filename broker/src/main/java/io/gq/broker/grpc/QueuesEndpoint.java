@@ -1,6 +1,10 @@
 package io.gq.broker.grpc;
 
+import com.google.protobuf.MessageLite;
+import io.gq.core.queue.Leased;
 import io.gq.core.queue.LetterScan;
+import io.gq.core.service.ByteBudget;
+import io.gq.core.service.LargeCharge;
 import io.gq.core.service.Principal;
 import io.gq.core.service.QueueService;
 import io.gq.proto.v1.AlterQueueRequest;
@@ -33,16 +37,20 @@ import io.gq.proto.v1.WorkResponse;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /** The gRPC Queues service. */
 public final class QueuesEndpoint extends QueuesGrpc.QueuesImplBase {
 
     private final QueueService queues;
+    private final ByteBudget fetchBudget;
 
-    public QueuesEndpoint(QueueService queues) {
+    public QueuesEndpoint(QueueService queues, ByteBudget fetchBudget) {
         this.queues = queues;
+        this.fetchBudget = fetchBudget;
     }
 
     @Override
@@ -90,14 +98,17 @@ public final class QueuesEndpoint extends QueuesGrpc.QueuesImplBase {
 
     @Override
     public void lease(LeaseRequest request, StreamObserver<LeaseResponse> out) {
-        respond(
+        respondCharged(
                 out,
                 caller -> queues.lease(
                         caller,
                         request.getQueue(),
                         QueueRequests.lease(request),
                         Duration.ofMillis(request.getWaitMs())),
-                QueueResponses::lease);
+                (lease, charge) -> {
+                    charge.add(Leased.largeBytes(lease.records()));
+                    return QueueResponses.lease(lease);
+                });
     }
 
     @Override
@@ -111,7 +122,10 @@ public final class QueuesEndpoint extends QueuesGrpc.QueuesImplBase {
 
     @Override
     public StreamObserver<WorkRequest> work(StreamObserver<WorkResponse> out) {
-        return new WorkCall(queues, Connection.currentPrincipal(), (ServerCallStreamObserver<WorkResponse>) out)
+        return new WorkCall(
+                        queues, new LargeCharge(fetchBudget), Connection.currentPrincipal(), (ServerCallStreamObserver<
+                                        WorkResponse>)
+                                out)
                 .start();
     }
 
@@ -122,10 +136,12 @@ public final class QueuesEndpoint extends QueuesGrpc.QueuesImplBase {
 
     @Override
     public void jobs(JobsRequest request, StreamObserver<JobsResponse> out) {
-        respond(
-                out,
-                caller -> queues.jobs(caller, request.getQueue(), QueueRequests.jobs(request)),
-                QueueResponses::jobs);
+        respondCharged(
+                out, caller -> queues.jobs(caller, request.getQueue(), QueueRequests.jobs(request)), (page, charge) -> {
+                    JobsResponse response = QueueResponses.jobs(page);
+                    charge.admit(largeBytes(response.getJobsList()));
+                    return response;
+                });
     }
 
     @Override
@@ -149,7 +165,11 @@ public final class QueuesEndpoint extends QueuesGrpc.QueuesImplBase {
     public void listDeadLetters(ListDeadLettersRequest request, StreamObserver<ListDeadLettersResponse> out) {
         LetterScan scan = QueueRequests.scan(
                 request.getScan(), request.getPayloads() ? LetterScan.Action.SHOW : LetterScan.Action.LIST);
-        respond(out, caller -> queues.deadLetters(caller, scan), QueueResponses::letters);
+        respondCharged(out, caller -> queues.deadLetters(caller, scan), (page, charge) -> {
+            ListDeadLettersResponse response = QueueResponses.letters(page);
+            charge.admit(largeBytes(response.getLettersList()));
+            return response;
+        });
     }
 
     @Override
@@ -168,6 +188,25 @@ public final class QueuesEndpoint extends QueuesGrpc.QueuesImplBase {
             StreamObserver<ResolveDeadLettersResponse> out) {
         LetterScan scan = QueueRequests.scan(request.getScan(), request.getDryRun() ? LetterScan.Action.COUNT : action);
         respond(out, caller -> queues.deadLetters(caller, scan), QueueResponses::resolved);
+    }
+
+    private static long largeBytes(List<? extends MessageLite> items) {
+        return items.stream()
+                .mapToLong(MessageLite::getSerializedSize)
+                .filter(LargeCharge::isLarge)
+                .sum();
+    }
+
+    /** The response's charge lasts until it is written or the call is gone. */
+    private <T, R> void respondCharged(
+            StreamObserver<R> out,
+            Function<Principal, CompletableFuture<T>> call,
+            BiFunction<T, LargeCharge, R> response) {
+        Principal caller = Connection.currentPrincipal();
+        LargeCharge charge = new LargeCharge(fetchBudget);
+        ((ServerCallStreamObserver<R>) out).setOnCloseHandler(charge::close);
+        CancellableAnswers.answer(
+                out, () -> call.apply(caller), result -> response.apply(result, charge), charge::close);
     }
 
     private static <T, R> void respond(

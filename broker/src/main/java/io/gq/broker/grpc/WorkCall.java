@@ -3,6 +3,8 @@ package io.gq.broker.grpc;
 import io.gq.broker.wire.ErrorMapping;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.queue.Leased;
+import io.gq.core.service.LargeCharge;
 import io.gq.core.service.Principal;
 import io.gq.core.service.QueueService;
 import io.gq.core.service.WorkStream;
@@ -21,6 +23,7 @@ final class WorkCall implements StreamObserver<WorkRequest>, WorkStream.Receiver
     private static final int UNSETTLED_MAX = 32;
 
     private final QueueService queues;
+    private final LargeCharge unwritten;
     private final Principal caller;
     private final ServerCallStreamObserver<WorkResponse> out;
 
@@ -32,16 +35,22 @@ final class WorkCall implements StreamObserver<WorkRequest>, WorkStream.Receiver
     private boolean reading;
     private boolean closed;
 
-    WorkCall(QueueService queues, Principal caller, ServerCallStreamObserver<WorkResponse> out) {
+    WorkCall(QueueService queues, LargeCharge unwritten, Principal caller, ServerCallStreamObserver<WorkResponse> out) {
         this.queues = queues;
+        this.unwritten = unwritten;
         this.caller = caller;
         this.out = out;
     }
 
     StreamObserver<WorkRequest> start() {
         out.disableAutoRequest();
-        out.setOnCancelHandler(() -> finish(null));
+        out.setOnCloseHandler(unwritten::close);
+        out.setOnCancelHandler(() -> {
+            unwritten.close();
+            finish(null);
+        });
         out.setOnReadyHandler(() -> {
+            releaseIfWritten();
             read();
             if (stream != null) {
                 stream.resume();
@@ -137,10 +146,22 @@ final class WorkCall implements StreamObserver<WorkRequest>, WorkStream.Receiver
                     WorkSettled.newBuilder().setSettleId(one.id()).setResult(QueueResponses.settled(one.failures())));
         }
         out.onNext(response.build());
+        if (delivery != null) {
+            // Charged only now, because the stream is still ready before the write and could release it too early.
+            unwritten.add(Leased.largeBytes(delivery.lease().records()));
+            releaseIfWritten();
+        }
         synchronized (this) {
             unsettled -= settled.size();
         }
         read();
+    }
+
+    /** gRPC does not report the write of a message, but a ready stream has only a few kilobytes left to write. */
+    private void releaseIfWritten() {
+        if (out.isReady()) {
+            unwritten.release();
+        }
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.gq.broker.grpc;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.Feature;
+import io.gq.core.queue.Job;
 import io.gq.core.queue.LeaseRequest;
 import io.gq.core.queue.Leased;
 import io.gq.core.queue.LetterScan;
@@ -16,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 public final class FakeQueues implements QueueService {
 
     final List<Settlement> settled = new ArrayList<>();
+
+    /** The batch of every lease, and the payload of every job. */
+    volatile ByteBuffer content = ByteBuffer.wrap(new byte[] {1, 2});
 
     @Override
     public CompletableFuture<Queue> create(Principal principal, NewQueue queue) {
@@ -42,8 +47,12 @@ public final class FakeQueues implements QueueService {
 
     @Override
     public CompletableFuture<Lease> lease(Principal principal, String queue, LeaseRequest request, Duration waitMax) {
-        Leased leased = new Leased(3, 10, 12, 77, 1, Leased.Isolation.SUSPECT, ByteBuffer.wrap(new byte[] {1, 2}));
-        return CompletableFuture.completedFuture(new Lease(List.of(leased), Duration.ofSeconds(9)));
+        return CompletableFuture.completedFuture(lease());
+    }
+
+    private Lease lease() {
+        Leased leased = new Leased(3, 10, 12, 77, 1, Leased.Isolation.SUSPECT, content);
+        return new Lease(List.of(leased), Duration.ofSeconds(9));
     }
 
     @Override
@@ -52,7 +61,9 @@ public final class FakeQueues implements QueueService {
         receiver.send(null, List.of());
         return new WorkStream() {
             @Override
-            public void credit(long limit, long clockMs) {}
+            public void credit(long limit, long clockMs) {
+                receiver.send(new Delivery(lease(), clockMs), List.of());
+            }
 
             @Override
             public void settle(long id, List<Settlement> settlements, boolean deferrable) {}
@@ -85,7 +96,8 @@ public final class FakeQueues implements QueueService {
 
     @Override
     public CompletableFuture<JobPage> jobs(Principal principal, String queue, JobQuery query) {
-        return unknown(queue);
+        Job job = new Job("id", "id", "", 0, 3, 10, Job.State.PENDING, 0, "", 0, 0, List.of(), "", null, content);
+        return CompletableFuture.completedFuture(new JobPage(List.of(job), List.of(3), Map.of()));
     }
 
     @Override

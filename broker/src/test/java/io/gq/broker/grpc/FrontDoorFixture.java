@@ -17,6 +17,7 @@ import io.gq.core.security.AuditSink;
 import io.gq.core.security.Authorizer;
 import io.gq.core.security.SecurityMode;
 import io.gq.core.service.Address;
+import io.gq.core.service.ByteBudget;
 import io.gq.core.service.GroupProtocols;
 import io.gq.core.service.ProcessBudgets;
 import io.gq.core.service.Services;
@@ -41,6 +42,7 @@ final class FrontDoorFixture implements AutoCloseable {
     final FakeServices services = new FakeServices();
     final FakeGroups groups = new FakeGroups();
     final FakeQueues queues = new FakeQueues();
+    final ByteBudget queueResponses = new ByteBudget(1);
     final TestScheduler scheduler = new TestScheduler();
     final AtomicLong nanos = new AtomicLong();
     final Quotas quotas = Quotas.unmetered(nanos::get);
@@ -109,7 +111,7 @@ final class FrontDoorFixture implements AutoCloseable {
                 new QuotaInterceptor(quotas, scheduler, FrontDoorMetrics.NONE),
                 FrontDoorMetrics.NONE,
                 endpoint,
-                List.of(new GroupsEndpoint(groups), new QueuesEndpoint(queues)),
+                List.of(new GroupsEndpoint(groups), new QueuesEndpoint(queues, queueResponses)),
                 Map.of());
         door.start();
         door.serving(true);

@@ -2,6 +2,7 @@ package io.gq.broker.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.gq.core.quota.QuotaKey;
 import io.gq.core.security.Quota;
@@ -9,6 +10,7 @@ import io.gq.core.security.QuotaEntity;
 import io.gq.proto.v1.DeleteQueueRequest;
 import io.gq.proto.v1.Error;
 import io.gq.proto.v1.Isolation;
+import io.gq.proto.v1.JobsRequest;
 import io.gq.proto.v1.LeaseRequest;
 import io.gq.proto.v1.LeasedRecords;
 import io.gq.proto.v1.QueueDepthRequest;
@@ -17,11 +19,19 @@ import io.gq.proto.v1.SettleRequest;
 import io.gq.proto.v1.Settlement;
 import io.gq.proto.v1.SettlementKind;
 import io.gq.proto.v1.WorkRequest;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class QueuesEndpointTest {
 
@@ -42,6 +52,48 @@ class QueuesEndpointTest {
             assertThat(stream.read()).isNull();
             assertThatThrownBy(() -> stub.work().read()).hasMessageContaining("use Lease and Settle");
         }
+    }
+
+    @ParameterizedTest(name = "{0}, cancelled: {1}")
+    @CsvSource({"Lease, false", "Lease, true", "Work, false", "Work, true", "Jobs, false"})
+    void shouldChargeALargeResponseUntilItIsWrittenOrTheCallIsGone(String method, boolean cancelled) throws Exception {
+        try (FrontDoorFixture fixture = new FrontDoorFixture()) {
+            fixture.queues.content = ByteBuffer.allocate(16 << 20);
+            Channel channel = fixture.channel();
+            WorkRequest.Builder work = WorkRequest.newBuilder().setOpen(LeaseRequest.getDefaultInstance());
+            work.getCreditBuilder().setLimit(1);
+            ClientCall<?, ?> unread = switch (method) {
+                case "Lease" -> start(channel, QueuesGrpc.getLeaseMethod(), LeaseRequest.getDefaultInstance());
+                case "Jobs" -> start(channel, QueuesGrpc.getJobsMethod(), JobsRequest.getDefaultInstance());
+                default -> start(channel, QueuesGrpc.getWorkMethod(), work.build());
+            };
+            await().until(() -> fixture.queueResponses.used() >= 16 << 20);
+
+            var other = QueuesGrpc.newBlockingStub(fixture.channel());
+            assertThatThrownBy(() -> other.jobs(JobsRequest.getDefaultInstance()))
+                    .hasMessageContaining("fetch.process_bytes_max");
+            fixture.queues.content = ByteBuffer.allocate(1 << 20);
+            assertThat(other.jobs(JobsRequest.getDefaultInstance()).getJobsCount())
+                    .isOne();
+
+            if (cancelled) {
+                unread.cancel("gone", null);
+            } else {
+                unread.request(2);
+            }
+            await().until(() -> fixture.queueResponses.used() == 0);
+        }
+    }
+
+    /** Reads no response, so flow control keeps a large one in the broker. */
+    private static <Q, R> ClientCall<Q, R> start(Channel channel, MethodDescriptor<Q, R> method, Q request) {
+        ClientCall<Q, R> call = channel.newCall(method, CallOptions.DEFAULT);
+        call.start(new ClientCall.Listener<>() {}, new Metadata());
+        call.sendMessage(request);
+        if (method.getType().clientSendsOneMessage()) {
+            call.halfClose();
+        }
+        return call;
     }
 
     @Test

@@ -7,8 +7,10 @@ import io.gq.console.cluster.Async;
 import io.gq.console.cluster.Cluster;
 import io.gq.console.cluster.Deadline;
 import io.gq.console.http.Failures;
+import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.NodeId;
+import io.gq.core.service.LargeCharge;
 import io.gq.core.service.Principal;
 import io.gq.core.service.QueueService;
 import io.gq.core.service.TopicDescription;
@@ -38,6 +40,7 @@ final class LeaseWait {
     private final QueueService.Queue queue;
     private final Leases.Poll wanted;
     private final Deadline deadline;
+    private final LargeCharge charge;
     private final CompletableFuture<List<Leases.Item>> result = new CompletableFuture<>();
     private final Map<NodeId, Long> calls = new ConcurrentHashMap<>();
     private volatile boolean responded;
@@ -49,11 +52,15 @@ final class LeaseWait {
         this.principal = principal;
         this.queue = queue;
         this.wanted = wanted;
+        this.charge = new LargeCharge(cluster.local().budgets().fetch());
         this.deadline = cluster.deadline(Duration.ofMillis(wanted.waitMs()));
     }
 
     CompletableFuture<List<Leases.Item>> start(CompletableFuture<Void> abandoned) {
-        Async.onDone(abandoned, (none, failure) -> result.complete(List.of()));
+        Async.onDone(abandoned, (none, failure) -> {
+            charge.close();
+            result.complete(List.of());
+        });
         Async.onDone(
                 result, (items, failure) -> calls.forEach((leader, call) -> leases.endPoll(leader, principal, call)));
         Iterator<NodeId> leaders = leaders().iterator();
@@ -135,11 +142,29 @@ final class LeaseWait {
                         return false;
                     }
                     responded = true;
-                    if (!items.isEmpty() && !result.complete(items)) {
+                    if (!items.isEmpty() && !deliver(leader, items)) {
                         leases.release(principal, queue, items);
                     }
                     return items.isEmpty();
                 });
+    }
+
+    /** Returns whether the worker will receive the items. Another leader has admitted them to its own budget, not to this broker's. */
+    private boolean deliver(NodeId leader, List<Leases.Item> items) {
+        long bytes = items.stream()
+                .mapToLong(item -> item.record().length())
+                .filter(LargeCharge::isLarge)
+                .sum();
+        try {
+            if (leader.equals(cluster.self())) {
+                charge.add(bytes);
+            } else {
+                charge.admit(bytes);
+            }
+        } catch (BrokerException e) {
+            result.completeExceptionally(e);
+        }
+        return result.complete(items);
     }
 
     private void guard(CompletableFuture<?> task) {

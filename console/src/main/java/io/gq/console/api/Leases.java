@@ -11,7 +11,9 @@ import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.NodeId;
 import io.gq.core.queue.LeaseRequest;
+import io.gq.core.queue.Leased;
 import io.gq.core.queue.Settlement;
+import io.gq.core.service.LargeCharge;
 import io.gq.core.service.Principal;
 import io.gq.core.service.QueueService;
 import java.time.Duration;
@@ -113,8 +115,13 @@ final class Leases {
         PollKey key = new PollKey(principal, request.call());
         waiting.put(key, granted);
         CompletableFuture<List<Item>> result = new CompletableFuture<>();
+        LargeCharge charge = new LargeCharge(cluster.local().budgets().fetch());
+        CompletableFuture<QueueService.Lease> charged = granted.thenApply(lease -> {
+            charge.add(Leased.largeBytes(lease.records()));
+            return lease;
+        });
         Async.onDone(
-                cluster.onWorker(granted).thenApply(lease -> decode(principal, queue, lease)), (items, failure) -> {
+                cluster.onWorker(charged).thenApply(lease -> decode(principal, queue, lease)), (items, failure) -> {
                     waiting.remove(key);
                     if (granted.isCancelled()) {
                         result.complete(List.of());
@@ -123,6 +130,7 @@ final class Leases {
                     } else if (!result.complete(items)) {
                         release(principal, queue, items);
                     }
+                    charge.close();
                 });
         // The result is cancelled if the broker that forwarded the poll disconnects.
         Async.onDone(result, (items, failure) -> granted.cancel(false));

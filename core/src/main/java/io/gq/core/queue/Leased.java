@@ -1,6 +1,11 @@
 package io.gq.core.queue;
 
+import io.gq.core.record.BatchLimit;
 import java.nio.ByteBuffer;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Set;
 
 /**
  * A range of records that was leased to a worker.
@@ -12,6 +17,20 @@ import java.nio.ByteBuffer;
  */
 public record Leased(
         int partition, long from, long to, long token, int attempts, Isolation isolation, ByteBuffer batches) {
+
+    /** Returns the size of the large batches that the ranges carry, counting each buffer once. */
+    public static long largeBytes(List<Leased> ranges) {
+        List<ByteBuffer> large = ranges.stream()
+                .map(Leased::batches)
+                .filter(batches -> BatchLimit.fitting(batches.remaining()) == BatchLimit.LARGE)
+                .toList();
+        if (large.isEmpty()) {
+            return 0;
+        }
+        Set<ByteBuffer> distinct = Collections.newSetFromMap(new IdentityHashMap<>());
+        distinct.addAll(large);
+        return distinct.stream().mapToLong(ByteBuffer::remaining).sum();
+    }
 
     /** How a worker keeps a record that may have crashed an earlier worker from harming others. */
     public enum Isolation {

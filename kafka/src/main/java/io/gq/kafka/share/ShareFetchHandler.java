@@ -4,6 +4,8 @@ import static io.gq.kafka.group.GroupFields.require;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import io.gq.core.queue.Leased;
+import io.gq.core.service.LargeCharge;
 import io.gq.core.service.ShareGroupService;
 import io.gq.core.service.ShareGroupService.Acquired;
 import io.gq.core.service.ShareGroupService.Member;
@@ -54,11 +56,22 @@ record ShareFetchHandler(KafkaEnvironment env, ShareGroupService shares, ShareSe
         Set<Partition> partitions = sessions.advance(member, epoch, named, forgotten(request));
         ShareFetchResponseBuilder response = new ShareFetchResponseBuilder(
                 named, shares.lockDuration(context.principal(), member.group(), partitions));
+        // Covers the wait for a worker thread; the connection charges the response itself.
+        LargeCharge charge = new LargeCharge(env.services().budgets().fetch());
         return acknowledgements
                 .apply(shares, context.principal(), member, epoch)
                 .thenAccept(response::acknowledged)
-                .thenComposeAsync(done -> acquire(context, request, member, partitions), env.workers())
-                .thenApplyAsync(response::build, env.workers());
+                .thenComposeAsync(
+                        done -> acquire(context, request, member, partitions)
+                                .thenApply(acquired -> charged(acquired, charge)),
+                        env.workers())
+                .thenApplyAsync(response::build, env.workers())
+                .whenComplete((built, failure) -> charge.close());
+    }
+
+    private static Acquired charged(Acquired acquired, LargeCharge charge) {
+        acquired.records().values().forEach(leased -> charge.add(Leased.largeBytes(leased)));
+        return acquired;
     }
 
     private CompletableFuture<Acquired> acquire(

@@ -15,6 +15,7 @@ import io.gq.client.GqClient;
 import io.gq.client.admin.NewRoute;
 import io.gq.client.admin.NewTopic;
 import io.gq.client.admin.RouteRules;
+import io.gq.client.consumer.CommittedOffset;
 import io.gq.client.consumer.ConsumedRecord;
 import io.gq.client.consumer.Consumer;
 import io.gq.client.consumer.OffsetReset;
@@ -46,7 +47,12 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -140,6 +146,84 @@ class LargeBatchesTest {
         assertThat(read.contains("\"truncated\":false") && read.indexOf(encoded.substring(encoded.length() - 99)) > 0)
                 .as(read.substring(0, Math.min(300, read.length())))
                 .isTrue();
+    }
+
+    @Test
+    void shouldLeaseOverRestThroughAnotherBroker() throws Exception {
+        succeeds(new AdminTool(cluster).run("create-queue", "leases", "--partitions", "1"));
+        producer.sendAndWait(ProducerRecord.of("leases", VALUE));
+        int leader = client.admin()
+                .describeTopic("leases")
+                .topic()
+                .partitions()
+                .get(0)
+                .leader();
+        URI leases = URI.create(
+                "http://127.0.0.1:" + cluster.node(3 - leader).ports().http() + "/api/v1/queues/leases/leases");
+
+        HttpResponse<String> leased = send(HttpRequest.newBuilder(leases)
+                .header("Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString("{\"worker\":\"w\",\"wait_ms\":20000}")));
+
+        assertThat(leased.body().length()).as("status " + leased.statusCode()).isGreaterThan(VALUE.length);
+    }
+
+    @Test
+    void shouldLeaseLargeRecordsOverGrpcAndKafkaWithABudgetForOnlyOne() throws Exception {
+        List<String> settings = List.of(
+                "storage.disk_reserve_bytes=16MB",
+                "groups.shards=1",
+                "max_message_size=4MB",
+                "fetch.process_bytes_max=1MB");
+        try (EmbeddedBroker broker = EmbeddedBroker.start(folder.resolve("budget"), settings);
+                GqClient gq = GqClient.connect(broker.bootstrap());
+                Producer writer = gq.producer().build();
+                Admin admin = Admin.create(Map.of("bootstrap.servers", broker.kafkaBootstrap()))) {
+            succeeds(Tool.GQ_ADMIN.run("create-queue", "q", "--partitions", "1", "--bootstrap", broker.bootstrap()));
+            for (int i = 0; i < 3; i++) {
+                writer.sendAndWait(ProducerRecord.of("q", Arrays.copyOf(VALUE, 3 << 20)));
+            }
+            var fromStart =
+                    new AlterConfigOp(new ConfigEntry("share.auto.offset.reset", "earliest"), AlterConfigOp.OpType.SET);
+            admin.incrementalAlterConfigs(
+                            Map.of(new ConfigResource(ConfigResource.Type.GROUP, "shared"), List.of(fromStart)))
+                    .all()
+                    .get();
+
+            AtomicInteger received = new AtomicInteger();
+            try (QueueConsumer worker = gq.queueConsumer("q").build()) {
+                await().atMost(PATIENCE).until(() -> {
+                    worker.poll(POLL, 1)
+                            .forEach(record -> worker.acknowledge(record)
+                                    .thenRun(received::incrementAndGet)
+                                    .join());
+                    return received.get() == 3;
+                });
+            }
+            try (var member = new KafkaShareConsumer<>(
+                    Map.<String, Object>of("bootstrap.servers", broker.kafkaBootstrap(), "group.id", "shared"),
+                    new ByteArrayDeserializer(),
+                    new ByteArrayDeserializer())) {
+                member.subscribe(List.of("q"));
+                await().atMost(PATIENCE)
+                        .pollInSameThread()
+                        .until(() -> received.addAndGet(member.poll(POLL).count()) == 6);
+            }
+        }
+    }
+
+    @Test
+    void shouldCommitOffsetsThatExceedTheBrokersBatchLimit() throws Exception {
+        List<String> settings = List.of("storage.disk_reserve_bytes=16MB", "groups.shards=1", "max_message_size=1KB");
+        try (EmbeddedBroker broker = EmbeddedBroker.start(folder.resolve("small"), settings);
+                GqClient gq = GqClient.connect(broker.bootstrap())) {
+            gq.admin().createTopic(new NewTopic("t", 1, 1, Map.of()));
+            var offsets = Map.of(new TopicPartition("t", 0), new CommittedOffset(0, "x".repeat(1_024)));
+
+            gq.groups().setCommitted("g", offsets);
+
+            assertThat(gq.groups().committed("g")).isEqualTo(offsets);
+        }
     }
 
     @Test

@@ -87,6 +87,12 @@ final class BatchCache {
         });
     }
 
+    /** Drops the batches that it has read, which no budget covers. */
+    void evict() {
+        byBaseOffset.clear();
+        chunk = ByteBuffer.allocate(0);
+    }
+
     static RecordBatch header(ByteBuffer bytes) {
         return RecordBatch.at(bytes, bytes.position());
     }

@@ -2,6 +2,7 @@ package io.gq.partition.queue.leader;
 
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.service.LargeCharge;
 import io.gq.partition.append.AppendCompanion.Tail;
 import io.gq.partition.level2.QueueCommands;
 import io.gq.partition.queue.Delivery;
@@ -39,6 +40,9 @@ final class EntryDraft {
     final RandomGenerator random;
     final long endOffset;
 
+    /** The large batches that the entry leases. The pipeline closes it once it has responded. */
+    final LargeCharge charge;
+
     /** The log time. */
     final long nowMs;
 
@@ -48,7 +52,7 @@ final class EntryDraft {
     /** How many more records the queue's limits allow this entry to lease. */
     long permits;
 
-    /** Runs once no more steps are added, whether or not the entry is proposed. */
+    /** Run by {@link #finish}. */
     Runnable onDrafted = () -> {};
 
     private final List<QueueStep> steps = new ArrayList<>();
@@ -74,6 +78,7 @@ final class EntryDraft {
         this.queue = queue;
         this.layout = queue.layout();
         this.log = new BatchCache(queue.machine(), queue.uncommitted(), tail);
+        this.charge = queue.largeBatches().newCharge();
         this.endOffset = tail == null ? queue.endOffset() : tail.endOffset();
         this.bytes = tail == null ? 0 : tail.commandBytes();
         this.nowMs = nowMs;
@@ -147,6 +152,12 @@ final class EntryDraft {
             unapplied.addAll(steps);
             throw e;
         }
+    }
+
+    /** Called once no more steps are added, whether or not the entry is proposed. */
+    void finish() {
+        log.evict();
+        onDrafted.run();
     }
 
     boolean hasCapacity() {

@@ -148,8 +148,9 @@ final class EntryPipeline {
             var unused = response.whenComplete(task::completed);
             draft(new Submitted<>(task, Need.NEXT_ENTRY, response), draft, responders);
         }
-        draft.onDrafted.run();
+        draft.finish();
         if (responders.isEmpty()) {
+            draft.charge.close();
             synchronized (this) {
                 busy = false;
             }
@@ -171,6 +172,7 @@ final class EntryPipeline {
                     busy = false;
                     appending = false;
                 }
+                draft.charge.close();
             }
         });
     }
@@ -260,7 +262,7 @@ final class EntryPipeline {
         if (reconfigures) {
             // In an entry of its own: the upgrade rebuilds the tables that other tasks would decide by.
             draft.add(new QueueStep.Configure(draft.layout));
-            draft.onDrafted.run();
+            draft.finish();
             return propose(draft).whenComplete((result, failure) -> {
                 if (failure != null) {
                     failWaiting(failure);
@@ -268,13 +270,15 @@ final class EntryPipeline {
             });
         }
         List<BiConsumer<@Nullable QueueResult, @Nullable Throwable>> responders = draftWaiting(draft, tasks);
-        draft.onDrafted.run();
-        return responders.isEmpty()
-                ? CompletableFuture.completedFuture(null)
-                : propose(draft)
-                        .whenComplete(
-                                (result, failure) -> responders.forEach(responder -> responder.accept(result, failure)))
-                        .thenRun(onResponded);
+        draft.finish();
+        if (responders.isEmpty()) {
+            draft.charge.close(); // a task can fail after it has charged
+            return CompletableFuture.completedFuture(null);
+        }
+        return propose(draft)
+                .whenComplete((result, failure) -> responders.forEach(responder -> responder.accept(result, failure)))
+                .whenComplete((result, failure) -> draft.charge.close())
+                .thenRun(onResponded);
     }
 
     private List<BiConsumer<@Nullable QueueResult, @Nullable Throwable>> draftWaiting(EntryDraft draft, int tasks) {

@@ -91,6 +91,10 @@ final class LeaseTask {
         ReadyCursor cursor = new ReadyCursor(draft, new RouteFilter(request.tags(), types, !holdsSuspect), recordsLeft);
         while (wantsMore()) {
             Route.Head head = cursor.peek(!holdsSuspect);
+            if (head != null && queue.largeBatches().holdsBack(head.offset())) {
+                recordsLeft = 0; // the backlog must not overtake this record
+                return;
+            }
             ByteBuffer batch = head == null ? null : draft.log.batch(head.offset());
             if (batch == null) {
                 return; // a worker acknowledges offsets without a record, so it must receive the batch
@@ -122,7 +126,8 @@ final class LeaseTask {
     }
 
     private void takeBacklog() {
-        while (wantsMore()) {
+        while (wantsMore()
+                && !queue.largeBatches().holdsBack(draft.view().head().next())) {
             Backlog.Run run = backlog.peek(Math.min(recordsLeft, queue.backlogCapacity(draft.view(), true)), bytesLeft);
             if (run == null || !fits(run.batches())) {
                 return;
@@ -147,9 +152,11 @@ final class LeaseTask {
         }
     }
 
-    /** Only the first batch of a response may exceed the limit. */
+    /** Only the first batch of a response may exceed the limit, and a large one also needs the fetch budget. */
     private boolean fits(ByteBuffer batches) {
-        return offers.isEmpty() || sent.contains(batches) || batches.remaining() <= bytesLeft;
+        return sent.contains(batches)
+                || ((offers.isEmpty() || batches.remaining() <= bytesLeft)
+                        && queue.largeBatches().admits(batches));
     }
 
     private long firstExpired(Backlog.Run run, long limit) {
@@ -173,7 +180,10 @@ final class LeaseTask {
                 offsets, request.worker(), request.call(), untilMs, entered, request.confirmsStart()));
         recordsLeft -= offsets.size();
         draft.permits -= offsets.size();
-        bytesLeft -= sent.add(batches) ? batches.remaining() : 0;
+        if (sent.add(batches)) {
+            bytesLeft -= batches.remaining();
+            draft.charge.add(batches.remaining());
+        }
         Offer last = offers.isEmpty() ? null : offers.get(offers.size() - 1);
         if (last != null
                 && last.step() == step

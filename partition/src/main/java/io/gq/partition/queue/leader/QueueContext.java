@@ -29,7 +29,8 @@ record QueueContext(
         boolean uncommitted,
         VerifiedBatches verified,
         RouteTurns turns,
-        BacklogSize backlog) {
+        BacklogSize backlog,
+        LargeBatchGate largeBatches) {
 
     QueueLayout layout() {
         KeyLimits keys = new KeyLimits(

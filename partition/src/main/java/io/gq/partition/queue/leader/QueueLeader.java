@@ -10,6 +10,7 @@ import io.gq.core.queue.QueuePolicy;
 import io.gq.core.queue.Settlement;
 import io.gq.core.record.RecordBatch;
 import io.gq.core.replication.ReplicatedGroup;
+import io.gq.core.service.ByteBudget;
 import io.gq.partition.PartitionStateMachine;
 import io.gq.partition.append.AppendCompanion.Tail;
 import io.gq.partition.append.PartitionAppender;
@@ -56,6 +57,7 @@ public final class QueueLeader {
     private final TailDelivery tailDelivery;
     private final LetterLedger letters;
     private final BacklogSize backlogSize;
+    private final LargeBatchGate largeBatches;
     private final VerifiedBatches verified = new VerifiedBatches();
     private final RouteTurns turns = new RouteTurns();
     private final DeliveryStats stats = new DeliveryStats();
@@ -84,6 +86,7 @@ public final class QueueLeader {
      * @param reads may wait for the disk
      * @param agreedMs the wall time by which ages are counted; empty while the brokers' clocks disagree
      * @param pauseGate holds back entries while a backup captures a restore point
+     * @param fetchBudget bounds the large batches that are leased and not yet sent
      */
     public record Outside(
             InstantSource clock,
@@ -91,16 +94,17 @@ public final class QueueLeader {
             RandomGenerator random,
             Executor reads,
             Supplier<OptionalLong> agreedMs,
-            PauseGate pauseGate) {
+            PauseGate pauseGate,
+            ByteBudget fetchBudget) {
 
-        /** For a queue that no backup pauses. */
+        /** For a queue that no backup pauses and no budget limits. */
         public Outside(
                 InstantSource clock,
                 LongSupplier nanoTime,
                 RandomGenerator random,
                 Executor reads,
                 Supplier<OptionalLong> agreedMs) {
-            this(clock, nanoTime, random, reads, agreedMs, new PauseGate());
+            this(clock, nanoTime, random, reads, agreedMs, new PauseGate(), new ByteBudget(Long.MAX_VALUE));
         }
     }
 
@@ -120,6 +124,7 @@ public final class QueueLeader {
         this.policy = policy;
         this.outside = outside;
         this.backlogSize = new BacklogSize(machine);
+        this.largeBatches = new LargeBatchGate(outside.fetchBudget(), outside.reads(), this::wake);
         this.throttle = new FixedShare(policy.limits(), partition, partitions);
         this.startMs = machine.queues().read(id, queue -> queue.head().timeMs()).orElse(0L);
         this.startNs = outside.nanoTime().getAsLong();
@@ -448,7 +453,8 @@ public final class QueueLeader {
                 uncommitted,
                 verified,
                 turns,
-                backlogSize);
+                backlogSize,
+                largeBatches);
     }
 
     private long logTimeMs() {

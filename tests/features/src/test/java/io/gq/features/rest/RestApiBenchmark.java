@@ -37,6 +37,7 @@ import io.gq.core.quota.Quotas;
 import io.gq.core.security.AuditSink;
 import io.gq.core.security.SecurityServices;
 import io.gq.core.service.Address;
+import io.gq.core.service.ByteBudget;
 import io.gq.core.service.ClusterService;
 import io.gq.core.service.HealthReport;
 import io.gq.core.service.Services;
@@ -107,7 +108,8 @@ class RestApiBenchmark {
                             Quotas.unmetered(System::nanoTime),
                             System::nanoTime,
                             new SecureRandom(),
-                            workers));
+                            workers,
+                            new ByteBudget(128 << 20)));
             Api api = new Api(listener.port());
             api.get("/topics?limit=1");
             Stream.of("/topics", "/topics?q=99", "/partitions?state=leaderless", "/cluster")
