@@ -156,7 +156,8 @@ public final class CommandCodec {
         return form == Form.APPEND_INLINE
                 || form == Form.APPEND_MORE_INLINE
                 || form == Form.APPEND_3_INLINE
-                || form == Form.APPEND_QUEUES_INLINE;
+                || form == Form.APPEND_QUEUES_INLINE
+                || form == Form.APPEND_ROUTED_INLINE;
     }
 
     /** Stands in for an inlined payload, because only entries with a payload are passed to the log. */
