@@ -125,7 +125,7 @@
                 <configuration>
                   <sourcepath>${project.basedir}/../client/src/main/java:${project.basedir}/../core/src/main/java</sourcepath>
                   <subpackages>io.gq.client:io.gq.core</subpackages>
-                  <excludePackageNames>io.gq.client.internal</excludePackageNames>
+                  <excludePackageNames>io.gq.client.internal:io.gq.client.admin.internal</excludePackageNames>
                   <doctitle>gq ${project.version}</doctitle>
                   <windowtitle>gq ${project.version}</windowtitle>
                   <doclint>all,-missing</doclint>

@@ -1,13 +1,13 @@
 package io.gq.cli.backup;
 
-import io.gq.cli.backup.extent.ExtentWriter;
-import io.gq.cli.backup.format.CorruptBackupException;
-import io.gq.cli.backup.format.Manifest;
 import io.gq.cli.restore.BackupPruner;
 import io.gq.cli.restore.BackupVerifier;
 import io.gq.cli.restore.PruneOptions;
 import io.gq.cli.store.ObjectStore;
 import io.gq.cli.store.StoreOptions;
+import io.gq.cli.store.extent.ExtentWriter;
+import io.gq.cli.store.format.CorruptBackupException;
+import io.gq.cli.store.format.Manifest;
 import io.gq.cli.support.ClientCommand;
 import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;

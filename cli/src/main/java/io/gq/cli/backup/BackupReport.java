@@ -1,8 +1,8 @@
 package io.gq.cli.backup;
 
-import io.gq.cli.backup.format.Manifest;
 import io.gq.cli.restore.BackupText;
 import io.gq.cli.restore.OmittedTopics;
+import io.gq.cli.store.format.Manifest;
 import io.gq.cli.support.Commands;
 import io.gq.core.BrokerException;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.gq.cli.backup;
 
-import io.gq.cli.backup.format.Extent;
+import io.gq.cli.store.format.Extent;
 import io.gq.core.record.RecordBatch;
 import io.gq.core.record.RecordBatches;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package io.gq.cli.backup;
 
-import io.gq.cli.backup.format.Extent;
-import io.gq.cli.backup.format.Manifest;
+import io.gq.cli.store.format.Extent;
+import io.gq.cli.store.format.Manifest;
 import io.gq.client.backup.CapturedPartition;
 import io.gq.core.record.RecordBatch;
 import java.util.List;

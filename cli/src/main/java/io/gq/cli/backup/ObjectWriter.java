@@ -1,10 +1,10 @@
 package io.gq.cli.backup;
 
-import io.gq.cli.backup.extent.ExtentWriter;
-import io.gq.cli.backup.format.BackupLayout;
-import io.gq.cli.backup.format.Extent;
-import io.gq.cli.backup.format.ObjectRef;
 import io.gq.cli.store.ObjectStore;
+import io.gq.cli.store.extent.ExtentWriter;
+import io.gq.cli.store.format.BackupLayout;
+import io.gq.cli.store.format.Extent;
+import io.gq.cli.store.format.ObjectRef;
 import io.gq.cli.support.IoConsumer;
 import io.gq.client.backup.RestorePoint;
 import java.io.IOException;

@@ -1,11 +1,11 @@
 package io.gq.cli.backup;
 
-import io.gq.cli.backup.extent.ObjectReader;
-import io.gq.cli.backup.format.BackupLayout;
-import io.gq.cli.backup.format.CorruptBackupException;
-import io.gq.cli.backup.format.Manifest;
-import io.gq.cli.backup.format.ManifestCodec;
 import io.gq.cli.store.ObjectStore;
+import io.gq.cli.store.extent.ObjectReader;
+import io.gq.cli.store.format.BackupLayout;
+import io.gq.cli.store.format.CorruptBackupException;
+import io.gq.cli.store.format.Manifest;
+import io.gq.cli.store.format.ManifestCodec;
 import io.gq.client.backup.RestorePoint;
 import java.io.IOException;
 import java.util.ArrayList;

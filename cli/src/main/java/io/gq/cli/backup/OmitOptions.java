@@ -1,6 +1,6 @@
 package io.gq.cli.backup;
 
-import io.gq.cli.backup.format.Manifest;
+import io.gq.cli.store.format.Manifest;
 import io.gq.cli.support.UsageException;
 import io.gq.client.backup.Backups;
 import io.gq.client.backup.RestorePoint;

@@ -1,8 +1,8 @@
 package io.gq.cli.backup;
 
-import io.gq.cli.backup.extent.ExtentWriter;
-import io.gq.cli.backup.format.Extent;
-import io.gq.cli.backup.format.Manifest;
+import io.gq.cli.store.extent.ExtentWriter;
+import io.gq.cli.store.format.Extent;
+import io.gq.cli.store.format.Manifest;
 import io.gq.cli.support.IoConsumer;
 import io.gq.client.backup.CapturedPartition;
 import io.gq.core.record.RecordBatch;

@@ -1,14 +1,14 @@
 package io.gq.cli.backup;
 
-import io.gq.cli.backup.extent.ExtentWriter;
-import io.gq.cli.backup.extent.ObjectReader;
-import io.gq.cli.backup.format.BackupLayout;
-import io.gq.cli.backup.format.CorruptBackupException;
-import io.gq.cli.backup.format.GroupOffset;
-import io.gq.cli.backup.format.Manifest;
-import io.gq.cli.backup.format.ManifestCodec;
-import io.gq.cli.backup.format.ObjectRef;
 import io.gq.cli.store.ObjectStore;
+import io.gq.cli.store.extent.ExtentWriter;
+import io.gq.cli.store.extent.ObjectReader;
+import io.gq.cli.store.format.BackupLayout;
+import io.gq.cli.store.format.CorruptBackupException;
+import io.gq.cli.store.format.GroupOffset;
+import io.gq.cli.store.format.Manifest;
+import io.gq.cli.store.format.ManifestCodec;
+import io.gq.cli.store.format.ObjectRef;
 import io.gq.cli.support.UsageException;
 import io.gq.client.GqException;
 import io.gq.client.backup.CapturedPartition;

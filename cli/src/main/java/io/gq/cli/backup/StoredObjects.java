@@ -1,8 +1,8 @@
 package io.gq.cli.backup;
 
-import io.gq.cli.backup.extent.Inventory;
-import io.gq.cli.backup.format.Extent;
 import io.gq.cli.store.ObjectStore;
+import io.gq.cli.store.extent.Inventory;
+import io.gq.cli.store.format.Extent;
 import io.gq.cli.support.IoConsumer;
 import java.io.IOException;
 import java.util.Comparator;

@@ -1,8 +1,8 @@
 package io.gq.cli.backup;
 
-import io.gq.cli.backup.format.BackupLayout;
 import io.gq.cli.store.ArchivedObjectException;
 import io.gq.cli.store.ObjectStore;
+import io.gq.cli.store.format.BackupLayout;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;

@@ -1,10 +1,10 @@
 package io.gq.cli.restore;
 
-import io.gq.cli.backup.extent.Inventory;
-import io.gq.cli.backup.format.BackupLayout;
-import io.gq.cli.backup.format.CorruptBackupException;
-import io.gq.cli.backup.format.Manifest;
 import io.gq.cli.store.ObjectStore;
+import io.gq.cli.store.extent.Inventory;
+import io.gq.cli.store.format.BackupLayout;
+import io.gq.cli.store.format.CorruptBackupException;
+import io.gq.cli.store.format.Manifest;
 import io.gq.cli.support.Batcher;
 import io.gq.cli.support.Parallel;
 import java.io.IOException;

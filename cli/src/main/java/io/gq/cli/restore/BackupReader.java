@@ -1,16 +1,16 @@
 package io.gq.cli.restore;
 
-import io.gq.cli.backup.extent.Inventory;
-import io.gq.cli.backup.extent.ObjectReader;
-import io.gq.cli.backup.format.BackupLayout;
-import io.gq.cli.backup.format.CorruptBackupException;
-import io.gq.cli.backup.format.Extent;
-import io.gq.cli.backup.format.GroupOffset;
-import io.gq.cli.backup.format.Manifest;
-import io.gq.cli.backup.format.ManifestCodec;
-import io.gq.cli.backup.format.ObjectRef;
 import io.gq.cli.store.ArchivedObjectException;
 import io.gq.cli.store.ObjectStore;
+import io.gq.cli.store.extent.Inventory;
+import io.gq.cli.store.extent.ObjectReader;
+import io.gq.cli.store.format.BackupLayout;
+import io.gq.cli.store.format.CorruptBackupException;
+import io.gq.cli.store.format.Extent;
+import io.gq.cli.store.format.GroupOffset;
+import io.gq.cli.store.format.Manifest;
+import io.gq.cli.store.format.ManifestCodec;
+import io.gq.cli.store.format.ObjectRef;
 import io.gq.client.load.BackupMetadata;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

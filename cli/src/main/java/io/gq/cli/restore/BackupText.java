@@ -1,6 +1,6 @@
 package io.gq.cli.restore;
 
-import io.gq.cli.backup.format.Manifest;
+import io.gq.cli.store.format.Manifest;
 import java.time.Instant;
 import java.util.Locale;
 

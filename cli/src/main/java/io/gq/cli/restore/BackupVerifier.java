@@ -1,11 +1,11 @@
 package io.gq.cli.restore;
 
-import io.gq.cli.backup.extent.ExtentCursor;
-import io.gq.cli.backup.format.CorruptBackupException;
-import io.gq.cli.backup.format.Extent;
-import io.gq.cli.backup.format.Manifest;
-import io.gq.cli.backup.format.ObjectRef;
 import io.gq.cli.store.ObjectStore;
+import io.gq.cli.store.extent.ExtentCursor;
+import io.gq.cli.store.format.CorruptBackupException;
+import io.gq.cli.store.format.Extent;
+import io.gq.cli.store.format.Manifest;
+import io.gq.cli.store.format.ObjectRef;
 import io.gq.cli.support.Batcher;
 import io.gq.cli.support.IoConsumer;
 import io.gq.cli.support.Parallel;

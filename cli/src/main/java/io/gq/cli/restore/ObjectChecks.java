@@ -1,8 +1,8 @@
 package io.gq.cli.restore;
 
-import io.gq.cli.backup.format.CorruptBackupException;
-import io.gq.cli.backup.format.Extent;
-import io.gq.cli.backup.format.ObjectRef;
+import io.gq.cli.store.format.CorruptBackupException;
+import io.gq.cli.store.format.Extent;
+import io.gq.cli.store.format.ObjectRef;
 import io.gq.core.record.CorruptBatchException;
 import io.gq.core.record.RecordBatch;
 import io.gq.core.record.RecordBatches;

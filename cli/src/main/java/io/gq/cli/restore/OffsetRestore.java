@@ -1,8 +1,8 @@
 package io.gq.cli.restore;
 
-import io.gq.cli.backup.format.GroupOffset;
-import io.gq.cli.backup.format.Manifest;
-import io.gq.cli.backup.format.ObjectRef;
+import io.gq.cli.store.format.GroupOffset;
+import io.gq.cli.store.format.Manifest;
+import io.gq.cli.store.format.ObjectRef;
 import io.gq.cli.support.Parallel;
 import io.gq.client.GqException;
 import io.gq.client.consumer.CommittedOffset;

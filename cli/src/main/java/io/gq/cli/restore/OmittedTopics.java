@@ -1,6 +1,6 @@
 package io.gq.cli.restore;
 
-import io.gq.cli.backup.format.Manifest;
+import io.gq.cli.store.format.Manifest;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

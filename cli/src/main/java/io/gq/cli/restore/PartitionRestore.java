@@ -1,7 +1,7 @@
 package io.gq.cli.restore;
 
-import io.gq.cli.backup.extent.ExtentCursor;
-import io.gq.cli.backup.format.Extent;
+import io.gq.cli.store.extent.ExtentCursor;
+import io.gq.cli.store.format.Extent;
 import io.gq.cli.support.Parallel;
 import io.gq.client.load.PartitionLoader;
 import io.gq.core.record.BatchThinning;

@@ -1,6 +1,6 @@
 package io.gq.cli.restore;
 
-import io.gq.cli.backup.format.Manifest;
+import io.gq.cli.store.format.Manifest;
 import io.gq.cli.support.UsageException;
 import io.gq.cli.support.Values;
 import java.io.IOException;

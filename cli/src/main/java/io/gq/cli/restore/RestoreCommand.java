@@ -1,9 +1,9 @@
 package io.gq.cli.restore;
 
-import io.gq.cli.backup.format.CorruptBackupException;
-import io.gq.cli.backup.format.Manifest;
 import io.gq.cli.store.ObjectStore;
 import io.gq.cli.store.StoreOptions;
+import io.gq.cli.store.format.CorruptBackupException;
+import io.gq.cli.store.format.Manifest;
 import io.gq.cli.support.ClientCommand;
 import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.Commands;

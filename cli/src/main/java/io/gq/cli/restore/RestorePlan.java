@@ -1,8 +1,8 @@
 package io.gq.cli.restore;
 
-import io.gq.cli.backup.extent.ObjectReader;
-import io.gq.cli.backup.format.Extent;
-import io.gq.cli.backup.format.Manifest;
+import io.gq.cli.store.extent.ObjectReader;
+import io.gq.cli.store.format.Extent;
+import io.gq.cli.store.format.Manifest;
 import io.gq.client.admin.NewTopic;
 import io.gq.client.load.BackupMetadata;
 import io.gq.client.load.LoadedQueue;

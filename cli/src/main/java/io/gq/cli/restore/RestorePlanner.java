@@ -1,7 +1,7 @@
 package io.gq.cli.restore;
 
-import io.gq.cli.backup.format.Manifest;
 import io.gq.cli.restore.RestorePlan.Action;
+import io.gq.cli.store.format.Manifest;
 import io.gq.cli.support.UsageException;
 import io.gq.client.GqException;
 import io.gq.client.admin.NewTopic;

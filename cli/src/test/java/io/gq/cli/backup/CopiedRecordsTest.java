@@ -2,15 +2,15 @@ package io.gq.cli.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gq.cli.backup.extent.ExtentCursor;
-import io.gq.cli.backup.extent.ExtentWriter;
-import io.gq.cli.backup.extent.ObjectReader;
-import io.gq.cli.backup.format.BackupLayout;
-import io.gq.cli.backup.format.Extent;
-import io.gq.cli.backup.format.Manifest;
-import io.gq.cli.backup.format.ObjectRef;
 import io.gq.cli.store.DirectoryStore;
 import io.gq.cli.store.ObjectStore;
+import io.gq.cli.store.extent.ExtentCursor;
+import io.gq.cli.store.extent.ExtentWriter;
+import io.gq.cli.store.extent.ObjectReader;
+import io.gq.cli.store.format.BackupLayout;
+import io.gq.cli.store.format.Extent;
+import io.gq.cli.store.format.Manifest;
+import io.gq.cli.store.format.ObjectRef;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -2,11 +2,11 @@ package io.gq.cli.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gq.cli.backup.format.BackupLayout;
-import io.gq.cli.backup.format.Extent;
-import io.gq.cli.backup.format.Manifest;
-import io.gq.cli.backup.format.ObjectRef;
-import io.gq.cli.backup.format.Page;
+import io.gq.cli.store.format.BackupLayout;
+import io.gq.cli.store.format.Extent;
+import io.gq.cli.store.format.Manifest;
+import io.gq.cli.store.format.ObjectRef;
+import io.gq.cli.store.format.Page;
 import io.gq.client.backup.CapturedPartition.State;
 import io.gq.core.record.BatchThinning;
 import io.gq.core.record.RecordBatch;

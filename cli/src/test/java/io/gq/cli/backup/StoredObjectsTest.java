@@ -2,12 +2,12 @@ package io.gq.cli.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gq.cli.backup.format.BackupLayout;
-import io.gq.cli.backup.format.Extent;
-import io.gq.cli.backup.format.ObjectRef;
 import io.gq.cli.store.FakeS3;
 import io.gq.cli.store.FakeS3.Storage;
 import io.gq.cli.store.ObjectStore;
+import io.gq.cli.store.format.BackupLayout;
+import io.gq.cli.store.format.Extent;
+import io.gq.cli.store.format.ObjectRef;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.stream.Stream;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.gq.cli.backup.WriterLock;
-import io.gq.cli.backup.format.BackupLayout;
-import io.gq.cli.backup.format.CorruptBackupException;
-import io.gq.cli.backup.format.Manifest;
 import io.gq.cli.store.FakeS3;
 import io.gq.cli.store.FakeS3.Storage;
 import io.gq.cli.store.ObjectStore;
+import io.gq.cli.store.format.BackupLayout;
+import io.gq.cli.store.format.CorruptBackupException;
+import io.gq.cli.store.format.Manifest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;

@@ -3,8 +3,8 @@ package io.gq.cli.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.gq.cli.backup.format.Manifest;
 import io.gq.cli.restore.RestorePlan.Action;
+import io.gq.cli.store.format.Manifest;
 import io.gq.client.admin.TopicDescription;
 import io.gq.client.load.BackupMetadata;
 import io.gq.client.load.BackupSecurity;

@@ -2,15 +2,15 @@ package io.gq.cli.restore;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.gq.cli.backup.extent.ExtentCursor;
-import io.gq.cli.backup.extent.ExtentWriter;
-import io.gq.cli.backup.extent.ObjectReader;
-import io.gq.cli.backup.format.BackupLayout;
-import io.gq.cli.backup.format.Extent;
-import io.gq.cli.backup.format.Manifest;
-import io.gq.cli.backup.format.ManifestCodec;
-import io.gq.cli.backup.format.ObjectRef;
 import io.gq.cli.store.ObjectStore;
+import io.gq.cli.store.extent.ExtentCursor;
+import io.gq.cli.store.extent.ExtentWriter;
+import io.gq.cli.store.extent.ObjectReader;
+import io.gq.cli.store.format.BackupLayout;
+import io.gq.cli.store.format.Extent;
+import io.gq.cli.store.format.Manifest;
+import io.gq.cli.store.format.ManifestCodec;
+import io.gq.cli.store.format.ObjectRef;
 import io.gq.core.record.Compression;
 import io.gq.core.record.RecordBatch;
 import io.gq.core.record.RecordBatchBuilder;

@@ -4,12 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.gq.cli.backup.format.BackupLayout;
-import io.gq.cli.backup.format.Extent;
-import io.gq.cli.backup.format.Manifest;
-import io.gq.cli.backup.format.ObjectRef;
 import io.gq.cli.store.DirectoryStore;
 import io.gq.cli.store.ObjectStore;
+import io.gq.cli.store.format.BackupLayout;
+import io.gq.cli.store.format.Extent;
+import io.gq.cli.store.format.Manifest;
+import io.gq.cli.store.format.ObjectRef;
 import io.gq.cli.support.Commands;
 import io.gq.cli.support.Terminal;
 import io.gq.core.record.Compression;

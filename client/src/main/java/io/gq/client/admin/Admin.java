@@ -2,6 +2,7 @@ package io.gq.client.admin;
 
 import io.gq.client.BrokerAddress;
 import io.gq.client.GqException;
+import io.gq.client.admin.internal.TopicDescriptions;
 import io.gq.client.internal.AdminCalls;
 import io.gq.client.internal.AnyBroker;
 import io.gq.client.internal.AnyBroker.CallFailed;
@@ -9,7 +10,6 @@ import io.gq.client.internal.AnyBroker.Reply;
 import io.gq.client.internal.ClientRuntime;
 import io.gq.client.internal.Errors;
 import io.gq.client.internal.MaintenanceCalls;
-import io.gq.client.internal.TopicDescriptions;
 import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;
 import io.gq.proto.v1.AddPartitionsRequest;

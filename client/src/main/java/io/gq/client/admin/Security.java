@@ -15,6 +15,7 @@ import io.gq.core.security.Token;
 import io.gq.core.security.User;
 import io.gq.core.security.UserChange;
 import io.gq.core.security.UserDescription;
+import io.gq.proto.v1.DescribeSecurityResponse;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -53,7 +54,12 @@ public final class Security {
 
     /** Returns the mode and this client's identity. */
     public SecurityStatus status() {
-        return calls.status();
+        DescribeSecurityResponse status = calls.status();
+        return new SecurityStatus(
+                SecurityMode.parse(status.getMode()),
+                SecurityMode.parse(status.getConfiguredMode()),
+                status.getExposedListenersList(),
+                status.getPrincipal());
     }
 
     /** Changes the mode. Enforcing fails with SECURITY_CHANGE_REJECTED unless a superuser can log in, and all brokers run with mutual TLS. */

@@ -1,6 +1,7 @@
 package io.gq.client.consumer;
 
 import io.gq.client.GqException;
+import io.gq.client.RecordInterceptor;
 import io.gq.client.internal.ClientRuntime;
 import io.gq.client.internal.Errors;
 import io.gq.client.internal.Futures;
@@ -137,10 +138,14 @@ public final class Consumer implements AutoCloseable {
     }
 
     private RecordHandler intercepted(RecordHandler handler) {
-        Interception interception = runtime.interception();
-        return interception == null
+        RecordInterceptor interceptor = runtime.interceptor();
+        return interceptor == null
                 ? handler
-                : record -> interception.process(record, subscribedGroup, 0, handler, () -> null);
+                : record -> Interception.process(
+                        record.topic(),
+                        () -> interceptor.onProcess(record, subscribedGroup, 0),
+                        () -> handler.handle(record),
+                        () -> null);
     }
 
     /**

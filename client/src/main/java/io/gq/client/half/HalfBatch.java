@@ -1,6 +1,8 @@
 package io.gq.client.half;
 
 import io.gq.client.GqException;
+import io.gq.client.RecordInterceptor;
+import io.gq.client.RecordInterceptor.Sending;
 import io.gq.client.internal.ClientRuntime;
 import io.gq.client.internal.Codecs;
 import io.gq.client.internal.Interception;
@@ -41,10 +43,19 @@ final class HalfBatch {
                         "topic: " + record.topic() + " (expected: " + topic + ", the producer's topic)");
             }
         }
-        Interception interception = runtime.interception();
         for (ProducerRecord record : given) {
-            sends.add(interception == null ? add(record) : interception.send(record, this::add));
+            sends.add(intercepted(runtime, record));
         }
+    }
+
+    private CompletableFuture<RecordMetadata> intercepted(ClientRuntime runtime, ProducerRecord record) {
+        RecordInterceptor interceptor = runtime.interceptor();
+        if (interceptor == null) {
+            return add(record);
+        }
+        Sending sending = Interception.call(
+                record.topic(), () -> interceptor.onSend(record), new Sending(record, (metadata, failure) -> {}));
+        return Interception.report(add(sending.record()), sending.completion());
     }
 
     private CompletableFuture<RecordMetadata> add(ProducerRecord record) {

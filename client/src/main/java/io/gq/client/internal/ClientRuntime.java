@@ -27,7 +27,7 @@ public final class ClientRuntime implements AutoCloseable {
 
     private final ClientConfig config;
     private final Outside outside;
-    private final @Nullable Interception interception;
+    private final @Nullable RecordInterceptor interceptor;
     private final LoopThread loop;
     private final Connections connections;
     private final MetadataCache metadata;
@@ -68,7 +68,7 @@ public final class ClientRuntime implements AutoCloseable {
             Outside outside,
             @Nullable RecordInterceptor interceptor,
             @Nullable ClientLogin login) {
-        this.interception = interceptor == null ? null : new Interception(interceptor);
+        this.interceptor = interceptor;
         this.config = config;
         this.outside = outside;
         this.loop = new LoopThread(outside.threads().named("gq-client"));
@@ -91,8 +91,8 @@ public final class ClientRuntime implements AutoCloseable {
     }
 
     /** Null unless the application has set an interceptor. */
-    public @Nullable Interception interception() {
-        return interception;
+    public @Nullable RecordInterceptor interceptor() {
+        return interceptor;
     }
 
     public LoopThread loop() {

@@ -1,64 +1,55 @@
 package io.gq.client.internal;
 
-import io.gq.client.RecordInterceptor;
-import io.gq.client.consumer.ConsumedRecord;
-import io.gq.client.consumer.RecordHandler;
-import io.gq.client.producer.ProducerRecord;
-import io.gq.client.producer.RecordMetadata;
+import io.gq.client.RecordInterceptor.Processing;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Calls the application's interceptor so that its failures cannot affect a record. */
-public record Interception(RecordInterceptor interceptor) {
+public final class Interception {
 
     private static final Logger LOG = LoggerFactory.getLogger(Interception.class);
 
-    /** Returns the very future that {@code send} returns. */
-    public CompletableFuture<RecordMetadata> send(
-            ProducerRecord record, Function<ProducerRecord, CompletableFuture<RecordMetadata>> send) {
-        RecordInterceptor.Sending sending;
+    /** One call of the application's handler. */
+    @FunctionalInterface
+    public interface Attempt {
+        void run() throws Exception;
+    }
+
+    private Interception() {}
+
+    /** Returns the interceptor's result, or the fallback if it throws. */
+    public static <T> T call(String topic, Supplier<T> interceptor, T fallback) {
         try {
-            sending = interceptor.onSend(record);
+            return interceptor.get();
         } catch (RuntimeException e) {
-            LOG.warn("interceptor failed topic={}", record.topic(), e);
-            return send.apply(record);
+            LOG.warn("interceptor failed topic={}", topic, e);
+            return fallback;
         }
-        // The callback must not retain the record, whose bytes the producer has already copied.
-        var completion = sending.completion();
-        CompletableFuture<RecordMetadata> sent = send.apply(sending.record());
+    }
+
+    /** Reports the outcome of a send to the interceptor, and returns the same future. */
+    public static <T> CompletableFuture<T> report(
+            CompletableFuture<T> sent, BiConsumer<@Nullable T, @Nullable Throwable> completion) {
         Futures.whenDone(sent, (metadata, failure) -> guarded(() -> completion.accept(metadata, failure)));
         return sent;
     }
 
     /** @param reported supplies the failure of a handler that returned normally, or null */
-    public void process(
-            ConsumedRecord record,
-            String subscriber,
-            int attempt,
-            RecordHandler handler,
-            Supplier<@Nullable String> reported)
+    public static void process(
+            String topic, Supplier<Processing> onProcess, Attempt attempt, Supplier<@Nullable String> reported)
             throws Exception {
-        RecordInterceptor.Processing processing = begin(record, subscriber, attempt);
+        Processing processing = call(topic, onProcess, failure -> {});
         try {
-            handler.handle(record);
+            attempt.run();
         } catch (Exception | Error e) {
             guarded(() -> processing.end(Causes.of(e)));
             throw e;
         }
         guarded(() -> processing.end(reported.get()));
-    }
-
-    private RecordInterceptor.Processing begin(ConsumedRecord record, String subscriber, int attempt) {
-        try {
-            return interceptor.onProcess(record, subscriber, attempt);
-        } catch (RuntimeException e) {
-            LOG.warn("interceptor failed topic={}", record.topic(), e);
-            return failure -> {};
-        }
     }
 
     private static void guarded(Runnable callback) {

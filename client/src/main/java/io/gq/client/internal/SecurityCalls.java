@@ -2,7 +2,6 @@ package io.gq.client.internal;
 
 import com.google.protobuf.ByteString;
 import io.gq.client.GqException;
-import io.gq.client.admin.SecurityStatus;
 import io.gq.core.ErrorCode;
 import io.gq.core.quota.TenantUsage;
 import io.gq.core.security.Acl;
@@ -75,14 +74,8 @@ public final class SecurityCalls {
         this.caller = caller;
     }
 
-    public SecurityStatus status() {
-        DescribeSecurityResponse status =
-                caller.call(SecurityGrpc.getDescribeMethod(), DescribeSecurityRequest.getDefaultInstance());
-        return new SecurityStatus(
-                SecurityMode.parse(status.getMode()),
-                SecurityMode.parse(status.getConfiguredMode()),
-                status.getExposedListenersList(),
-                status.getPrincipal());
+    public DescribeSecurityResponse status() {
+        return caller.call(SecurityGrpc.getDescribeMethod(), DescribeSecurityRequest.getDefaultInstance());
     }
 
     public void setMode(SecurityMode mode) {

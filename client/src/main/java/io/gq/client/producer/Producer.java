@@ -1,6 +1,8 @@
 package io.gq.client.producer;
 
 import io.gq.client.GqException;
+import io.gq.client.RecordInterceptor;
+import io.gq.client.RecordInterceptor.Sending;
 import io.gq.client.internal.ClientRuntime;
 import io.gq.client.internal.Codecs;
 import io.gq.client.internal.Errors;
@@ -100,8 +102,13 @@ public final class Producer implements AutoCloseable {
      *     fails with a {@link GqException}
      */
     public CompletableFuture<RecordMetadata> send(ProducerRecord record) {
-        Interception interception = runtime.interception();
-        return interception == null ? submit(record) : interception.send(record, this::submit);
+        RecordInterceptor interceptor = runtime.interceptor();
+        if (interceptor == null) {
+            return submit(record);
+        }
+        Sending sending = Interception.call(
+                record.topic(), () -> interceptor.onSend(record), new Sending(record, (metadata, failure) -> {}));
+        return Interception.report(submit(sending.record()), sending.completion());
     }
 
     private CompletableFuture<RecordMetadata> submit(ProducerRecord record) {

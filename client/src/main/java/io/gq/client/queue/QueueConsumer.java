@@ -1,6 +1,7 @@
 package io.gq.client.queue;
 
 import io.gq.client.GqException;
+import io.gq.client.RecordInterceptor;
 import io.gq.client.internal.ClientRuntime;
 import io.gq.client.internal.Interception;
 import io.gq.client.internal.QueueCalls;
@@ -126,14 +127,13 @@ public final class QueueConsumer implements AutoCloseable {
     }
 
     private QueueHandler intercepted(QueueHandler handler) {
-        Interception interception = runtime.interception();
-        return interception == null
+        RecordInterceptor interceptor = runtime.interceptor();
+        return interceptor == null
                 ? handler
-                : record -> interception.process(
-                        record.record(),
-                        queue,
-                        record.attempts() + 1,
-                        unused -> handler.handle(record),
+                : record -> Interception.process(
+                        record.record().topic(),
+                        () -> interceptor.onProcess(record.record(), queue, record.attempts() + 1),
+                        () -> handler.handle(record),
                         record::failure);
     }
 

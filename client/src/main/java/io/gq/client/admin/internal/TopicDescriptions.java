@@ -1,4 +1,4 @@
-package io.gq.client.internal;
+package io.gq.client.admin.internal;
 
 import com.google.protobuf.ByteString;
 import io.gq.client.admin.PartitionDescription;

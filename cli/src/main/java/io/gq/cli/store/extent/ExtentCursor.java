@@ -1,6 +1,6 @@
-package io.gq.cli.backup.extent;
+package io.gq.cli.store.extent;
 
-import io.gq.cli.backup.format.Extent;
+import io.gq.cli.store.format.Extent;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,4 +1,4 @@
-package io.gq.cli.backup.format;
+package io.gq.cli.store.format;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;

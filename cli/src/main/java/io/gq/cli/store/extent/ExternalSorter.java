@@ -1,4 +1,4 @@
-package io.gq.cli.backup.extent;
+package io.gq.cli.store.extent;
 
 import io.gq.cli.support.Commands;
 import io.gq.cli.support.IoConsumer;

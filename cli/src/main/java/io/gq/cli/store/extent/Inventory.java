@@ -1,11 +1,11 @@
-package io.gq.cli.backup.extent;
+package io.gq.cli.store.extent;
 
-import io.gq.cli.backup.format.BackupLayout;
-import io.gq.cli.backup.format.CorruptBackupException;
-import io.gq.cli.backup.format.Extent;
-import io.gq.cli.backup.format.ObjectRef;
 import io.gq.cli.store.ObjectStore;
 import io.gq.cli.store.ObjectStore.Availability;
+import io.gq.cli.store.format.BackupLayout;
+import io.gq.cli.store.format.CorruptBackupException;
+import io.gq.cli.store.format.Extent;
+import io.gq.cli.store.format.ObjectRef;
 import io.gq.cli.support.IoConsumer;
 import io.gq.cli.support.Parallel;
 import java.io.DataInput;

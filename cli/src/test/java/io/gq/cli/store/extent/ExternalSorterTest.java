@@ -1,4 +1,4 @@
-package io.gq.cli.backup.extent;
+package io.gq.cli.store.extent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,5 +1,5 @@
 /** Writes, reads and checks the lists of a backup's objects, in memory that does not depend on their length. */
 @NullMarked
-package io.gq.cli.backup.extent;
+package io.gq.cli.store.extent;
 
 import org.jspecify.annotations.NullMarked;

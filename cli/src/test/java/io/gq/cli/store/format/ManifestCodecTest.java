@@ -1,4 +1,4 @@
-package io.gq.cli.backup.format;
+package io.gq.cli.store.format;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -1,5 +1,5 @@
 /** The stored form of a backup, as docs/design/backup-format.md describes it. */
 @NullMarked
-package io.gq.cli.backup.format;
+package io.gq.cli.store.format;
 
 import org.jspecify.annotations.NullMarked;

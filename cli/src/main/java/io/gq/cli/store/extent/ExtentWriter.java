@@ -1,9 +1,9 @@
-package io.gq.cli.backup.extent;
+package io.gq.cli.store.extent;
 
-import io.gq.cli.backup.format.Extent;
-import io.gq.cli.backup.format.ManifestCodec;
-import io.gq.cli.backup.format.ObjectRef;
-import io.gq.cli.backup.format.Page;
+import io.gq.cli.store.format.Extent;
+import io.gq.cli.store.format.ManifestCodec;
+import io.gq.cli.store.format.ObjectRef;
+import io.gq.cli.store.format.Page;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
