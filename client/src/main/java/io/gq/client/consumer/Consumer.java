@@ -1,30 +1,22 @@
 package io.gq.client.consumer;
 
 import io.gq.client.GqException;
-import io.gq.client.RecordInterceptor;
 import io.gq.client.internal.ClientRuntime;
 import io.gq.client.internal.Errors;
 import io.gq.client.internal.Futures;
-import io.gq.client.internal.Interception;
-import io.gq.core.BrokerException;
-import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;
-import io.gq.core.record.Record;
 import io.gq.core.service.FetchService.At;
 import io.gq.core.service.Isolation;
 import io.gq.core.service.ReadLevel;
 import io.gq.proto.v1.CommitGroupOffsetsRequest;
 import io.gq.proto.v1.GroupSubscription;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import org.jspecify.annotations.Nullable;
@@ -45,21 +37,19 @@ public final class Consumer implements AutoCloseable {
     private final ConsumerConfig config;
     private final Fetcher fetcher;
     private final StartPoint start;
-    private volatile boolean closed;
-    private volatile boolean wokenUp;
-    private @Nullable Chunk current;
-    private @Nullable GroupReading group;
-    private String subscribedGroup = "";
-    private final GroupConfig groupConfig;
-    private volatile @Nullable HandlerRun handlers;
+    private final Subscription subscription;
+    private final Poller poller;
+    private final PartitionOffsets partitionOffsets;
 
     private Consumer(ClientRuntime runtime, ConsumerConfig config, GroupConfig groupConfig) {
         this.runtime = runtime;
         this.config = config;
-        this.groupConfig = groupConfig;
         this.start = new StartPoint(
                 config.start(), groupConfig.startAgo(), runtime.outside().clock());
         this.fetcher = new Fetcher(runtime, config, groupConfig.isolation(), groupConfig.rack());
+        this.subscription = new Subscription(runtime, config, groupConfig, fetcher, start);
+        this.poller = new Poller(fetcher, subscription, runtime.outside().nanoTime());
+        this.partitionOffsets = new PartitionOffsets(runtime, config, groupConfig.isolation(), fetcher);
         runtime.adopt(this);
     }
 
@@ -78,7 +68,8 @@ public final class Consumer implements AutoCloseable {
     /** Like {@link #subscribe(String, Collection)}, and notifies the listener of rebalances. */
     public void subscribe(String groupName, Collection<String> topics, RebalanceListener listener) {
         topics.forEach(Errors::checkTopic);
-        subscribe(groupName, GroupSubscription.newBuilder().addAllTopics(topics).build(), listener);
+        subscription.join(
+                groupName, GroupSubscription.newBuilder().addAllTopics(topics).build(), listener);
     }
 
     /**
@@ -86,27 +77,8 @@ public final class Consumer implements AutoCloseable {
      * RE2 syntax, which has no look-around.
      */
     public void subscribeToPattern(String groupName, String pattern, RebalanceListener listener) {
-        subscribe(groupName, GroupSubscription.newBuilder().setPattern(pattern).build(), listener);
-    }
-
-    private void subscribe(String groupName, GroupSubscription subscription, RebalanceListener listener) {
-        if (group != null) {
-            throw new IllegalStateException("the consumer is already in a group");
-        }
-        GroupMembership membership =
-                new GroupMembership(runtime, groupName, newMemberId(), subscription, groupConfig, fetcher::interrupt);
-        fetcher.followGroup();
-        fetcher.assign(Set.of(), Set.of(), new At.Earliest());
-        subscribedGroup = groupName;
-        group = new GroupReading(runtime, config, groupConfig, fetcher, membership, start, listener);
-        membership.start();
-    }
-
-    private String newMemberId() {
-        return new UUID(
-                        runtime.outside().random().nextLong(),
-                        runtime.outside().random().nextLong())
-                .toString();
+        subscription.join(
+                groupName, GroupSubscription.newBuilder().setPattern(pattern).build(), listener);
     }
 
     /**
@@ -121,31 +93,7 @@ public final class Consumer implements AutoCloseable {
      * @throws GqException if the consumer can no longer be a member of the group
      */
     public void run(RecordHandler handler) {
-        if (groupConfig.commitInterval().isZero()) {
-            throw new IllegalStateException(
-                    "commit interval: 0 (expected: > 0, because handlers rely on automatic commits)");
-        }
-        if (handlers != null) {
-            throw new IllegalStateException("the consumer already has a handler");
-        }
-        inGroup().handledBy(finished -> {
-            HandlerRun begun = new HandlerRun(
-                    runtime, fetcher, intercepted(handler), groupConfig, finished, config.pollRecordsMax());
-            handlers = begun;
-            return begun;
-        });
-        Objects.requireNonNull(handlers).run(this);
-    }
-
-    private RecordHandler intercepted(RecordHandler handler) {
-        RecordInterceptor interceptor = runtime.interceptor();
-        return interceptor == null
-                ? handler
-                : record -> Interception.process(
-                        record.topic(),
-                        () -> interceptor.onProcess(record, subscribedGroup, 0),
-                        () -> handler.handle(record),
-                        () -> null);
+        subscription.run(this, handler);
     }
 
     /**
@@ -155,13 +103,7 @@ public final class Consumer implements AutoCloseable {
      * @return false if the timeout expired; the remaining handlers are interrupted and their records are redelivered
      */
     public boolean drain(Duration timeout) throws InterruptedException {
-        HandlerRun running = handlers;
-        if (running == null) {
-            return true;
-        }
-        running.stop();
-        wakeup();
-        return running.awaitEnd(timeout);
+        return subscription.drain(timeout, poller::wakeup);
     }
 
     /** Suspends delivery from these partitions until {@link #resume}. They remain assigned. Thread-safe. */
@@ -183,7 +125,7 @@ public final class Consumer implements AutoCloseable {
      * @throws GqException MEMBER_FENCED if a partition has been reassigned, or an availability error such as NO_QUORUM
      */
     public void commit() {
-        inGroup().commit();
+        subscription.joined().commit();
     }
 
     /**
@@ -192,8 +134,8 @@ public final class Consumer implements AutoCloseable {
      * @throws GqException as for {@link #commit()}; OFFSET_OUT_OF_RANGE if an offset is beyond the end of its partition
      */
     public void commit(Map<TopicPartition, Long> offsets) {
-        GroupReading joined = inGroup();
-        requireWritten(offsets);
+        GroupReading joined = subscription.joined();
+        partitionOffsets.requireWritten(offsets);
         joined.commit(Map.copyOf(offsets));
     }
 
@@ -202,7 +144,7 @@ public final class Consumer implements AutoCloseable {
      * {@link GqException}.
      */
     public CompletableFuture<Void> commitAsync() {
-        return inGroup().commitAsync();
+        return subscription.joined().commitAsync();
     }
 
     /**
@@ -211,33 +153,16 @@ public final class Consumer implements AutoCloseable {
      * @throws GqException OFFSET_OUT_OF_RANGE if an offset is beyond the end of its partition
      */
     public CompletableFuture<Void> commitAsync(Map<TopicPartition, CommittedOffset> offsets) {
-        GroupReading joined = inGroup();
+        GroupReading joined = subscription.joined();
         Map<TopicPartition, Long> plain = new HashMap<>();
         offsets.forEach((tp, offset) -> plain.put(tp, offset.offset()));
-        requireWritten(plain);
+        partitionOffsets.requireWritten(plain);
         return joined.commitAsync(Map.copyOf(offsets));
     }
 
     /** Returns the committed offsets and metadata of the assigned partitions, omitting those without a commit. */
     public Map<TopicPartition, CommittedOffset> committed() {
-        return inGroup().committed();
-    }
-
-    /** The group would pass over what is written beyond the end later. Ends are looked up only where this consumer has not seen them. */
-    private void requireWritten(Map<TopicPartition, Long> offsets) {
-        Set<TopicPartition> beyond = new HashSet<>(offsets.keySet());
-        beyond.retainAll(fetcher.assignment());
-        beyond.removeIf(tp -> offsets.getOrDefault(tp, 0L) <= fetcher.highWatermark(tp));
-        offsets(beyond, new At.Latest(), ReadLevel.LINEARIZABLE, Isolation.READ_UNCOMMITTED)
-                .forEach((tp, end) -> Errors.checkWritten(tp, offsets.getOrDefault(tp, 0L), end));
-    }
-
-    private GroupReading inGroup() {
-        GroupReading joined = group;
-        if (joined == null) {
-            throw new IllegalStateException("the consumer is not in a group; subscribe before committing");
-        }
-        return joined;
+        return subscription.joined().committed();
     }
 
     /**
@@ -315,70 +240,7 @@ public final class Consumer implements AutoCloseable {
 
     /** Like {@link #poll(Duration)}, but returns at most {@code recordsMax} records. */
     public List<ConsumedRecord> poll(Duration timeout, int recordsMax) {
-        int wanted = Math.min(recordsMax, config.pollRecordsMax());
-        List<ConsumedRecord> records = new ArrayList<>();
-        long deadline = now() + timeout.toNanos();
-        followGroup();
-        try {
-            while (records.size() < wanted && !closed) {
-                Chunk chunk = current;
-                if (chunk != null && fetcher.paused(chunk)) {
-                    fetcher.putBack(chunk);
-                    chunk = null;
-                    current = null;
-                }
-                if (chunk == null) {
-                    chunk = fetcher.take(records.isEmpty() ? deadline - now() : 0);
-                    if (chunk == null && records.isEmpty() && group != null && !wokenUp && now() - deadline < 0) {
-                        followGroup(); // it has other partitions now
-                        continue;
-                    }
-                    if (chunk == null) {
-                        break;
-                    }
-                    current = chunk;
-                }
-                drain(chunk, records, wanted);
-            }
-        } catch (GqException e) {
-            if (records.isEmpty()) {
-                throw e;
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-        wokenUp = false;
-        return records;
-    }
-
-    private void followGroup() {
-        GroupReading joined = group;
-        if (joined != null && !closed) {
-            joined.follow();
-        }
-    }
-
-    private void drain(Chunk chunk, List<ConsumedRecord> records, int wanted) {
-        PartitionFetch partition = chunk.partition;
-        if (fetcher.stale(chunk)) {
-            current = null;
-            return;
-        }
-        try {
-            while (records.size() < wanted) {
-                Record record = chunk.next(partition.position);
-                if (record == null) {
-                    current = null;
-                    fetcher.finished(chunk);
-                    return;
-                }
-                partition.position = record.offset() + 1;
-                records.add(new ConsumedRecord(chunk.topicPartition(), record));
-            }
-        } catch (BrokerException e) {
-            current = null;
-            fetcher.damaged(chunk, Errors.fromCall("batch of " + chunk.topicPartition(), e));
-        }
+        return poller.poll(timeout, Math.min(recordsMax, config.pollRecordsMax()));
     }
 
     /**
@@ -395,40 +257,17 @@ public final class Consumer implements AutoCloseable {
      * @throws GqException if the position cannot be determined within {@link ConsumerConfig#blockMax}
      */
     public long position(TopicPartition partition) {
-        long known = -1;
-        try {
-            known = fetcher.awaitPosition(partition, config.blockMax().toNanos());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-        if (known < 0) {
-            throw new GqException(
-                    ErrorCode.TIMEOUT,
-                    "could not determine the position of " + partition + " within " + config.blockMax());
-        }
-        return known;
+        return partitionOffsets.position(partition);
     }
 
     /** Returns the position of each assigned partition whose position is known. Does not block. */
     public Map<TopicPartition, Long> positions() {
-        Map<TopicPartition, Long> positions = new HashMap<>();
-        for (TopicPartition partition : fetcher.assignment()) {
-            long position = fetcher.knownPosition(partition);
-            if (position >= 0) {
-                positions.put(partition, position);
-            }
-        }
-        return positions;
+        return partitionOffsets.positions();
     }
 
     /** For internal use; call {@link io.gq.client.producer.TransactionalProducer#sendOffsets(Consumer)} instead. */
     public CommitGroupOffsetsRequest transactionalCommit(Map<TopicPartition, Long> offsets) {
-        GroupReading joined = inGroup();
-        if (!groupConfig.commitInterval().isZero()) {
-            throw new IllegalStateException("commitInterval: " + groupConfig.commitInterval()
-                    + " (expected: zero, because automatic commits would bypass the transaction)");
-        }
-        return joined.transactionalCommit(offsets);
+        return subscription.transactionalCommit(offsets);
     }
 
     /** Returns the high watermark reported by the last fetch. The current one may be higher. */
@@ -438,7 +277,7 @@ public final class Consumer implements AutoCloseable {
 
     /** Returns the first retained offset of each partition. */
     public Map<TopicPartition, Long> beginningOffsets(Collection<TopicPartition> partitions) {
-        return offsets(partitions, new At.Earliest(), config.level(), groupConfig.isolation());
+        return partitionOffsets.find(partitions, new At.Earliest(), config.level());
     }
 
     /**
@@ -451,49 +290,29 @@ public final class Consumer implements AutoCloseable {
 
     /** Returns the end offsets at the given read level. LINEARIZABLE includes every record acknowledged earlier. */
     public Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> partitions, ReadLevel level) {
-        return offsets(partitions, new At.Latest(), level, groupConfig.isolation());
+        return partitionOffsets.find(partitions, new At.Latest(), level);
     }
 
     /** Finds the first record at or after the given timestamp in each partition. */
     public Map<TopicPartition, FoundOffset> offsetsForTimes(Map<TopicPartition, Long> timestampsMs) {
-        Map<TopicPartition, At> wanted = new HashMap<>();
-        timestampsMs.forEach((tp, ms) -> wanted.put(tp, new At.Timestamp(ms)));
-        return OffsetLookup.find(runtime, wanted, config.level(), groupConfig.isolation(), config.blockMax());
+        return partitionOffsets.forTimes(timestampsMs);
     }
 
     /** Causes a blocked {@link #poll}, or else the next one, to return immediately. Thread-safe. */
     public void wakeup() {
-        wokenUp = true;
-        fetcher.interrupt();
+        poller.wakeup();
     }
 
     boolean closed() {
-        return closed;
+        return poller.closed();
     }
 
     @Override
     public void close() {
-        closed = true;
-        GroupReading joined = group;
-        if (joined != null) {
-            joined.close();
-        }
+        poller.close();
+        subscription.close();
         fetcher.close();
         runtime.release(this);
-    }
-
-    private Map<TopicPartition, Long> offsets(
-            Collection<TopicPartition> partitions, At at, ReadLevel level, Isolation isolation) {
-        Map<TopicPartition, At> wanted = new HashMap<>();
-        partitions.forEach(tp -> wanted.put(tp, at));
-        Map<TopicPartition, Long> offsets = new HashMap<>();
-        OffsetLookup.find(runtime, wanted, level, isolation, config.blockMax())
-                .forEach((tp, found) -> offsets.put(tp, found.offset()));
-        return offsets;
-    }
-
-    private long now() {
-        return runtime.outside().nanoTime().getAsLong();
     }
 
     /** Configures and creates a consumer. */
