@@ -20,8 +20,6 @@ import io.gq.partition.table.FrozenRows;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalLong;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -220,17 +218,9 @@ final class AppliedState {
                         + ", but the partition has already seen version " + tables.metadataVersion() + ".");
     }
 
-    /** Returns the first offset that a queue or a route still needs, or that stores an open transaction, a delayed record or a half message. */
+    /** Returns the first offset that any table holds. */
     synchronized long holdOffset() {
-        return Stream.of(
-                        OptionalLong.of(tables.transactions().firstOpenOffset()),
-                        tables.queues().firstUnsettled(),
-                        tables.routes().firstOffset(),
-                        tables.delays().firstOffset(),
-                        tables.halfMessages().firstOffset())
-                .flatMapToLong(OptionalLong::stream)
-                .min()
-                .orElse(Long.MAX_VALUE);
+        return tables.firstHeldOffset(table -> true);
     }
 
     private Outcome changeDelays(DelayChanges changes, long logStart) {

@@ -400,6 +400,11 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
         return applied.holdOffset();
     }
 
+    /** The {@link #holdOffset} once all delayed records are relocated. */
+    public long holdOffsetWithoutDelays() {
+        return tables.firstHeldOffset(table -> !(table instanceof DelayTable));
+    }
+
     @Override
     public long cleanTo() {
         return tables.cleanTo();

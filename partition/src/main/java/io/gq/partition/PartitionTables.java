@@ -19,9 +19,11 @@ import io.gq.partition.queue.QueueTable;
 import io.gq.partition.route.RouteTable;
 import io.gq.partition.table.Decoder;
 import io.gq.partition.table.Encoder;
+import io.gq.partition.table.FeatureTable;
 import io.gq.partition.table.Frames;
 import io.gq.partition.table.PartitionTable;
 import io.gq.partition.table.Row;
+import io.gq.partition.table.RowPrefix;
 import io.gq.partition.table.RowTable;
 import io.gq.partition.transaction.TransactionTable;
 import java.io.IOException;
@@ -32,23 +34,24 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The small tables of one partition. A new table is named in the constructor and nowhere else: checkpoints, snapshots and digests go through
- * the list.
+ * The tables of one partition. A {@link FeatureTable} is listed once in {@code features}, and is then reloaded, trimmed and asked which
+ * records it holds. Checkpoints, snapshots and digests go through the list of {@link PartitionTable}s, one of which stores all rows.
  */
 final class PartitionTables {
 
     /** The row that marks a partition as upgraded; its value is the feature level of the rows. */
-    private static final byte[] LEVEL = {'L'};
+    private static final byte[] LEVEL = RowPrefix.LEVEL.key();
 
-    private static final byte[] ASSIGNMENT = {'A'};
-    private static final byte[] CLEAN_TO = {'C'};
+    private static final byte[] ASSIGNMENT = RowPrefix.ASSIGNMENT.key();
+    private static final byte[] CLEAN_TO = RowPrefix.CLEANUP.key();
 
-    /** Every version's restore drops the rows under {@code C}, as it must: each cluster counts its own metadata versions. */
-    private static final byte[] METADATA_VERSION = {'C', 'V'};
+    /** Shares the prefix of {@link #CLEAN_TO}, which every version's restore drops: each cluster counts its own metadata versions. */
+    private static final byte[] METADATA_VERSION = RowPrefix.CLEANUP.key('V');
 
     private final ProducerStateTable producers;
     private final TransactionTable transactions;
@@ -63,6 +66,7 @@ final class PartitionTables {
     private final IdTable ids;
     private final HalfMessageTable halfMessages;
     private final RouteTable routes;
+    private final List<FeatureTable> features;
     private final List<PartitionTable> all = new ArrayList<>();
     private volatile boolean upgraded;
     private volatile long cleanTo;
@@ -96,6 +100,8 @@ final class PartitionTables {
         ids = new IdTable(rows, jobs);
         halfMessages = new HalfMessageTable(rows);
         routes = new RouteTable(rows);
+        // Every version must trim the tables in this order.
+        features = List.of(queues, delays, halfMessages, contents, ids, transactions, routes);
         for (PartitionTable table : more) {
             add(table);
         }
@@ -220,13 +226,15 @@ final class PartitionTables {
 
     /** Drops what refers to records below the log start. */
     void trimmed(long logStart, long entryMs) {
-        queues().trimmed(logStart);
-        delays().trimmed(logStart);
-        halfMessages().trimmed(logStart, entryMs);
-        level2Contents().trimmed(logStart);
-        ids().trimmed(logStart);
-        transactions().trimmed(logStart);
-        routes().trimmed(logStart);
+        features.forEach(table -> table.trimmed(logStart, entryMs));
+    }
+
+    /** Returns the first offset that one of the selected tables holds; {@code Long.MAX_VALUE} if there is none. */
+    long firstHeldOffset(Predicate<FeatureTable> selected) {
+        return features.stream()
+                .filter(selected)
+                .mapToLong(table -> table.firstHeldOffset().orElse(Long.MAX_VALUE))
+                .reduce(Long.MAX_VALUE, Math::min);
     }
 
     boolean upgraded() {
@@ -260,16 +268,8 @@ final class PartitionTables {
         byte[] versioned = rows.get(METADATA_VERSION);
         metadataVersion = versioned == null ? PartitionCommand.UNVERSIONED : new Decoder(versioned).i64();
         loadState = LoadState.read(rows);
-        if (loadState.partial()) {
-            return; // the other tables stay empty until their last row has arrived
-        }
-        delays.reload();
-        ids.reload();
-        transactions.reload();
-        halfMessages.reload();
-        routes.reload();
-        if (upgraded) {
-            queues.reload(rows);
+        if (!loadState.partial()) { // otherwise the tables stay empty until their last row has arrived
+            features.forEach(FeatureTable::reload);
         }
     }
 

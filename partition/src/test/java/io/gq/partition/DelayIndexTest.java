@@ -57,7 +57,7 @@ class DelayIndexTest {
 
         partition.pass(1_000);
         assertThat(partition.values()).isEqualTo(numbers(1_000));
-        assertThat(partition.table().firstOffset())
+        assertThat(partition.table().firstHeldOffset())
                 .as("read from copies, not from the batches")
                 .hasValue(30_000);
         partition.pass(29_000);
@@ -122,7 +122,7 @@ class DelayIndexTest {
             partition.dispatcher.relocateBelow(end);
             partition.pass(100);
             partition.pass(100);
-            assertThat(partition.table().firstOffset()).hasValue(end);
+            assertThat(partition.table().firstHeldOffset()).hasValue(end);
             new RetentionProposer(group.machine, group, partition.clock, 0)
                     .trimTo(end)
                     .join();

@@ -187,9 +187,9 @@ class PartitionDelayTest {
     void shouldKeepInTheLogWhatWaits() {
         partition.send(batch(Compression.NONE, 0, 60_000));
 
-        assertThat(group.machine.delays().firstOffset()).hasValue(0);
+        assertThat(group.machine.delays().firstHeldOffset()).hasValue(0);
         partition.pass(60_000);
-        assertThat(group.machine.delays().firstOffset()).isEmpty();
+        assertThat(group.machine.delays().firstHeldOffset()).isEmpty();
     }
 
     @Test

@@ -102,7 +102,7 @@ class PartitionQueueTest {
         assertThat(direct.settle(Settlement.Kind.ACKNOWLEDGE, leased, 0, 10))
                 .as("of the old lease only 2 and 9 are left")
                 .containsExactly(new OffsetRange(0, 2), new OffsetRange(3, 9));
-        assertThat(group.machine.queues().firstUnsettled()).hasValue(1);
+        assertThat(group.machine.queues().firstHeldOffset()).hasValue(1);
     }
 
     @Test
@@ -231,7 +231,7 @@ class PartitionQueueTest {
                         failure.text().equals("broken") && failure.worker().equals("w"));
         queue.letters().copied(copies(List.of(0L))).join();
         assertThat(queue.letters().uncopied(0, 9)).isEmpty();
-        assertThat(group.machine.queues().firstUnsettled()).hasValue(1);
+        assertThat(group.machine.queues().firstHeldOffset()).hasValue(1);
     }
 
     @Test
@@ -244,7 +244,7 @@ class PartitionQueueTest {
         group.restart();
 
         assertThat(group.machine.queues().ids()).isEmpty();
-        assertThat(group.machine.queues().firstUnsettled()).isEmpty();
+        assertThat(group.machine.queues().firstHeldOffset()).isEmpty();
     }
 
     @Test

@@ -158,7 +158,7 @@ class PartitionQueueTimesTest {
                 .as("not what is done with, what a worker has, and what is younger")
                 .extracting(DeadLetter::offset)
                 .containsExactly(0L, 3L, 4L, 5L, 6L, 7L, 8L, 9L);
-        assertThat(group.machine.queues().firstUnsettled())
+        assertThat(group.machine.queues().firstHeldOffset())
                 .as("nothing is lost on the way")
                 .hasValue(0);
         queue.letters()
@@ -166,7 +166,7 @@ class PartitionQueueTimesTest {
                         .map(DeadLetter::offset)
                         .toList()))
                 .join();
-        assertThat(group.machine.queues().firstUnsettled()).hasValue(2);
+        assertThat(group.machine.queues().firstHeldOffset()).hasValue(2);
         assertThat(offsets(direct.lease("w", 99))).containsExactly(10L, 11L, 12L, 13L, 14L);
     }
 

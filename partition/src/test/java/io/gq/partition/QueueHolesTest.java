@@ -63,7 +63,7 @@ class QueueHolesTest {
 
         assertThat(opened.digest()).isEqualTo(table.digest());
         assertThat(opened.queues().read(QUEUE, queue -> queue.head().next())).hasValue(2L * HOLES + 1);
-        assertThat(opened.queues().firstUnsettled()).hasValue(0);
+        assertThat(opened.queues().firstHeldOffset()).hasValue(0);
         assertThat(most).isBetween(1L, 1L << 20);
         assertThat(table.queues().read(QUEUE, queue -> queue.leases().size())).hasValue(1);
         assertThat(opened.rows().scan(new byte[] {'q'}, 10))

@@ -228,7 +228,7 @@ class QueueSelectionTest {
 
         direct.queue.open(0, 9).join();
 
-        assertThat(direct.group.machine.queues().firstUnsettled()).hasValue(1);
+        assertThat(direct.group.machine.queues().firstHeldOffset()).hasValue(1);
         assertThat(offsets(direct.lease("worker", 100))).containsExactly(1L);
     }
 }

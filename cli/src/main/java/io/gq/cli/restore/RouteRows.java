@@ -1,5 +1,6 @@
 package io.gq.cli.restore;
 
+import io.gq.core.service.LoadService;
 import java.nio.ByteBuffer;
 
 /**
@@ -7,9 +8,6 @@ import java.nio.ByteBuffer;
  * route that still reads the original topic would hold back the copy's retention and compaction forever.
  */
 final class RouteRows {
-
-    /** The first byte of every key in the broker's {@code RouteTable}. */
-    private static final byte KEY_PREFIX = 'R';
 
     private RouteRows() {}
 
@@ -23,7 +21,7 @@ final class RouteRows {
                 return kept.put(rows.slice(at, rows.limit() - at)).flip();
             }
             int keyStart = at + Integer.BYTES;
-            if (keyStart == keyEnd || rows.get(keyStart) != KEY_PREFIX) {
+            if (keyStart == keyEnd || rows.get(keyStart) != LoadService.ROUTE_ROW_PREFIX) {
                 kept.put(rows.slice(at, end - at));
             }
             at = end;

@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  */
 public interface LoadService {
 
+    /** The first byte of the keys of the rows that hold the state of routes. */
+    byte ROUTE_ROW_PREFIX = 'R';
+
     /**
      * Creates a topic in state {@code loading}, or returns the existing topic if it has the same source.
      *

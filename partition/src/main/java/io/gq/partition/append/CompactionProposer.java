@@ -58,11 +58,11 @@ public final class CompactionProposer {
         boolean overdue = dirty.exceeds(dirtyFrom, policy.lagMsMax(), nowMs);
         long wanted = Math.min(
                 Math.min(overdue ? machine.highWatermark() : closedEnd(nowMs), oldEnough(policy, nowMs)),
-                machine.queues().firstUnsettled().orElse(Long.MAX_VALUE));
+                machine.queues().firstHeldOffset().orElse(Long.MAX_VALUE));
         if (!isDue(policy, overdue, dirtyFrom, wanted)) {
             return Optional.empty();
         }
-        if (machine.delays().firstOffset().orElse(Long.MAX_VALUE) < wanted) {
+        if (machine.delays().firstHeldOffset().orElse(Long.MAX_VALUE) < wanted) {
             relocate.accept(wanted);
         }
         long cleanTo = Math.min(wanted, machine.holdOffset());

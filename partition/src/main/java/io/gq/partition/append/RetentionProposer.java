@@ -110,10 +110,8 @@ public final class RetentionProposer {
             return start;
         }
         long stable = Math.min(start.getAsLong(), machine.lastStableOffset());
-        long settled = Math.min(stable, machine.queues().firstUnsettled().orElse(Long.MAX_VALUE));
-        settled = Math.min(settled, machine.halfMessages().firstOffset().orElse(Long.MAX_VALUE));
-        settled = Math.min(settled, machine.routes().firstOffset().orElse(Long.MAX_VALUE));
-        long first = Math.min(settled, machine.delays().firstOffset().orElse(Long.MAX_VALUE));
+        long settled = Math.min(stable, machine.holdOffsetWithoutDelays());
+        long first = Math.min(settled, machine.delays().firstHeldOffset().orElse(Long.MAX_VALUE));
         if (first < settled) {
             relocate.accept(settled);
         }

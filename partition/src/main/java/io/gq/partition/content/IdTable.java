@@ -3,7 +3,9 @@ package io.gq.partition.content;
 import io.gq.core.QueueId;
 import io.gq.partition.table.Decoder;
 import io.gq.partition.table.Encoder;
+import io.gq.partition.table.FeatureTable;
 import io.gq.partition.table.Row;
+import io.gq.partition.table.RowPrefix;
 import io.gq.partition.table.Rows;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,12 +25,12 @@ import org.jspecify.annotations.Nullable;
  *   x 1 offset i64, list i64          rows to delete when the log start has passed that offset
  * </pre>
  */
-public final class IdTable implements KnownIds {
+public final class IdTable implements FeatureTable, KnownIds {
 
-    private static final byte[] HEAD = {'I'};
-    private static final byte[] HOLDERS = {'i'};
-    private static final byte[] BY_TIME = {'x', 0};
-    private static final byte[] BY_OFFSET = {'x', 1};
+    private static final byte[] HEAD = RowPrefix.ID_HEAD.key();
+    private static final byte[] HOLDERS = RowPrefix.ID_HOLDERS.key();
+    private static final byte[] BY_TIME = RowPrefix.ID_EXPIRY.key(0);
+    private static final byte[] BY_OFFSET = RowPrefix.ID_EXPIRY.key(1);
 
     /** Bounds the work of one sweep and the size of one list. */
     private static final int SWEEP_MAX = 2_000;
@@ -51,7 +53,7 @@ public final class IdTable implements KnownIds {
         return SkippedOffsets.restored(row, queueIds);
     }
 
-    /** Rereads what is cached of the rows, after they were loaded or replaced. */
+    @Override
     public void reload() {
         byte[] head = rows.get(HEAD);
         Decoder in = new Decoder(head == null ? new byte[3 * Long.BYTES] : head);
@@ -170,8 +172,14 @@ public final class IdTable implements KnownIds {
         saveHead();
     }
 
-    public void trimmed(long logStart) {
+    @Override
+    public void trimmed(long logStart, long entryMs) {
         skipped.trimmed(logStart);
+    }
+
+    @Override
+    public OptionalLong firstHeldOffset() {
+        return OptionalLong.empty();
     }
 
     private Contents.Placed put(Content content, long offset, long timeMs) {

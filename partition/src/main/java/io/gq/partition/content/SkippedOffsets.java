@@ -4,6 +4,7 @@ import io.gq.core.QueueId;
 import io.gq.partition.table.Decoder;
 import io.gq.partition.table.Encoder;
 import io.gq.partition.table.Row;
+import io.gq.partition.table.RowPrefix;
 import io.gq.partition.table.Rows;
 import java.util.Arrays;
 import java.util.Objects;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SkippedOffsets {
 
-    private static final byte[] HEAD = {'g'};
+    private static final byte[] HEAD = RowPrefix.SKIPPED_OFFSETS.key();
     private static final byte[] END = Rows.after(HEAD);
 
     private final Rows rows;
@@ -42,7 +43,7 @@ final class SkippedOffsets {
 
     static Row restored(Row row, UnaryOperator<QueueId> queueIds) {
         int ownerAt = 2 * Long.BYTES + 1;
-        if (row.key()[0] != HEAD[0] || row.value().length <= ownerAt) {
+        if (RowPrefix.of(row) != RowPrefix.SKIPPED_OFFSETS || row.value().length <= ownerAt) {
             return row;
         }
         QueueId owner = queueIds.apply(new QueueId(new Decoder(row.value(), ownerAt).uuid()));

@@ -4,8 +4,10 @@ import io.gq.partition.table.Decoder;
 import io.gq.partition.table.Encoder;
 import io.gq.partition.table.Row;
 import io.gq.partition.table.RowAudit;
+import io.gq.partition.table.RowPrefix;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Objects;
 
 /** Checks loaded rows against the layouts of {@link DelayIndex}, {@link StoredBatches} and {@link ReceivedFirings}. */
 public record DelayAudit(RowAudit audit, Payloads payloads) {
@@ -22,24 +24,24 @@ public record DelayAudit(RowAudit audit, Payloads payloads) {
     }
 
     public void check(Row row) {
-        Decoder key = new Decoder(row.key());
-        switch (key.u8()) {
-            case 'w' -> {
+        Decoder key = new Decoder(row.key(), 1);
+        switch (Objects.requireNonNull(RowPrefix.of(row))) {
+            case DELAYS_BY_ID -> {
                 audit.require(row.key().length == 1 + Long.BYTES, "an id");
                 entry(row, key.i64());
             }
-            case 'd' -> {
+            case DELAYS_BY_DUE -> {
                 DelayEntry entry = DelayEntry.decode(new Decoder(row.value()));
                 audit.require(
                         key.i64() == entry.dueMs() && key.i64() == entry.id() && !key.hasRemaining(),
                         "the entry's due time and id");
-                audit.requireRow(() -> new Encoder().u8('w').i64(entry.id()), row.value(), COUNTERPART);
+                audit.requireRow(() -> RowPrefix.DELAYS_BY_ID.encoder().i64(entry.id()), row.value(), COUNTERPART);
             }
-            case 'e' -> {
+            case DELAYS_BY_LOCATION -> {
                 audit.requireSizes(row, 1 + 2 * Long.BYTES, 0);
                 location(key.i64(), key.i64());
             }
-            case 'n' -> schedule(row, key);
+            case SCHEDULES -> schedule(row, key);
             default -> counted(row, key);
         }
     }
@@ -50,8 +52,15 @@ public record DelayAudit(RowAudit audit, Payloads payloads) {
         audit.require(entry.named() == null || entry.named().partition() >= 0, "a partition >= 0");
         audit.requireOffsets(id, id + 1);
         audit.requireOffsets(entry.storedAt(), entry.storedAt() + 1);
-        audit.requireRow(() -> new Encoder().u8('d').i64(entry.dueMs()).i64(id), row.value(), COUNTERPART);
-        audit.requireRow(() -> new Encoder().u8('e').i64(entry.storedAt()).i64(id), new byte[0], COUNTERPART);
+        audit.requireRow(
+                () -> RowPrefix.DELAYS_BY_DUE.encoder().i64(entry.dueMs()).i64(id), row.value(), COUNTERPART);
+        audit.requireRow(
+                () -> RowPrefix.DELAYS_BY_LOCATION
+                        .encoder()
+                        .i64(entry.storedAt())
+                        .i64(id),
+                new byte[0],
+                COUNTERPART);
         audit.balance(ENTRIES, -1);
         audit.balance(SCHEDULES, entry.recurring() ? -1 : 0);
     }
@@ -60,7 +69,8 @@ public record DelayAudit(RowAudit audit, Payloads payloads) {
     private void location(long storedAt, long id) {
         audit.requireOfTable(
                 rows -> {
-                    byte[] row = rows.get(new Encoder().u8('w').i64(id).toArray());
+                    byte[] row =
+                            rows.get(RowPrefix.DELAYS_BY_ID.encoder().i64(id).toArray());
                     DelayEntry entry = row == null ? null : DelayEntry.decode(new Decoder(row));
                     if (entry == null || entry.storedAt() != storedAt) {
                         return false;
@@ -105,8 +115,9 @@ public record DelayAudit(RowAudit audit, Payloads payloads) {
         DelayedBatch batch = Delays.batch(ByteBuffer.wrap(row.value()));
         long end = batch.offset() + batch.records();
         audit.requireOffsets(batch.offset(), end);
-        Encoder byDue = new Encoder().u8('D').u8(set).u8(1).i64(batch.dueMs()).i64(batch.offset());
-        Encoder byOffset = new Encoder().u8('D').u8(set).u8(2).i64(end - 1);
+        Encoder byDue =
+                RowPrefix.DELAY_BATCHES.encoder(set, 1).i64(batch.dueMs()).i64(batch.offset());
+        Encoder byOffset = RowPrefix.DELAY_BATCHES.encoder(set, 2).i64(end - 1);
         audit.require(Arrays.equals(row.key(), (part == 1 ? byDue : byOffset).toArray()), "the key of its batch");
         audit.requireRow(() -> part == 1 ? byOffset : byDue, row.value(), COUNTERPART);
         if (part != 1) {

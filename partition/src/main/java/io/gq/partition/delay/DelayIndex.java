@@ -4,6 +4,7 @@ import io.gq.partition.table.Decoder;
 import io.gq.partition.table.Encoder;
 import io.gq.partition.table.OrderedRows;
 import io.gq.partition.table.Row;
+import io.gq.partition.table.RowPrefix;
 import io.gq.partition.table.Rows;
 import java.util.List;
 import java.util.Objects;
@@ -23,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DelayIndex {
 
-    private static final byte[] HEAD = {'D', 0};
-    private static final byte[] NAMES = {'n', 0};
+    private static final byte[] HEAD = RowPrefix.DELAY_BATCHES.key(0);
+    private static final byte[] NAMES = RowPrefix.SCHEDULES.key(0);
     private static final byte[] EMPTY = {};
 
     private final Rows rows;
@@ -39,10 +40,10 @@ public final class DelayIndex {
 
     DelayIndex(Rows rows) {
         this.rows = rows;
-        byId = new OrderedRows(rows, new byte[] {'w'});
-        byDue = new OrderedRows(rows, new byte[] {'d'});
-        byLocation = new OrderedRows(rows, new byte[] {'e'});
-        unconfirmed = new OrderedRows(rows, new byte[] {'n', 1});
+        byId = new OrderedRows(rows, RowPrefix.DELAYS_BY_ID.key());
+        byDue = new OrderedRows(rows, RowPrefix.DELAYS_BY_DUE.key());
+        byLocation = new OrderedRows(rows, RowPrefix.DELAYS_BY_LOCATION.key());
+        unconfirmed = new OrderedRows(rows, RowPrefix.SCHEDULES.key(1));
     }
 
     void reload() {

@@ -1,6 +1,7 @@
 package io.gq.partition.delay;
 
 import io.gq.partition.content.IdChanges;
+import io.gq.partition.table.FeatureTable;
 import io.gq.partition.table.Rows;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * The thread that applies entries changes it, with the monitor of the rows held. Any thread may read it.
  */
-public final class DelayTable {
+public final class DelayTable implements FeatureTable {
 
     private static final int PAGE = 1_000;
     private static final byte UNINDEXED = 1;
@@ -49,7 +50,7 @@ public final class DelayTable {
         firings = new ReceivedFirings(rows);
     }
 
-    /** Rereads what is cached of the rows, after they were loaded or replaced. */
+    @Override
     public void reload() {
         unindexed.reload();
         uniform.reload();
@@ -125,8 +126,9 @@ public final class DelayTable {
         return unindexed.contains(batch) ? unindexed : uniform;
     }
 
-    /** Drops records whose payloads are gone. Only an explicit trim causes that: retention stops at {@link #firstOffset}. */
-    public void trimmed(long logStart) {
+    /** Drops records whose payloads are gone. Only an explicit trim causes that: retention stops at {@link #firstHeldOffset}. */
+    @Override
+    public void trimmed(long logStart, long entryMs) {
         level2.trimmed(logStart);
         unindexed.trimmed(logStart);
         uniform.trimmed(logStart);
@@ -252,7 +254,8 @@ public final class DelayTable {
     }
 
     /** The first offset at which a payload is stored; empty if nothing is waiting. */
-    public OptionalLong firstOffset() {
+    @Override
+    public OptionalLong firstHeldOffset() {
         synchronized (rows) {
             long first = batchesByOffset(0, 1).stream()
                     .mapToLong(DelayedBatch::offset)

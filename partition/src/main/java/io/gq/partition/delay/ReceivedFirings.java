@@ -3,6 +3,7 @@ package io.gq.partition.delay;
 import io.gq.partition.table.Decoder;
 import io.gq.partition.table.Encoder;
 import io.gq.partition.table.OrderedRows;
+import io.gq.partition.table.RowPrefix;
 import io.gq.partition.table.Rows;
 import java.util.List;
 
@@ -16,7 +17,7 @@ import java.util.List;
  */
 final class ReceivedFirings {
 
-    private static final byte[] CONFIRMED = {'n', 2};
+    private static final byte[] CONFIRMED = RowPrefix.SCHEDULES.key(2);
     /** More than one entry adds, so that a backlog shrinks. */
     private static final int SWEEP_MAX = 10_000;
 
@@ -25,7 +26,7 @@ final class ReceivedFirings {
 
     ReceivedFirings(Rows rows) {
         this.rows = rows;
-        sequences = new OrderedRows(rows, new byte[] {'n', 3});
+        sequences = new OrderedRows(rows, RowPrefix.SCHEDULES.key(3));
     }
 
     void reload() {

@@ -4,6 +4,7 @@ import io.gq.partition.table.Decoder;
 import io.gq.partition.table.Encoder;
 import io.gq.partition.table.OrderedRows;
 import io.gq.partition.table.Row;
+import io.gq.partition.table.RowPrefix;
 import io.gq.partition.table.Rows;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -29,9 +30,9 @@ final class StoredBatches implements DelayedBatches {
 
     StoredBatches(Rows rows, byte set) {
         this.rows = rows;
-        countKey = new byte[] {'D', set, 0};
-        byDue = new OrderedRows(rows, new byte[] {'D', set, 1});
-        byOffset = new OrderedRows(rows, new byte[] {'D', set, 2});
+        countKey = RowPrefix.DELAY_BATCHES.key(set, 0);
+        byDue = new OrderedRows(rows, RowPrefix.DELAY_BATCHES.key(set, 1));
+        byOffset = new OrderedRows(rows, RowPrefix.DELAY_BATCHES.key(set, 2));
     }
 
     void reload() {

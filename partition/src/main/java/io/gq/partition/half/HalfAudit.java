@@ -3,9 +3,9 @@ package io.gq.partition.half;
 import io.gq.core.half.HalfMessageId;
 import io.gq.partition.half.HalfState.Phase;
 import io.gq.partition.table.Decoder;
-import io.gq.partition.table.Encoder;
 import io.gq.partition.table.Row;
 import io.gq.partition.table.RowAudit;
+import io.gq.partition.table.RowPrefix;
 import io.gq.partition.table.Rows;
 import java.util.Arrays;
 import java.util.function.Predicate;
@@ -63,8 +63,8 @@ public record HalfAudit(RowAudit audit) {
     private void requirePrepared(long offset, Predicate<PreparedRow> matches) {
         audit.requireOfTable(
                 rows -> {
-                    byte[] row =
-                            rows.get(new Encoder().u8('H').u8(2).i64(offset).toArray());
+                    byte[] row = rows.get(
+                            RowPrefix.HALF_MESSAGES.encoder(2).i64(offset).toArray());
                     return row != null && matches.test(PreparedRow.decode(new Decoder(row)));
                 },
                 "a matching undecided message");

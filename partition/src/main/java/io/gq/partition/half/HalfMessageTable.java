@@ -4,8 +4,10 @@ import io.gq.core.half.HalfMessageId;
 import io.gq.partition.half.HalfState.Phase;
 import io.gq.partition.table.Decoder;
 import io.gq.partition.table.Encoder;
+import io.gq.partition.table.FeatureTable;
 import io.gq.partition.table.OrderedRows;
 import io.gq.partition.table.Row;
+import io.gq.partition.table.RowPrefix;
 import io.gq.partition.table.Rows;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -30,11 +32,11 @@ import org.jspecify.annotations.Nullable;
  *
  * The thread that applies entries changes it, with the monitor of the rows held. Any thread may read it.
  */
-public final class HalfMessageTable {
+public final class HalfMessageTable implements FeatureTable {
 
-    private static final byte[] COUNTS = {'H', 0};
-    private static final byte[] STATES = {'H', 1};
-    private static final byte[] CHECKS = {'H', 3};
+    private static final byte[] COUNTS = RowPrefix.HALF_MESSAGES.key(0);
+    private static final byte[] STATES = RowPrefix.HALF_MESSAGES.key(1);
+    private static final byte[] CHECKS = RowPrefix.HALF_MESSAGES.key(3);
     private static final byte[] NOTHING = {};
 
     private final Rows rows;
@@ -52,11 +54,11 @@ public final class HalfMessageTable {
 
     public HalfMessageTable(Rows rows) {
         this.rows = rows;
-        prepared = new OrderedRows(rows, new byte[] {'H', 2});
-        decisions = new OrderedRows(rows, new byte[] {'H', 4});
+        prepared = new OrderedRows(rows, RowPrefix.HALF_MESSAGES.key(2));
+        decisions = new OrderedRows(rows, RowPrefix.HALF_MESSAGES.key(4));
     }
 
-    /** Rereads what is cached of the rows, after they were loaded or replaced. */
+    @Override
     public void reload() {
         prepared.reload();
         decisions.reload();
@@ -137,9 +139,10 @@ public final class HalfMessageTable {
         }
     }
 
-    /** Rolls back messages whose payloads are gone. Only an explicit trim causes that: retention stops at {@link #firstOffset}. */
+    /** Rolls back messages whose payloads are gone. Only an explicit trim causes that: retention stops at {@link #firstHeldOffset}. */
+    @Override
     public void trimmed(long logStart, long entryMs) {
-        while (firstOffset().orElse(logStart) < logStart) {
+        while (firstHeldOffset().orElse(logStart) < logStart) {
             PreparedRow row = at(prepared.first());
             decide(new HalfChange.Decide(row.id(), row.offset(), false), entryMs);
         }
@@ -216,8 +219,9 @@ public final class HalfMessageTable {
         }
     }
 
-    /** The first offset at which an undecided payload is stored. Retention and compaction must not pass it. */
-    public OptionalLong firstOffset() {
+    /** The first offset at which an undecided payload is stored. */
+    @Override
+    public OptionalLong firstHeldOffset() {
         synchronized (rows) {
             return counts.isZero() ? OptionalLong.empty() : OptionalLong.of(prepared.first());
         }

@@ -9,6 +9,7 @@ import io.gq.partition.content.Contents;
 import io.gq.partition.content.IdTable;
 import io.gq.partition.content.KnownIds;
 import io.gq.partition.content.RecordIds;
+import io.gq.partition.table.FeatureTable;
 import io.gq.partition.table.PartitionTable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -20,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -32,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Rows, in the order of offsets, so that they are read and written in theirs: {@code h} offset i64: version u8, high i64, low i64, timeMs i64. A range of
  * {@link Repeats} has its end in place of {@code high}, and -1 in place of the time. In snapshots the same, key before value.
  */
-public final class ContentTable implements PartitionTable, KnownIds {
+public final class ContentTable implements PartitionTable, FeatureTable, KnownIds {
 
     private static final byte LETTER = 'h';
     private static final byte VERSION = 1;
@@ -143,8 +145,18 @@ public final class ContentTable implements PartitionTable, KnownIds {
         return repeats.has(offset);
     }
 
-    public synchronized void trimmed(long logStart) {
+    /** Keeps nothing in the partition's rows. */
+    @Override
+    public void reload() {}
+
+    @Override
+    public synchronized void trimmed(long logStart, long entryMs) {
         repeats.trimmed(logStart);
+    }
+
+    @Override
+    public OptionalLong firstHeldOffset() {
+        return OptionalLong.empty();
     }
 
     /** The time before which contents have to be forgotten, lest they become too many. */

@@ -3,6 +3,7 @@ package io.gq.partition.load;
 import io.gq.partition.table.Decoder;
 import io.gq.partition.table.Encoder;
 import io.gq.partition.table.Row;
+import io.gq.partition.table.RowPrefix;
 import java.util.List;
 
 /**
@@ -16,9 +17,6 @@ import java.util.List;
  */
 public record LoadRows(long endOffset, long firstRow, int received, boolean last, List<Row> rows) {
 
-    /** The first bytes of the rows that describe one Raft group: its assignment, compaction, feature level and load. */
-    private static final String LOCAL = "ACLO";
-
     public LoadRows {
         rows = List.copyOf(rows);
         if (firstRow < 0 || firstRow > Long.MAX_VALUE - Integer.MAX_VALUE) {
@@ -30,7 +28,8 @@ public record LoadRows(long endOffset, long firstRow, int received, boolean last
     }
 
     static boolean isLocal(Row row) {
-        return LOCAL.indexOf(row.key()[0]) >= 0;
+        RowPrefix prefix = RowPrefix.of(row);
+        return prefix != null && !prefix.restored();
     }
 
     public Encoder encode(Encoder out) {

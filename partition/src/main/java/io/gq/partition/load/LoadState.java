@@ -2,6 +2,7 @@ package io.gq.partition.load;
 
 import io.gq.partition.table.Decoder;
 import io.gq.partition.table.Encoder;
+import io.gq.partition.table.RowPrefix;
 import io.gq.partition.table.Rows;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +22,7 @@ public record LoadState(Phase phase, long rows) {
     /** The state of a partition without the row, which includes every partition that was never loaded. */
     public static final LoadState INITIAL = new LoadState(Phase.RECORDS, 0);
 
-    private static final byte[] KEY = {'O'};
+    private static final byte[] KEY = RowPrefix.LOAD.key();
     private static final List<Phase> PHASES = List.of(Phase.values());
 
     /** Stored by ordinal. */

@@ -11,6 +11,7 @@ import io.gq.partition.content.IdTable;
 import io.gq.partition.queue.QueueRestore;
 import io.gq.partition.table.Decoder;
 import io.gq.partition.table.Row;
+import io.gq.partition.table.RowPrefix;
 import io.gq.partition.transaction.TransactionTable;
 import java.nio.BufferUnderflowException;
 import java.nio.charset.StandardCharsets;
@@ -68,7 +69,7 @@ public final class RowTranslation {
     }
 
     private static void checkLevel(Row row) {
-        int level = row.key()[0] == 'L' ? new Decoder(row.value()).u8() : 0;
+        int level = RowPrefix.of(row) == RowPrefix.LEVEL ? new Decoder(row.value()).u8() : 0;
         if (level > Feature.LEVEL_KNOWN) {
             throw new UnsupportedVersionException(
                     "feature level " + level + " (expected: <= " + Feature.LEVEL_KNOWN + ")");

@@ -10,6 +10,7 @@ import io.gq.partition.route.RouteAudit;
 import io.gq.partition.table.Decoder;
 import io.gq.partition.table.Row;
 import io.gq.partition.table.RowAudit;
+import io.gq.partition.table.RowPrefix;
 import io.gq.partition.table.Rows;
 import java.nio.BufferUnderflowException;
 import java.util.Arrays;
@@ -78,21 +79,31 @@ public final class TableAudit {
     }
 
     private void check(Row row) {
-        switch (row.key()[0]) {
-            case 'Q', 'q' -> queues.check(row);
-            case 'D', 'w', 'd', 'e', 'n' -> delays.check(row);
-            case 'H' -> new HalfAudit(audit).check(row);
-            case 'R' -> new RouteAudit(audit).check(row);
-            case 'I' -> audit.requireSizes(row, 1, 3 * Long.BYTES);
-            case 'i' -> audit.requireSizes(row, 1 + CONTENT_BYTES, 2 * Long.BYTES);
-            case 'x' ->
+        RowPrefix prefix = RowPrefix.of(row);
+        if (prefix == null) {
+            return;
+        }
+        switch (prefix.owner()) {
+            case QUEUES -> queues.check(row);
+            case DELAYS -> delays.check(row);
+            case HALF_MESSAGES -> new HalfAudit(audit).check(row);
+            case ROUTES -> new RouteAudit(audit).check(row);
+            case IDS -> ids(prefix, row);
+            case TRANSACTIONS -> transaction(row);
+            case RAFT_GROUP -> {}
+        }
+    }
+
+    private void ids(RowPrefix prefix, Row row) {
+        switch (prefix) {
+            case ID_HEAD -> audit.requireSizes(row, 1, 3 * Long.BYTES);
+            case ID_HOLDERS -> audit.requireSizes(row, 1 + CONTENT_BYTES, 2 * Long.BYTES);
+            case ID_EXPIRY ->
                 audit.require(
                         row.key().length == 2 + 2 * Long.BYTES
                                 && row.value().length % (CONTENT_BYTES + Long.BYTES) == 0,
                         "a list of ids");
-            case 'g' -> skipped(row);
-            case 'T' -> transaction(row);
-            default -> {}
+            default -> skipped(row);
         }
     }
 

@@ -5,6 +5,7 @@ import io.gq.partition.table.Decoder;
 import io.gq.partition.table.Encoder;
 import io.gq.partition.table.Row;
 import io.gq.partition.table.RowAudit;
+import io.gq.partition.table.RowPrefix;
 import io.gq.partition.table.Rows;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -41,7 +42,7 @@ public final class QueueAudit {
 
     public void check(Row row) {
         Decoder key = new Decoder(row.key(), 1);
-        if (row.key()[0] == QueueKeys.HEADS[0]) {
+        if (RowPrefix.of(row) == RowPrefix.QUEUE_HEADS) {
             audit.require(row.key().length == 1 + UUID_BYTES, "a queue id");
             head(QueueHead.decode(row.value()));
             return;

@@ -3,6 +3,7 @@ package io.gq.partition.queue;
 import io.gq.core.QueueId;
 import io.gq.core.queue.Attempt;
 import io.gq.partition.table.Encoder;
+import io.gq.partition.table.RowPrefix;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
@@ -28,7 +29,7 @@ import java.util.Arrays;
  */
 final class QueueKeys {
 
-    static final byte[] HEADS = {'Q'};
+    static final byte[] HEADS = RowPrefix.QUEUE_HEADS.key();
 
     /** The value of a row whose key says everything. */
     static final byte[] PRESENT = {};
@@ -48,7 +49,7 @@ final class QueueKeys {
     final byte[] detached;
 
     QueueKeys(int number) {
-        all = new Encoder().u8('q').i32(number).toArray();
+        all = RowPrefix.QUEUE_ROWS.encoder().i32(number).toArray();
         deliveries = table('d');
         attempts = table('a');
         leases = table('l');

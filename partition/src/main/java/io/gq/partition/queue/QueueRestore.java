@@ -6,6 +6,7 @@ import io.gq.core.queue.LetterId;
 import io.gq.partition.table.Decoder;
 import io.gq.partition.table.Encoder;
 import io.gq.partition.table.Row;
+import io.gq.partition.table.RowPrefix;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -23,13 +24,13 @@ public final class QueueRestore {
     /** Replaces the ids of queues and dead-letter topics in a row, and resets the metadata version. Returns other rows unchanged. */
     public static Row row(Row row, UnaryOperator<QueueId> queueIds, UnaryOperator<TopicId> topicIds) {
         byte[] key = row.key();
-        if (key[0] == QueueKeys.HEADS[0]) {
+        if (RowPrefix.of(row) == RowPrefix.QUEUE_HEADS) {
             QueueId id = new QueueId(new Decoder(key, QueueKeys.HEADS.length).uuid());
             // Version 0 lets the leader drop the queue if the opened topic does not have it.
             ByteBuffer head = ByteBuffer.wrap(row.value().clone()).putLong(Integer.BYTES, 0);
             return new Row(QueueKeys.head(queueIds.apply(id)), head.array());
         }
-        if (key[0] != 'q') {
+        if (RowPrefix.of(row) != RowPrefix.QUEUE_ROWS) {
             return row;
         }
         Decoder rest = new Decoder(key, TABLE_AT + 1);

@@ -5,7 +5,9 @@ import io.gq.core.queue.Attempt;
 import io.gq.core.queue.LetterId;
 import io.gq.partition.queue.Delivery.State;
 import io.gq.partition.table.Decoder;
+import io.gq.partition.table.FeatureTable;
 import io.gq.partition.table.Row;
+import io.gq.partition.table.RowPrefix;
 import io.gq.partition.table.Rows;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -23,9 +25,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The queues of a partition. The caller of a changing method holds the lock; reading methods take it themselves. */
-public final class QueueTable {
+public final class QueueTable implements FeatureTable {
 
-    private final Object lock;
+    private final Rows partitionRows;
     private final Map<QueueId, QueueState> queues = new TreeMap<>(Comparator.comparing(QueueId::value));
     private Rows rows;
     private Supplier<@Nullable ResultWindow> windows = () -> null;
@@ -33,8 +35,16 @@ public final class QueueTable {
 
     /** @param rows the partition's rows, whose monitor is the lock */
     public QueueTable(Rows rows) {
-        this.lock = rows;
+        this.partitionRows = rows;
         this.rows = rows;
+    }
+
+    /** Until the partition is upgraded, its queues are not stored in its rows. */
+    @Override
+    public void reload() {
+        if (partitionRows.get(RowPrefix.LEVEL.key()) != null) {
+            reload(partitionRows);
+        }
     }
 
     /** Replaces all queues by those in the rows, at feature level 3. */
@@ -129,7 +139,8 @@ public final class QueueTable {
         });
     }
 
-    public void trimmed(long logStart) {
+    @Override
+    public void trimmed(long logStart, long entryMs) {
         changeAll(queue -> queue.trimmed(logStart));
     }
 
@@ -181,14 +192,15 @@ public final class QueueTable {
 
     /** Grows with every change at feature level 2. */
     public long changes() {
-        synchronized (lock) {
+        synchronized (partitionRows) {
             return changes;
         }
     }
 
     /** The first offset that some queue has not settled; empty without queues. */
-    public OptionalLong firstUnsettled() {
-        synchronized (lock) {
+    @Override
+    public OptionalLong firstHeldOffset() {
+        synchronized (partitionRows) {
             return queues.values().stream()
                     .mapToLong(QueueState::firstUnsettled)
                     .min();
@@ -196,14 +208,14 @@ public final class QueueTable {
     }
 
     public Set<QueueId> ids() {
-        synchronized (lock) {
+        synchronized (partitionRows) {
             return Set.copyOf(queues.keySet());
         }
     }
 
     /** Reads a queue between two entries. The function must be short and keep no reference to the view. */
     public <T> Optional<T> read(QueueId id, Function<QueueView, @Nullable T> function) {
-        synchronized (lock) {
+        synchronized (partitionRows) {
             QueueState queue = queues.get(id);
             return queue == null ? Optional.empty() : Optional.ofNullable(function.apply(queue));
         }
@@ -211,7 +223,7 @@ public final class QueueTable {
 
     /** Like {@link #read}, for every queue in the order of their ids. */
     public void forEach(BiConsumer<QueueId, QueueView> visitor) {
-        synchronized (lock) {
+        synchronized (partitionRows) {
             queues.forEach(visitor);
         }
     }

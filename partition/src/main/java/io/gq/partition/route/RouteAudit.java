@@ -1,9 +1,9 @@
 package io.gq.partition.route;
 
 import io.gq.partition.table.Decoder;
-import io.gq.partition.table.Encoder;
 import io.gq.partition.table.Row;
 import io.gq.partition.table.RowAudit;
+import io.gq.partition.table.RowPrefix;
 
 /** Checks loaded rows against the layout of {@link RouteTable}. */
 public record RouteAudit(RowAudit audit) {
@@ -16,7 +16,7 @@ public record RouteAudit(RowAudit audit) {
             case 0 -> {
                 audit.requireSizes(row, PREFIX_BYTES, 2 * Long.BYTES);
                 audit.requireOffsets(0, new Decoder(row.value()).i64());
-                byte[] versions = new Encoder().u8('R').u8(1).uuid(key.uuid()).toArray();
+                byte[] versions = RowPrefix.ROUTES.encoder(1).uuid(key.uuid()).toArray();
                 audit.requireOfTable(rows -> rows.first(versions) != null, "a version of the route");
             }
             case 1 -> {

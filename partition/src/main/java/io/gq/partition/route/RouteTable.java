@@ -3,7 +3,9 @@ package io.gq.partition.route;
 import io.gq.core.route.RouteId;
 import io.gq.partition.table.Decoder;
 import io.gq.partition.table.Encoder;
+import io.gq.partition.table.FeatureTable;
 import io.gq.partition.table.Row;
+import io.gq.partition.table.RowPrefix;
 import io.gq.partition.table.Rows;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -28,11 +30,11 @@ import org.jspecify.annotations.Nullable;
  *
  * The thread that applies entries changes it, with the monitor of the rows held. Any thread may read it.
  */
-public final class RouteTable {
-    private static final byte[] CURSORS = {'R', 0};
-    private static final byte[] VERSIONS = {'R', 1};
-    private static final byte[] MARKS = {'R', 2};
-    private static final byte[] DELETED = {'R', 3};
+public final class RouteTable implements FeatureTable {
+    private static final byte[] CURSORS = RowPrefix.ROUTES.key(0);
+    private static final byte[] VERSIONS = RowPrefix.ROUTES.key(1);
+    private static final byte[] MARKS = RowPrefix.ROUTES.key(2);
+    private static final byte[] DELETED = RowPrefix.ROUTES.key(3);
 
     private final Rows rows;
     private volatile Map<RouteId, Cursor> cursors = Map.of();
@@ -51,7 +53,7 @@ public final class RouteTable {
         this.rows = rows;
     }
 
-    /** Rereads what is cached of the rows, after they were loaded or replaced. */
+    @Override
     public void reload() {
         Map<RouteId, Cursor> loaded = new HashMap<>();
         for (Row row : rows.scan(CURSORS, Integer.MAX_VALUE)) {
@@ -98,8 +100,9 @@ public final class RouteTable {
                 new Encoder().i64(mark.nextOffset()).toArray());
     }
 
-    /** Moves cursors past deleted records. Retention stops at {@link #firstOffset}, but a trim may be in flight when a route starts. */
-    public void trimmed(long logStart) {
+    /** Moves cursors past deleted records. Retention stops at {@link #firstHeldOffset}, but a trim may be in flight when a route starts. */
+    @Override
+    public void trimmed(long logStart, long entryMs) {
         cursors.keySet().forEach(route -> advance(route, logStart));
     }
 
@@ -184,8 +187,9 @@ public final class RouteTable {
         return Stream.concat(cursors.keySet().stream(), marked.stream()).collect(Collectors.toSet());
     }
 
-    /** The first offset that a route still needs. Retention and compaction must not pass it. Takes no lock. */
-    public OptionalLong firstOffset() {
+    /** The first offset that a route still needs. Takes no lock. */
+    @Override
+    public OptionalLong firstHeldOffset() {
         return cursors.values().stream().mapToLong(Cursor::offset).min();
     }
 

@@ -3,12 +3,15 @@ package io.gq.partition.transaction;
 import io.gq.core.record.RecordBatch;
 import io.gq.partition.table.Decoder;
 import io.gq.partition.table.Encoder;
+import io.gq.partition.table.FeatureTable;
 import io.gq.partition.table.Row;
+import io.gq.partition.table.RowPrefix;
 import io.gq.partition.table.Rows;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.OptionalLong;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -24,12 +27,12 @@ import org.jspecify.annotations.Nullable;
  *   T 3 marker i64                       producerId i64, abortedRecords before it i64
  * </pre>
  */
-public final class TransactionTable {
+public final class TransactionTable implements FeatureTable {
 
-    private static final byte[] HEAD = {'T', 0};
-    private static final byte[] OPEN = {'T', 1};
-    private static final byte[] ABORTED_BY_PRODUCER = {'T', 2};
-    private static final byte[] ABORTED_BY_MARKER = {'T', 3};
+    private static final byte[] HEAD = RowPrefix.TRANSACTIONS.key(0);
+    private static final byte[] OPEN = RowPrefix.TRANSACTIONS.key(1);
+    private static final byte[] ABORTED_BY_PRODUCER = RowPrefix.TRANSACTIONS.key(2);
+    private static final byte[] ABORTED_BY_MARKER = RowPrefix.TRANSACTIONS.key(3);
 
     /** Bounds the work of one entry. Later trims and aborts delete the rest. */
     private static final int FORGET_MAX = 2_000;
@@ -54,7 +57,7 @@ public final class TransactionTable {
         return row.key().length > OPEN.length && Arrays.equals(row.key(), 0, OPEN.length, OPEN, 0, OPEN.length);
     }
 
-    /** Rereads what is cached of the rows, after they were loaded or replaced. */
+    @Override
     public void reload() {
         byte[] head = rows.get(HEAD);
         Decoder in = new Decoder(head == null ? new byte[3 * Long.BYTES] : head);
@@ -88,7 +91,7 @@ public final class TransactionTable {
             // An older transaction is still open only if a recovery lost its marker, so its outcome is unknown.
             if (tag.kind() == TransactionTag.Kind.ABORT || current.number() < tag.number()) {
                 abort(current, offset);
-                trimmed(logStart);
+                forgetAborted(logStart);
             }
             rows.delete(key(OPEN, tag.producerId()));
             open.remove(tag.producerId());
@@ -109,8 +112,13 @@ public final class TransactionTable {
         saveHead();
     }
 
+    @Override
+    public void trimmed(long logStart, long entryMs) {
+        forgetAborted(logStart);
+    }
+
     /** Forgets the aborted transactions whose records were all deleted. */
-    public void trimmed(long logStart) {
+    private void forgetAborted(long logStart) {
         if (forgottenEnd == abortedEnd) {
             return;
         }
@@ -139,6 +147,12 @@ public final class TransactionTable {
     /** Returns the first offset of the oldest open transaction, or {@code Long.MAX_VALUE} if none is open. Takes no lock. */
     public long firstOpenOffset() {
         return firstOpenOffset;
+    }
+
+    @Override
+    public OptionalLong firstHeldOffset() {
+        long first = firstOpenOffset;
+        return first == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(first);
     }
 
     /** Takes no lock. */
