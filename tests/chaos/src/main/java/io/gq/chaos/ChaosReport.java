@@ -51,6 +51,15 @@ record ChaosReport(
         return troubles.isEmpty() && !injected().isEmpty() ? Verdict.PASSED : Verdict.INCONCLUSIVE;
     }
 
+    /** Whether the run is inconclusive only because this machine can inject none of its faults. */
+    boolean unavailable() {
+        return history != null
+                && history.verdict() == Verdict.PASSED
+                && troubles.isEmpty()
+                && !injections.isEmpty()
+                && injections.stream().allMatch(injection -> injection.result() == Injection.Result.UNAVAILABLE);
+    }
+
     /** Kinds that were injected at least once. */
     List<FaultKind> injected() {
         return asked.stream().filter(kind -> count(kind) > 0).toList();
@@ -174,6 +183,7 @@ record ChaosReport(
         Map<String, Object> all = new LinkedHashMap<>();
         all.put("cell", cell);
         all.putAll(summary());
+        all.put("unavailable", unavailable());
         all.put("network", network);
         all.put("under_fault_ms", underFault.toMillis());
         List<Map<String, Object>> steps = new ArrayList<>();

@@ -9,7 +9,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 
 /** Runs cell by cell, each with a cluster of its own. A cell that has its file in the directory is done. */
@@ -98,35 +100,47 @@ final class Matrix {
         return new Cell(first + "+" + second, List.of(FaultKind.of(first), FaultKind.of(second)), seconds);
     }
 
-    /** Runs what is not done yet and prints the table. The exit code of the worst cell. */
+    /**
+     * Runs the remaining cells, prints the table, and returns the exit code of the worst cell. A cell whose faults this machine cannot inject
+     * does not count, unless all are like that.
+     */
     int run(Function<Cell, ChaosPlan> plans, Runner runner) throws InterruptedException {
         MatrixTable table = new MatrixTable();
-        int worst = 0;
+        Set<Verdict> verdicts = EnumSet.noneOf(Verdict.class);
         for (Cell cell : cells) {
             Path file = dir.resolve(cell.name() + ".json");
             if (!Files.exists(file)) {
                 out.println("== cell " + cell.name());
-                ChaosReport report = runner.run(plans.apply(cell));
-                report.troubles().forEach(trouble -> out.println("trouble: " + trouble));
-                if (report.history() != null && report.verdict() != Verdict.PASSED) {
-                    out.println(report.history().describe());
+                ChaosReport report = print(runner.run(plans.apply(cell)));
+                if (report.verdict() == Verdict.INCONCLUSIVE && !report.unavailable()) {
+                    out.println("== cell " + cell.name() + ": inconclusive, running it again");
+                    report = print(runner.run(plans.apply(cell)));
                 }
-                out.println(report.line());
                 store(file, report.json(cell.name()));
             } else {
                 out.println("== cell " + cell.name() + ": done before");
             }
-            Verdict verdict = table.add(read(file));
-            worst = worse(worst, ChaosCommand.exitCode(verdict));
+            table.add(read(file)).ifPresent(verdicts::add);
         }
         out.println();
         out.print(table.markdown());
-        return worst;
+        return ChaosCommand.exitCode(worst(verdicts));
     }
 
-    /** 1, a finding, is worse than 3, a run that proves nothing. */
-    private static int worse(int a, int b) {
-        return a == 1 || b == 1 ? 1 : Math.max(a, b);
+    private ChaosReport print(ChaosReport report) {
+        report.troubles().forEach(trouble -> out.println("trouble: " + trouble));
+        if (report.history() != null && report.verdict() != Verdict.PASSED) {
+            out.println(report.history().describe());
+        }
+        out.println(report.line());
+        return report;
+    }
+
+    private static Verdict worst(Set<Verdict> verdicts) {
+        if (verdicts.contains(Verdict.FAILED)) {
+            return Verdict.FAILED;
+        }
+        return verdicts.equals(Set.of(Verdict.PASSED)) ? Verdict.PASSED : Verdict.INCONCLUSIVE;
     }
 
     private static String read(Path file) {

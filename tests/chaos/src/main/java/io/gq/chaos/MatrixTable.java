@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.gq.testing.history.HistoryReport.Verdict;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** The cells of a matrix as a table for people, made from their files. */
 final class MatrixTable {
@@ -21,8 +22,8 @@ final class MatrixTable {
     private double seconds;
     private long injected;
 
-    /** @return the verdict that stands in the file */
-    Verdict add(String cell) {
+    /** Returns the cell's verdict, or nothing if this machine cannot inject its faults. */
+    Optional<Verdict> add(String cell) {
         JsonNode node;
         try {
             node = json.readTree(cell);
@@ -34,7 +35,9 @@ final class MatrixTable {
         injected += node.path("injected").asLong();
         List<String> notRun = new ArrayList<>();
         node.path("not_run").fieldNames().forEachRemaining(notRun::add);
-        String verdict = node.path("verdict").asText();
+        Optional<Verdict> verdict = node.path("unavailable").asBoolean()
+                ? Optional.empty()
+                : Optional.of(Verdict.valueOf(node.path("verdict").asText()));
         rows.add("| %s | %.0f | %d | %s | %d | %d | %d | %d | %d | %d | %d | %d | %d | %s |"
                 .formatted(
                         node.path("cell").asText(),
@@ -50,9 +53,7 @@ final class MatrixTable {
                         node.path("reordered").asLong(),
                         node.path("divergent").asLong(),
                         node.path("stale").asLong(),
-                        verdict.equals("PASSED")
-                                ? "passed"
-                                : verdict.equals("FAILED") ? "**FAILED**" : "inconclusive"));
+                        verdict.map(MatrixTable::label).orElse("unavailable")));
         for (String what : List.of("findings", "troubles", "doubts")) {
             node.path(what)
                     .forEach(one -> notes.add("- %s, seed %s, %s: %s"
@@ -62,7 +63,15 @@ final class MatrixTable {
                                     what,
                                     one.asText().lines().findFirst().orElse(""))));
         }
-        return Verdict.valueOf(verdict);
+        return verdict;
+    }
+
+    private static String label(Verdict verdict) {
+        return switch (verdict) {
+            case PASSED -> "passed";
+            case FAILED -> "**FAILED**";
+            case INCONCLUSIVE -> "inconclusive";
+        };
     }
 
     String markdown() {

@@ -1,5 +1,6 @@
 package io.gq.chaos;
 
+import io.gq.chaos.Injection.Result;
 import io.gq.chaos.Schedule.Step;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -42,7 +43,7 @@ final class Nemesis {
             for (Step step : schedule.steps()) {
                 Optional<String> why = unavailable.apply(step.kind());
                 if (why.isPresent()) {
-                    notRun(step, why.get());
+                    notRun(step, Result.UNAVAILABLE, why.get());
                     continue;
                 }
                 awaitMoment(step.at().plus(late));
@@ -53,7 +54,7 @@ final class Nemesis {
                 }
                 late = elapsed().minus(step.at());
                 if (elapsed().compareTo(injectUntil) > 0) {
-                    notRun(step, "out of time");
+                    notRun(step, Result.NOT_RUN, "out of time");
                 } else {
                     inject(step);
                 }
@@ -71,11 +72,11 @@ final class Nemesis {
             say("inject " + step.kind().label() + ": " + detail);
             held.add(new Held(step, fault, now, System.nanoTime(), detail));
         } catch (NotInjectedException e) {
-            notRun(step, String.valueOf(e.getMessage()));
+            notRun(step, Result.NOT_RUN, String.valueOf(e.getMessage()));
             healNow(fault, step);
         } catch (RuntimeException | AssertionError e) {
             trouble("inject " + step.kind().label() + ": " + firstLine(e));
-            notRun(step, firstLine(e));
+            notRun(step, Result.NOT_RUN, firstLine(e));
             healNow(fault, step);
         }
     }
@@ -110,8 +111,8 @@ final class Nemesis {
         held.remove(one);
         healNow(one.fault(), one.step());
         Duration time = Duration.ofNanos(System.nanoTime() - one.atNs());
-        injections.add(
-                new Injection(one.step().kind(), true, Duration.ofNanos(one.atNs() - beginNs), time, one.detail()));
+        injections.add(new Injection(
+                one.step().kind(), Result.INJECTED, Duration.ofNanos(one.atNs() - beginNs), time, one.detail()));
         say("healed " + one.step().kind().label() + " after " + seconds(time));
     }
 
@@ -123,8 +124,8 @@ final class Nemesis {
         }
     }
 
-    private void notRun(Step step, String why) {
-        injections.add(new Injection(step.kind(), false, elapsed(), Duration.ZERO, why));
+    private void notRun(Step step, Result result, String why) {
+        injections.add(new Injection(step.kind(), result, elapsed(), Duration.ZERO, why));
         say("not run " + step.kind().label() + ": " + why);
     }
 

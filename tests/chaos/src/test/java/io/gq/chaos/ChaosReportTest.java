@@ -16,12 +16,12 @@ import org.junit.jupiter.api.Test;
 
 class ChaosReportTest {
 
-    private static final Injection KILLED =
-            new Injection(FaultKind.KILL, true, Duration.ofSeconds(1), Duration.ofSeconds(4), "broker 2");
-    private static final Injection PAUSED =
-            new Injection(FaultKind.PAUSE, true, Duration.ofSeconds(3), Duration.ofSeconds(4), "broker 1");
-    private static final Injection NO_BRIDGE =
-            new Injection(FaultKind.BRIDGE, false, Duration.ofSeconds(9), Duration.ZERO, "no namespaces");
+    private static final Injection KILLED = new Injection(
+            FaultKind.KILL, Injection.Result.INJECTED, Duration.ofSeconds(1), Duration.ofSeconds(4), "broker 2");
+    private static final Injection PAUSED = new Injection(
+            FaultKind.PAUSE, Injection.Result.INJECTED, Duration.ofSeconds(3), Duration.ofSeconds(4), "broker 1");
+    private static final Injection NO_BRIDGE = new Injection(
+            FaultKind.BRIDGE, Injection.Result.UNAVAILABLE, Duration.ofSeconds(9), Duration.ZERO, "no namespaces");
 
     @Test
     void shouldPassWhenNothingIsWrongAndSomethingWasInjected() {

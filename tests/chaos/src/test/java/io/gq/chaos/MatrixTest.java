@@ -2,6 +2,7 @@ package io.gq.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gq.chaos.Injection.Result;
 import io.gq.chaos.Matrix.Cell;
 import io.gq.testing.history.HistoryReport;
 import io.gq.testing.history.HistoryReport.Verdict;
@@ -11,10 +12,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class MatrixTest {
 
@@ -26,7 +30,7 @@ class MatrixTest {
 
     @Test
     void shouldRunOnlyWhatIsNotDoneWhenStartedAgain(@TempDir Path dir) throws Exception {
-        Matrix matrix = new Matrix(CELLS, dir, new PrintStream(out, true, StandardCharsets.UTF_8));
+        Matrix matrix = matrix(CELLS, dir);
         matrix.run(cell -> plan(cell, dir), this::run);
         assertThat(ran).containsExactly(FaultKind.KILL, FaultKind.BRIDGE);
 
@@ -35,10 +39,28 @@ class MatrixTest {
         int exit = matrix.run(cell -> plan(cell, dir), this::run);
 
         assertThat(ran).containsExactly(FaultKind.KILL);
-        assertThat(exit).as("the second cell could not be injected").isEqualTo(3);
+        assertThat(exit).as("the second cell cannot run on this machine").isZero();
         assertThat(out.toString(StandardCharsets.UTF_8))
                 .contains("| first | 5 | 1 |  | 100 | 2 | 3 | 0 | 0 | 0 | 0 | 0 | 0 | passed |")
-                .contains("| second | 0 | 0 | bridge | 100 | 2 | 3 | 0 | 0 | 0 | 0 | 0 | 0 | inconclusive |");
+                .contains("| second | 0 | 0 | bridge | 100 | 2 | 3 | 0 | 0 | 0 | 0 | 0 | 0 | unavailable |");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"INJECTED, 0", "NOT_RUN, 3"})
+    void shouldRunAnInconclusiveCellOnceMore(Result second, int exitCode, @TempDir Path dir) throws Exception {
+        Iterator<Result> results =
+                List.of(Result.NOT_RUN, second, Result.INJECTED).iterator();
+
+        int exit = matrix(CELLS, dir).run(cell -> plan(cell, dir), plan -> run(plan, results.next()));
+
+        assertThat(ran).containsExactly(FaultKind.KILL, FaultKind.KILL, FaultKind.BRIDGE);
+        assertThat(exit).isEqualTo(exitCode);
+    }
+
+    @Test
+    void shouldBeInconclusiveIfNoCellCanRun(@TempDir Path dir) throws Exception {
+        assertThat(matrix(CELLS.subList(1, 2), dir).run(cell -> plan(cell, dir), this::run))
+                .isEqualTo(3);
     }
 
     @Test
@@ -51,12 +73,20 @@ class MatrixTest {
         assertThat(Matrix.longCells(60)).extracting(Cell::name).doesNotHaveDuplicates();
     }
 
+    private Matrix matrix(List<Cell> cells, Path dir) {
+        return new Matrix(cells, dir, new PrintStream(out, true, StandardCharsets.UTF_8));
+    }
+
     private ChaosReport run(ChaosPlan plan) {
+        return run(plan, plan.kinds().contains(FaultKind.KILL) ? Result.INJECTED : Result.UNAVAILABLE);
+    }
+
+    private ChaosReport run(ChaosPlan plan, Result result) {
         FaultKind kind = plan.kinds().get(0);
         ran.add(kind);
-        boolean injected = kind == FaultKind.KILL;
-        Injection injection = new Injection(
-                kind, injected, Duration.ZERO, injected ? Duration.ofSeconds(5) : Duration.ZERO, "detail");
+        boolean injected = result == Result.INJECTED;
+        Injection injection =
+                new Injection(kind, result, Duration.ZERO, injected ? Duration.ofSeconds(5) : Duration.ZERO, "detail");
         return new ChaosReport(
                 plan.schedule().seed(),
                 "loopback",
