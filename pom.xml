@@ -88,6 +88,10 @@
     <test.jvm.args/>
     <!-- Test classes that run at once, each in a JVM of its own: for modules whose tests wait more than they compute. -->
     <test.forks>1</test.forks>
+    <!-- The tags of tests that run only with -Premaining. -->
+    <test.slow>(cluster | node) &amp; !smoke</test.slow>
+    <excludedGroups>long | (${test.slow})</excludedGroups>
+    <test.seeds.full>false</test.seeds.full>
     <!-- RocksDB's jar holds a library of 17 MB for each of 15 platforms. An archive keeps its own, and on macOS also Linux's, for the container image. -->
     <gq.platform>linux-x86_64</gq.platform>
     <rocksdb.library>librocksdbjni-linux64.so</rocksdb.library>
@@ -173,6 +177,8 @@
           <version>0.6.1</version>
           <configuration>
             <protocArtifact>com.google.protobuf:protoc:${protobuf.version}:exe:${os.detected.classifier}</protocArtifact>
+            <!-- Generating the sources again would recompile every module. -->
+            <checkStaleness>true</checkStaleness>
             <pluginId>grpc-java</pluginId>
             <pluginArtifact>io.grpc:protoc-gen-grpc-java:${grpc.generator.version}:exe:${os.detected.classifier}</pluginArtifact>
           </configuration>
@@ -191,7 +197,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>@{jacoco.argLine} ${test.jvm.args} -Xmx1g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+            <argLine>@{jacoco.argLine} ${test.jvm.args} -Dgq.seeds.full=${test.seeds.full} -Xmx1g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
             <trimStackTrace>false</trimStackTrace>
             <forkCount>${test.forks}</forkCount>
           </configuration>
@@ -228,6 +234,18 @@
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-shade-plugin</artifactId><version>3.6.2</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-assembly-plugin</artifactId><version>3.8.0</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-javadoc-plugin</artifactId><version>3.12.0</version></plugin>
+        <plugin>
+          <groupId>com.diffplug.spotless</groupId>
+          <artifactId>spotless-maven-plugin</artifactId>
+          <version>3.11.0</version>
+          <configuration>
+            <java>
+              <includes><include>src/*/java/**/*.java</include></includes>
+              <palantirJavaFormat><version>${palantir.version}</version></palantirJavaFormat>
+              <removeUnusedImports/>
+            </java>
+          </configuration>
+        </plugin>
       </plugins>
     </pluginManagement>
     <plugins>
@@ -284,22 +302,33 @@
 
   <profiles>
     <profile>
-      <!-- The style and bug checks of `mvn verify`; -Dquick leaves them out while one edits. -->
+      <!-- Exactly what a plain `mvn verify` leaves out, apart from the long tests. -->
+      <id>remaining</id>
+      <properties>
+        <groups>simulation | (${test.slow})</groups>
+        <excludedGroups>long</excludedGroups>
+        <test.seeds.full>true</test.seeds.full>
+        <surefire.reportNameSuffix>remaining</surefire.reportNameSuffix>
+      </properties>
+    </profile>
+    <profile>
+      <!-- A test that is selected by name runs even if it is slow. -->
+      <id>named-tests</id>
+      <activation><property><name>test</name></property></activation>
+      <properties>
+        <excludedGroups>long</excludedGroups>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Formatting, Error Prone and compiler warnings. -->
       <id>checks</id>
-      <activation><property><name>!quick</name></property></activation>
       <build>
+        <!-- The compiler would skip the classes that a build without the checks has left up to date. -->
+        <directory>${project.basedir}/target/checks</directory>
         <plugins>
           <plugin>
             <groupId>com.diffplug.spotless</groupId>
             <artifactId>spotless-maven-plugin</artifactId>
-            <version>3.11.0</version>
-            <configuration>
-              <java>
-                <includes><include>src/*/java/**/*.java</include></includes>
-                <palantirJavaFormat><version>${palantir.version}</version></palantirJavaFormat>
-                <removeUnusedImports/>
-              </java>
-            </configuration>
             <executions>
               <execution>
                 <id>format</id>
@@ -315,7 +344,7 @@
               <compilerArgs>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-sources/.* -XepDisableWarningsInGeneratedCode -Xep:MissingSummary:OFF</arg>
+                <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -XepDisableWarningsInGeneratedCode -Xep:MissingSummary:OFF</arg>
                 <arg>-Werror</arg>
                 <arg>-Xlint:all,-processing,-serial,-classfile,-try,-options</arg>
               </compilerArgs>

@@ -40,7 +40,7 @@ if [ ! -d "$built/lib" ] || [ ! -e "$mark" ] || [ -n "$(newest "$mark")" ]; then
   command -v mvn > /dev/null || fail "Maven is needed to build tests/chaos, but mvn is not on the PATH"
   say "building tests/chaos ..."
   # shellcheck disable=SC2086  # meant to be split
-  (cd "$GQ_ROOT" && mvn -q -B -DskipTests -Dquick -Djacoco.skip ${GQ_MVN_OPTS:-} -pl tests/chaos -am package) >&2 || { say "the build failed"; exit 4; }
+  (cd "$GQ_ROOT" && mvn -q -B -DskipTests -Djacoco.skip ${GQ_MVN_OPTS:-} -pl tests/chaos -am package) >&2 || { say "the build failed"; exit 4; }
   touch "$mark"
 fi
 unset GQ_MVN_OPTS # brokers take GQ_… for settings of theirs

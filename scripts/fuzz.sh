@@ -46,7 +46,7 @@ command -v mvn > /dev/null || fail "Maven is needed to build tests/fuzz, but mvn
 say "building tests/fuzz ..."
 paths=$GQ_ROOT/tests/fuzz/target/fuzz.classpath
 # shellcheck disable=SC2086  # meant to be split
-(cd "$GQ_ROOT" && mvn -q -B -Dquick -Djacoco.skip ${GQ_MVN_OPTS:-} -pl tests/fuzz -am test-compile \
+(cd "$GQ_ROOT" && mvn -q -B -Djacoco.skip ${GQ_MVN_OPTS:-} -pl tests/fuzz -am test-compile \
   org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath -Dmdep.outputFile="$paths" -Dmdep.includeScope=test) >&2 ||
   fail "the build failed"
 gq_find_java

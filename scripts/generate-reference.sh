@@ -8,6 +8,6 @@ case ${1:-} in
   *) usage_error "$1: unknown option" ;;
 esac
 cd "$GQ_ROOT"
-mvn -B -q -Dquick -Djacoco.skip -pl tests/arch -am -Dsurefire.failIfNoSpecifiedTests=false \
+mvn -B -q -Djacoco.skip -pl tests/arch -am -Dsurefire.failIfNoSpecifiedTests=false \
   -Dtest=ReferenceTest -Dgq.reference.write=true test
 echo "Regenerated docs/reference."

@@ -208,7 +208,7 @@ build_missing() {
     if [ ! -e "$path" ]; then
       command -v mvn > /dev/null || fail "Maven is needed to build ${path#"$GQ_ROOT"/}, but mvn is not on the PATH"
       say "building (${path#"$GQ_ROOT"/} is missing) ..."
-      (cd "$GQ_ROOT" && mvn -q -B -DskipTests -Dquick -pl broker,cli,bench/load -am package) || fail "the build failed"
+      (cd "$GQ_ROOT" && mvn -q -B -DskipTests -pl broker,cli,bench/load -am package) || fail "the build failed"
       return
     fi
   done

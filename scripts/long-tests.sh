@@ -9,4 +9,4 @@ case ${1:-} in
   *) usage_error "$1: unknown option" ;;
 esac
 cd "$GQ_ROOT"
-exec mvn -B -Dquick -Djacoco.skip -pl tests/it,tests/features -am -Dgroups=long -DexcludedGroups= -Dsurefire.failIfNoSpecifiedTests=false verify
+exec mvn -B -Djacoco.skip -pl tests/it,tests/features -am -Dgroups=long -DexcludedGroups= -Dsurefire.failIfNoSpecifiedTests=false verify

@@ -77,7 +77,7 @@ build_deb() {
 if changed; then
   step "building"
   # shellcheck disable=SC2086  # options
-  mvn -q -B -DskipTests -Dquick -Djacoco.skip ${GQ_MVN_OPTS:-} -pl dist -am package || fail "the build failed"
+  mvn -q -B -DskipTests -Djacoco.skip ${GQ_MVN_OPTS:-} -pl dist -am package || fail "the build failed"
 fi
 packages=("$target"/gq-*.tar.gz "$target"/gq-*.zip)
 if [ "$(uname -s)" = Linux ] && command -v dpkg-deb > /dev/null; then
@@ -220,7 +220,7 @@ if ! $SHORT; then
   cp -rs "$HOME/.m2/repository" "$WORK/repository" # its libraries are there already
   rm -rf "$WORK/repository/io/gq" # installing must not write through these links
   mvn="mvn -q -B -Dmaven.repo.local=$WORK/repository ${GQ_MVN_OPTS:-}"
-  $mvn -Dquick -DskipTests -Djacoco.skip -pl sdk,bom,junit,integrations/opentelemetry -am install || fail "the SDK cannot be installed"
+  $mvn -DskipTests -Djacoco.skip -pl sdk,bom,junit,integrations/opentelemetry -am install || fail "the SDK cannot be installed"
   cp -R examples/own-project "$WORK/own-project"
   (cd "$WORK/own-project" && $mvn verify) || fail "examples/own-project failed"
   step "building the project shown in docs/install.md"

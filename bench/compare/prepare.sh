@@ -17,7 +17,7 @@ for library in gq-cli jnats; do
 done
 if [ -n "$missing" ]; then
   echo "building (missing:$missing) ..." >&2
-  (cd "$home" && mvn -q -B -DskipTests -Dquick -pl broker,cli,bench/compare -am package) >&2
+  (cd "$home" && mvn -q -B -DskipTests -pl broker,cli,bench/compare -am package) >&2
 fi
 
 broker_jars=("$home"/broker/target/gq-broker-*.jar)

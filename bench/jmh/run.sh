@@ -7,7 +7,7 @@ home=$(cd "$jmh/../.." && pwd)
 . "$home/bin/java-home.sh"
 gq_find_java
 if [ ! -d "$jmh/target/lib" ]; then
-  (cd "$home" && mvn -q -B -DskipTests -Dquick -pl bench/jmh -am package) >&2
+  (cd "$home" && mvn -q -B -DskipTests -pl bench/jmh -am package) >&2
 fi
 shopt -s nullglob
 jar=("$jmh"/target/gq-bench-jmh-*.jar)

@@ -12,7 +12,6 @@
   <description>Integration tests: several broker processes</description>
   <properties>
     <test.jvm.args>-Dgq.it.archives=${maven.multiModuleProjectDirectory}/target/archives</test.jvm.args>
-    <excludedGroups>long</excludedGroups> <!-- scripts/long-tests.sh runs them -->
   </properties>
   <dependencies>
     <dependency><groupId>io.gq</groupId><artifactId>gq-broker</artifactId><scope>test</scope></dependency>

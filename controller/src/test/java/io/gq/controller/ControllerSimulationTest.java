@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -38,10 +39,11 @@ class ControllerSimulationTest {
     private static final int REPLICAS = 3;
 
     @Test
+    @Tag("simulation")
     void shouldGiveEqualReplicasWhateverTheLogHoldsAndWheneverTheyCrash() {
         int[] accepted = new int[1];
         int[] refused = new int[1];
-        Seeds.check(2000, seeds -> {
+        Seeds.check(Seeds.scaled(2000), seeds -> {
             Simulation simulation = new Simulation(seeds);
             for (int step = 0; step < 120; step++) {
                 simulation.step();

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ClassicGroupHistoryTest {
@@ -24,10 +25,11 @@ class ClassicGroupHistoryTest {
      * everything is read by somebody.
      */
     @Test
+    @Tag("simulation")
     void shouldShareOutWhateverHappens() {
         AtomicInteger writtenAnew = new AtomicInteger();
         AtomicInteger refused = new AtomicInteger();
-        Seeds.check(60, seeds -> {
+        Seeds.check(Seeds.scaled(60), seeds -> {
             SimulatedShard shard = new SimulatedShard(seeds, 3_000);
             shard.trouble(true);
             List<SimulatedClassicMember> members = new ArrayList<>();

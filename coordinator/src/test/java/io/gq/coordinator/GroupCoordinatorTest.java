@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongConsumer;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class GroupCoordinatorTest {
@@ -303,9 +304,10 @@ class GroupCoordinatorTest {
      * partition, all replicas know the same, and when it is quiet everything is read by somebody.
      */
     @Test
+    @Tag("simulation")
     void shouldGiveEachPartitionToOneMemberWhateverHappens() {
         AtomicInteger writtenAnew = new AtomicInteger();
-        Seeds.check(60, seeds -> {
+        Seeds.check(Seeds.scaled(60), seeds -> {
             shard = new SimulatedShard(seeds, 3_000);
             shard.topic("logs", seeds.between(1, 30));
             shard.topic("clicks", seeds.between(1, 5));

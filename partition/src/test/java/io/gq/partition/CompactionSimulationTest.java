@@ -28,12 +28,14 @@ import java.util.NavigableMap;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Cleaners that run at their own pace, through crashes, leader changes, lost disks, trims and interrupted snapshots. */
+@Tag("simulation")
 class CompactionSimulationTest {
 
-    private static final int SEEDS = Integer.getInteger("gq.simulation.seeds", 100);
+    private static final int SEEDS = Integer.getInteger("gq.simulation.seeds", Seeds.scaled(100));
     private static final int STEPS = Integer.getInteger("gq.simulation.steps", 3000);
 
     @Test

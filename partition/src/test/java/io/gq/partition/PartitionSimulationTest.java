@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gq.testing.Seeds;
 import io.gq.testing.SimulatedGroup;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("simulation")
 class PartitionSimulationTest {
 
-    private static final int SEEDS = Integer.getInteger("gq.simulation.seeds", 500);
+    private static final int SEEDS = Integer.getInteger("gq.simulation.seeds", Seeds.scaled(500));
     private static final int STEPS = Integer.getInteger("gq.simulation.steps", 1500);
 
     @Test

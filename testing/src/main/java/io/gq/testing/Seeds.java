@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class Seeds {
 
     private static final String SEED_PROPERTY = "gq.seed";
+    private static final String FULL_PROPERTY = "gq.seeds.full";
     private static final long TIME_MS = ManualClock.START.toEpochMilli();
 
     private final long seed;
@@ -41,6 +42,19 @@ public final class Seeds {
 
     public static Seeds of(long seed) {
         return new Seeds(seed);
+    }
+
+    /**
+     * Returns the number of seeds for a costly simulation: a tenth of {@code full} by default. The test needs the tag
+     * {@code simulation}, by which the Maven profile {@code remaining} runs it again with all seeds.
+     */
+    public static int scaled(int full) {
+        return isScaledDown() ? Math.max(1, full / 10) : full;
+    }
+
+    /** Whether {@link #scaled} returns a tenth, which may be too few runs to reach every situation. */
+    public static boolean isScaledDown() {
+        return !Boolean.getBoolean(FULL_PROPERTY);
     }
 
     /** Seeds 0 to {@code count} (exclusive), or the one the property names. */

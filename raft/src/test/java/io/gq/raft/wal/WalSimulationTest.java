@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Groups append, vote, roll, truncate and reopen while writes fail and the power goes out in the middle of any of them. */
@@ -29,10 +30,12 @@ final class WalSimulationTest {
     private static final Path WAL = Path.of("/wal");
 
     @Test
+    @Tag("simulation")
     void shouldKeepEveryAcknowledgedEntryAndVoteAndReviveNothing() {
         int[] replayed = new int[1];
-        Seeds.check(400, seeds -> replayed[0] += new Simulation(seeds).run() ? 1 : 0);
-        assertThat(replayed[0]).as("runs that depended on the replay").isGreaterThan(100);
+        int runs = Seeds.scaled(400);
+        Seeds.check(runs, seeds -> replayed[0] += new Simulation(seeds).run() ? 1 : 0);
+        assertThat(replayed[0]).as("runs that depended on the replay").isGreaterThan(runs / 4);
     }
 
     private static Path directory(GroupId group) {

@@ -124,6 +124,7 @@ class DelaysTest {
     }
 
     @Test
+    @Tag("smoke")
     void shouldShowAndTakeBackWhatWaits(ClusterFixture cluster) throws Exception {
         new Topics(cluster).create("reminders", 1, 3);
         AdminTool tool = new AdminTool(cluster);

@@ -137,6 +137,7 @@ class GroupsTest {
     }
 
     @Test
+    @Tag("smoke")
     void shouldReadEachRecordOnceAndInOrderWhileMembersComeAndGoAndTheCoordinatorDies(ClusterFixture cluster)
             throws Exception {
         new Topics(cluster).create("shared", 12, 3);

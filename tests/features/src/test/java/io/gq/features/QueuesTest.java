@@ -45,6 +45,7 @@ class QueuesTest {
     private static final int RECORDS = 2_000;
 
     @Test
+    @Tag("smoke")
     void shouldHandleEachRecordThoughHandlersFailAndALeaderDies(ClusterFixture cluster) throws Exception {
         Topics topics = new Topics(cluster);
         topics.create("tasks", 4, 3);

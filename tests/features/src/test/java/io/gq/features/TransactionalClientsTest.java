@@ -63,6 +63,7 @@ class TransactionalClientsTest {
     }
 
     @Test
+    @Tag("smoke")
     void shouldShowOnlyCommittedTransactionsAndAbortFailedOnes() {
         TransactionalProducer producer = client.producer().buildTransactional(id);
         assertThatThrownBy(() -> producer.send(record(0, "early"))).hasMessageContaining("call begin()");

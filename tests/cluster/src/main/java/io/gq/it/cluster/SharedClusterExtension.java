@@ -56,7 +56,7 @@ final class SharedClusterExtension implements BeforeEachCallback, ParameterResol
             ClusterFixture present = cluster;
             if (present == null || !present.name().equals(name)) {
                 close();
-                present = ClusterFixture.named(name).start();
+                present = ClusterFixture.named(name).kafka().start();
                 cluster = present;
             }
             return present;

@@ -56,6 +56,7 @@ class RestJobsTest {
     }
 
     @Test
+    @Tag("smoke")
     void shouldShareJobsWithTheSdkThroughTheirWholeLife(ClusterFixture cluster) {
         other.send(200, "PUT", QUEUE, "{'jobs':true}");
         other.send(409, "PUT", QUEUE, "{'jobs':true,'settings':{'lease_ms':1000}}");

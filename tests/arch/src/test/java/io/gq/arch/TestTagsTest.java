@@ -1,0 +1,54 @@
+package io.gq.arch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gq.docs.ProjectFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** Tags decide which build runs a test, so a missing or misspelled one changes what is tested without any failure. */
+class TestTagsTest {
+
+    private static final Pattern TAG = Pattern.compile("@Tag\\(\"([^\"]*)\"\\)");
+    private static final Map<Path, String> SOURCES = new HashMap<>();
+
+    @BeforeAll
+    static void readTests() throws IOException {
+        for (Path file : ProjectFiles.all()) {
+            if (file.toString().contains("/src/test/java/") && !file.endsWith("TestTagsTest.java")) {
+                SOURCES.put(file, Files.readString(file));
+            }
+        }
+    }
+
+    @Test
+    void shouldUseOnlyTheTagsThatTheBuildKnows() {
+        assertThat(SOURCES.values().stream()
+                        .flatMap(source -> TAG.matcher(source).results())
+                        .map(tag -> tag.group(1)))
+                .containsOnly("cluster", "node", "smoke", "simulation", "long");
+    }
+
+    @Test
+    void shouldRunEveryScaledSimulationWithAllSeeds() {
+        assertTagged("Seeds.scaled(", "@Tag(\"simulation\")");
+    }
+
+    @Test
+    void shouldRunTheSmokeTestsOnOneCluster() {
+        assertTagged("@Tag(\"smoke\")", "@SharedCluster(SharedCluster.FAULTY)");
+    }
+
+    private static void assertTagged(String use, String annotation) {
+        assertThat(SOURCES.keySet())
+                .filteredOn(file -> SOURCES.get(file).contains(use))
+                .isNotEmpty()
+                .allMatch(file -> SOURCES.get(file).contains(annotation), "has " + annotation);
+    }
+}
