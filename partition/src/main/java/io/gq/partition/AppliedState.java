@@ -11,6 +11,7 @@ import io.gq.partition.delay.DelayedBatch;
 import io.gq.partition.half.HalfChange;
 import io.gq.partition.log.CommittedEntries;
 import io.gq.partition.log.HeldLog;
+import io.gq.partition.log.LogCompaction;
 import io.gq.partition.log.SegmentedLog;
 import io.gq.partition.producer.AppendedBatch;
 import io.gq.partition.producer.ProducerStateTable;
@@ -256,7 +257,7 @@ final class AppliedState {
 
     /** A snapshot of this state and of the log's committed entries that the receiver lacks. */
     synchronized PartitionSnapshot snapshot(SegmentedLog log, SnapshotProgress receiver) {
-        SegmentedLog.Pin pin = log.pin(); // the progress must describe the segments that are sent
+        LogCompaction.Pin pin = log.compaction().pin(); // the progress must describe the segments that are sent
         try (pin) {
             SnapshotFrames.Manifest whole = new SnapshotFrames.Manifest(
                     position, log.startOffset(), committedOffset, lastTimestampMs, 0, tables.cleanTo(), log.cleaning());
@@ -269,7 +270,7 @@ final class AppliedState {
     /** Freezes this state and the log for a backup. Reads no disk. */
     synchronized PartitionExport export(SegmentedLog log) {
         FrozenRows rows = tables.rows().freeze();
-        HeldLog held = log.hold();
+        HeldLog held = log.disposal().hold();
         long start = log.startOffset();
         long stable =
                 Math.max(start, Math.min(committedOffset, tables.transactions().firstOpenOffset()));

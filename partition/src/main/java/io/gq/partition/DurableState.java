@@ -190,10 +190,10 @@ final class DurableState {
         writing.lock();
         try {
             SegmentedLog log = log();
-            StagedLog staged = log.staged().orElse(null);
+            StagedLog staged = log.staging().staged().orElse(null);
             boolean keepStaged = save(log, staged);
             if (staged != null && !keepStaged) {
-                log.unstage();
+                log.staging().unstage();
             }
             metrics.checkpointed();
             return checkpointed;
@@ -246,7 +246,7 @@ final class DurableState {
         rows().saved();
         checkpointed = meta.position();
         checkpointedOffset = meta.highWatermark();
-        log.checkpointed(meta.position().index(), meta.startOffset());
+        log.disposal().checkpointed(meta.position().index(), meta.startOffset());
         return keepStaged;
     }
 
@@ -289,7 +289,7 @@ final class DurableState {
         }
         try {
             applied.adopt(manifest, installer.tables());
-            log.adopt(manifest.position().index(), manifest.startOffset(), manifest.highWatermark());
+            log.staging().adopt(manifest.position().index(), manifest.startOffset(), manifest.highWatermark());
             save(log, null);
         } catch (IOException | RuntimeException e) {
             abandon();

@@ -20,7 +20,7 @@ public record PartitionDigest(long startOffset, long endOffset, long batches, St
         long startOffset = log.startOffset();
         long endOffset = log.highWatermark();
         ContentDigest digest = new ContentDigest(startOffset, Long.MAX_VALUE, cleanTo);
-        log.visit(batch -> digest.add(RecordBatch.at(batch, batch.position())));
+        log.reader().visit(batch -> digest.add(RecordBatch.at(batch, batch.position())));
         return new PartitionDigest(startOffset, endOffset, digest.batches(), digest.hex());
     }
 }

@@ -8,7 +8,6 @@ import io.gq.core.replication.LogTail;
 import io.gq.core.replication.PayloadExtent;
 import io.gq.core.store.StateStore;
 import io.gq.partition.log.LogConfig;
-import io.gq.partition.log.SegmentedLog;
 import io.gq.partition.log.StoredEntry;
 import io.gq.partition.log.StoredLogCheck;
 import java.io.IOException;
@@ -66,7 +65,7 @@ public record PartitionExamination(StorageFiles files, StateStore store) {
         LogPosition checkpoint = loaded.meta().position();
         LoggedCommands.checkFollows(tail, checkpoint);
         List<StoredEntry> entries = LoggedCommands.stored(tail, checkpoint.index());
-        int held = SegmentedLog.held(directory, files, config, loaded.log(), entries);
+        int held = new StoredLogCheck(directory, files).held(config, loaded.log(), entries);
         return new PayloadExtent(
                 checkpoint,
                 held == entries.size() ? tail.endIndex() : entries.get(held).index(),

@@ -68,6 +68,6 @@ final class PartitionPayloads implements PayloadStore {
 
     @Override
     public void purged(long index) {
-        log.purged(index);
+        log.disposal().purged(index);
     }
 }

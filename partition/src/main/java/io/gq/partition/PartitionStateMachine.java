@@ -417,7 +417,7 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
 
     /** The bytes of the entries that end at or below the offset. Reads the disk. */
     public long bytesBelow(long offset) {
-        return log().bytesBelow(offset);
+        return log().reader().bytesBelow(offset);
     }
 
     /** The cleaner of the open replica. It does nothing unless somebody runs its steps. */
@@ -531,7 +531,7 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
 
     @Override
     public Slice read(long offset, int bytesMax) {
-        return log().read(offset, bytesMax);
+        return log().reader().read(offset, bytesMax);
     }
 
     @Override
@@ -542,12 +542,12 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
 
     @Override
     public RecordBatch readNested(long offset, int position, int length) {
-        return log().readNested(offset, position, length);
+        return log().reader().readNested(offset, position, length);
     }
 
     @Override
     public Optional<TimestampOffset> offsetForTimestamp(long timestampMs) {
-        return log().find(timestampMs);
+        return log().reader().find(timestampMs);
     }
 
     @Override

@@ -43,7 +43,7 @@ final class SnapshotInstaller {
 
     /** Whether {@link #copy} failed at what is stored here, not at what was sent. */
     boolean storageFailed() {
-        return storageFailed || log.staged().filter(StagedLog::failed).isPresent();
+        return storageFailed || log.staging().staged().filter(StagedLog::failed).isPresent();
     }
 
     /** Copies everything; durable and staged when it returns. */
@@ -85,7 +85,7 @@ final class SnapshotInstaller {
     }
 
     private StagedLog stage(Manifest manifest) throws IOException {
-        StagedLog found = log.staged().orElse(null);
+        StagedLog found = log.staging().staged().orElse(null);
         SnapshotProgress held = SnapshotProgress.of(log, -1);
         if (found != null && found.endOffset() == manifest.fromOffset() && held.goesOn(manifest)) {
             CompactedCopy earlier = found.compacted();
@@ -97,11 +97,11 @@ final class SnapshotInstaller {
         }
         if (found != null) {
             saveStaged(log.highWatermark(), null, List.of());
-            log.unstage();
+            log.staging().unstage();
         }
         boolean replacing = held.needsReplacement(manifest);
         boolean connects = !replacing && manifest.startOffset() <= log.highWatermark();
-        StagedLog staged = log.stage(connects ? log.highWatermark() : manifest.startOffset());
+        StagedLog staged = log.staging().stage(connects ? log.highWatermark() : manifest.startOffset());
         staged.compacted(source(manifest, replacing));
         return staged;
     }

@@ -34,7 +34,8 @@ record SnapshotProgress(
 
     static SnapshotProgress of(SegmentedLog log, long checkpointIndex) {
         long committed = log.highWatermark();
-        return log.staged()
+        return log.staging()
+                .staged()
                 .map(s ->
                         new SnapshotProgress(committed, s.fromOffset(), s.endOffset(), checkpointIndex, s.compacted()))
                 .orElse(new SnapshotProgress(committed, committed, committed, checkpointIndex));

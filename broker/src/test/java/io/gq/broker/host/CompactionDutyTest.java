@@ -188,8 +188,8 @@ class CompactionDutyTest {
 
         @Override
         public void purgeLog() {
-            log.checkpointed(RECORDS - 1, 0);
-            log.purged(RECORDS);
+            log.disposal().checkpointed(RECORDS - 1, 0);
+            log.disposal().purged(RECORDS);
         }
 
         @Override

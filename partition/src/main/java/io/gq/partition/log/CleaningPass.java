@@ -102,7 +102,8 @@ final class CleaningPass {
 
     private long rewrite(long nowMs) throws IOException {
         if (rewrite == null) {
-            rewrite = new SegmentRewrite(log.newRewrite(input().name().baseOffset()));
+            rewrite = new SegmentRewrite(
+                    log.compaction().newRewrite(input().name().baseOffset()));
         }
         SegmentRewrite output = rewrite;
         if (row == 0) {
@@ -156,7 +157,7 @@ final class CleaningPass {
         long replacedBytes =
                 output.inputs().stream().mapToLong(LogSegment::bytes).sum();
         replica.checkpointAfter(() -> {
-            log.swap(output.inputs(), replacement, progress);
+            log.compaction().swap(output.inputs(), replacement, progress);
             rewrite = null; // the log owns the files now, even if the checkpoint fails
             finished = last;
             if (!last) {

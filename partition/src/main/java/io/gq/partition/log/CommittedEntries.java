@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 public final class CommittedEntries implements AutoCloseable {
 
     private final SegmentedLog log;
-    private final SegmentedLog.Pin pin;
+    private final LogCompaction.Pin pin;
     private final List<LogSegment> segments;
     private final long heldOffset;
     private final long fromOffset;
@@ -23,7 +23,7 @@ public final class CommittedEntries implements AutoCloseable {
     /** @param endOffset a high watermark: entries from it on are left out */
     public CommittedEntries(SegmentedLog log, long fromOffset, long endOffset) {
         this.log = log;
-        this.pin = log.pin();
+        this.pin = log.compaction().pin();
         this.segments = log.segments();
         this.heldOffset = fromOffset;
         this.fromOffset = Math.max(fromOffset, log.startOffset());

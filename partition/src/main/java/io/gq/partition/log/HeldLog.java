@@ -85,7 +85,7 @@ public final class HeldLog implements AutoCloseable {
     @Override
     public void close() {
         if (held.getAndSet(false)) {
-            log.release();
+            log.disposal().release();
         }
     }
 }

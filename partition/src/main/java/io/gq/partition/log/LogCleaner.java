@@ -97,7 +97,7 @@ public final class LogCleaner {
      */
     public synchronized Step step(OptionalLong nowMs, Limits limits, CleanerMetrics metrics) throws IOException {
         try {
-            if (closed || log.isPinned() || (pass != null && pass.isOvertaken())) {
+            if (closed || log.compaction().isPinned() || (pass != null && pass.isOvertaken())) {
                 abandon();
                 return new Step(Status.IDLE, 0);
             }
@@ -120,13 +120,13 @@ public final class LogCleaner {
     /** Keeps tombstones for longer by the time that the clock has skipped. {@code totalMs} counts since the process started. */
     public synchronized void clockSetForward(long totalMs) {
         if (pass == null && totalMs > postponedMs) {
-            log.postponeAging(totalMs - postponedMs);
+            log.compaction().postponeAging(totalMs - postponedMs);
             postponedMs = totalMs;
         }
     }
 
     private Step begin(OptionalLong nowMs, Limits limits, CleanerMetrics metrics) throws IOException {
-        nowMs.ifPresent(log::startAging);
+        nowMs.ifPresent(log.compaction()::startAging);
         CleaningProgress progress = log.cleaning();
         if (target <= progress.cleanedTo()) {
             target = Math.max(replica.cleanTo(), progress.cleanedTo());
@@ -135,14 +135,14 @@ public final class LogCleaner {
         if (target == progress.cleanedTo() && !tombstonesExpired) {
             return new Step(Status.IDLE, 0);
         }
-        if (log.skipTrimmed(target)) {
+        if (log.compaction().skipTrimmed(target)) {
             return new Step(Status.PASS_COMPLETED, 0);
         }
         long cleanTo = target;
-        List<LogSegment> segments = log.sealForCleaning(cleanTo);
+        List<LogSegment> segments = log.compaction().sealForCleaning(cleanTo);
         if (segments.isEmpty() && tombstonesExpired && progress.cleanedTo() > log.startOffset()) {
             cleanTo = progress.cleanedTo(); // tombstones need not wait for a replica that holds back the purge
-            segments = log.sealForCleaning(cleanTo);
+            segments = log.compaction().sealForCleaning(cleanTo);
         }
         if (segments.isEmpty()) {
             return new Step(Status.NEEDS_PURGE, 0);

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Reads what is committed, while the log is written, rolled, trimmed and compacted. Safe for use by many threads. */
-final class LogReader {
+public final class LogReader {
 
     private final SegmentedLog log;
 
@@ -23,8 +23,13 @@ final class LogReader {
         this.log = log;
     }
 
-    /** @throws BrokerException OFFSET_OUT_OF_RANGE below the log start or above the log end; STORAGE_ERROR, REPLICA_DAMAGED */
-    Slice read(long offset, int bytesMax) {
+    /**
+     * Whole batches from the one that contains the offset on, up to the high watermark; at least one if there is one.
+     *
+     * @param bytesMax beyond the first batch
+     * @throws BrokerException OFFSET_OUT_OF_RANGE below the log start or above the log end; STORAGE_ERROR, REPLICA_DAMAGED
+     */
+    public Slice read(long offset, int bytesMax) {
         long highWatermark = log.highWatermark(); // before the segments: they are at least as new then
         try {
             checkRange(offset);
@@ -57,7 +62,8 @@ final class LogReader {
         }
     }
 
-    long bytesBelow(long offset) {
+    /** The bytes of the entries that end at or below the offset. */
+    public long bytesBelow(long offset) {
         try {
             return stable(() -> {
                 long bytes = 0;
@@ -76,7 +82,8 @@ final class LogReader {
         }
     }
 
-    RecordBatch readNested(long offset, int position, int length) {
+    /** Reads and checks a batch that starts {@code position} bytes into the committed batch at the offset. */
+    public RecordBatch readNested(long offset, int position, int length) {
         if (offset >= log.highWatermark()) {
             throw new BrokerException(ErrorCode.NOT_READY, "Offset " + offset + " is not readable yet.");
         }
@@ -161,7 +168,7 @@ final class LogReader {
     }
 
     /** The first committed record at or after the log start whose timestamp is at least {@code timestampMs}. */
-    Optional<TimestampOffset> find(long timestampMs) {
+    public Optional<TimestampOffset> find(long timestampMs) {
         long highWatermark = log.highWatermark();
         try {
             return stable(() -> find(timestampMs, highWatermark));
@@ -212,9 +219,9 @@ final class LogReader {
         }
     }
 
-    /** Every committed batch that begins at or after the log start, whole and checked. */
-    void visit(Consumer<ByteBuffer> visitor) {
-        SegmentedLog.Pin pin = log.pin();
+    /** Calls back with every committed batch that begins at or after the log start, whole, in order, its CRC checked. */
+    public void visit(Consumer<ByteBuffer> visitor) {
+        LogCompaction.Pin pin = log.compaction().pin();
         try (pin) {
             visitFrom(log.startOffset(), log.highWatermark(), visitor);
         } catch (IOException e) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Where a log stands: its segments, which entries have room in them, what of that is written and what is committed. Decides and counts; it
- * touches no file. Guarded by the log's lock, except that readers may ask for {@link #segments}, {@link #startOffset}, {@link #highWatermark}
+ * touches no file. Guarded by its own monitor, the log's lock, except that readers may ask for {@link #segments}, {@link #startOffset}, {@link #highWatermark}
  * and {@link #endOffset} without it.
  */
 final class LogState {
@@ -122,8 +122,8 @@ final class LogState {
         return next;
     }
 
-    /** A segment that is not yet a part of the log. */
-    LogSegment newSegment(long baseOffset) {
+    /** A segment that is not yet a part of the log. Takes the lock. */
+    synchronized LogSegment newSegment(long baseOffset) {
         return new LogSegment(new SegmentName(baseOffset, nextGeneration++), directory, files);
     }
 

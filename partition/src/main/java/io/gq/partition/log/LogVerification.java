@@ -31,7 +31,7 @@ public final class LogVerification {
 
     /** @throws IOException as {@link LogScrub#step} */
     public LogVerdict run() throws IOException {
-        SegmentedLog.Pin pin = log.pin();
+        LogCompaction.Pin pin = log.compaction().pin();
         try (pin) {
             return run(cleanTo.getAsLong());
         }

@@ -2,7 +2,6 @@ package io.gq.partition.log;
 
 import io.gq.core.Invariant;
 import io.gq.core.io.StorageFiles;
-import io.gq.core.record.RecordBatch;
 import io.gq.core.replication.DamagedReplicaException;
 import java.io.Closeable;
 import java.io.IOException;
@@ -12,19 +11,15 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One partition's record batches on disk.
+ * Writes one partition's record batches to disk in log order, commits them and makes them durable.
  *
  * <pre>
  *   log start           high watermark           log end
@@ -34,6 +29,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Written in log order by one caller at a time ({@link #write}, {@link #truncate}); committed, trimmed and checkpointed by another;
  * read by many. The first failed write or sync ends all writing: an fsync is never tried again.
+ *
+ * <p>{@link LogReader} reads the segments, {@link SegmentDisposal} deletes them, and {@link LogStaging} and {@link LogCompaction} replace
+ * them. All but the reader share the log's one lock.
  */
 public final class SegmentedLog implements Closeable {
 
@@ -45,15 +43,16 @@ public final class SegmentedLog implements Closeable {
     private final WriteQueue queue;
     private final LogListener listener;
     private final LogReader reader = new LogReader(this);
+    private final SegmentDisposal disposal;
+    private final LogStaging staging;
+    private final LogCompaction compaction;
     private final Runnable syncBehind = this::syncBehind;
     private volatile LogConfig config;
 
-    private final Object lock = new Object();
+    /** Its monitor is the log's lock. */
     private final LogState state;
-    private boolean closed;
-    private int pins;
-    private @Nullable StagedLog staged;
 
+    private boolean closed;
     private volatile @Nullable Exception failure;
 
     SegmentedLog(
@@ -70,11 +69,10 @@ public final class SegmentedLog implements Closeable {
         this.listener = listener;
         this.config = config;
         this.state = new LogState(directory, files, recovered);
-        if (!recovered.staged().isEmpty()) {
-            StagedLog copy = stage(recovered.checkpoint().stagedFromOffset());
-            copy.compacted(recovered.checkpoint().compacted());
-            copy.resume(recovered.staged());
-        }
+        this.disposal = new SegmentDisposal(this, state, queue);
+        this.compaction = new LogCompaction(this, state, queue);
+        this.staging = new LogStaging(this, state, queue);
+        staging.resume(recovered);
     }
 
     /**
@@ -102,16 +100,20 @@ public final class SegmentedLog implements Closeable {
         return log;
     }
 
-    /**
-     * How many entries of the tail, counted from the first, are here with their payload whole. For a log that is not open; changes
-     * nothing.
-     *
-     * @throws DamagedReplicaException where the checkpoint names payload that is not there whole
-     */
-    public static int held(
-            Path directory, StorageFiles files, LogConfig config, LogCheckpoint checkpoint, List<StoredEntry> tail)
-            throws IOException, DamagedReplicaException {
-        return new LogRecovery(directory, files, config, checkpoint).held(tail);
+    public LogReader reader() {
+        return reader;
+    }
+
+    public SegmentDisposal disposal() {
+        return disposal;
+    }
+
+    public LogStaging staging() {
+        return staging;
+    }
+
+    public LogCompaction compaction() {
+        return compaction;
     }
 
     // ---- writing
@@ -129,7 +131,7 @@ public final class SegmentedLog implements Closeable {
         List<WriteQueue.Write> work = new ArrayList<>(2);
         PendingWrite write;
         try {
-            synchronized (lock) {
+            synchronized (state) {
                 checkWritable();
                 state.cut(entry.index());
                 Invariant.check(
@@ -158,7 +160,7 @@ public final class SegmentedLog implements Closeable {
     /** Drops everything at or after the index. */
     public void truncate(long index) {
         try {
-            synchronized (lock) {
+            synchronized (state) {
                 state.cut(index);
             }
         } catch (Invariant.Violation e) {
@@ -174,7 +176,7 @@ public final class SegmentedLog implements Closeable {
     }
 
     private CompletableFuture<Void> lastPending(Predicate<PendingWrite> wanted) {
-        synchronized (lock) {
+        synchronized (state) {
             PendingWrite write = state.lastPending(wanted);
             if (write != null) {
                 return write.durable();
@@ -184,14 +186,36 @@ public final class SegmentedLog implements Closeable {
         return cause == null ? CompletableFuture.completedFuture(null) : CompletableFuture.failedFuture(cause);
     }
 
+    /** The payload of a stored entry, checked against its checksum. */
+    public ByteBuffer payload(long term, long index) throws IOException {
+        synchronized (state) {
+            PendingWrite write =
+                    state.lastPending(w -> w.row().index() == index && w.row().term() == term);
+            if (write != null) {
+                return write.payload();
+            }
+        }
+        return reader.payload(term, index);
+    }
+
     /** The next entry begins a segment. */
     public void beginSegment() {
-        synchronized (lock) {
+        synchronized (state) {
             LogSegment last = state.lastSegment();
             if (last != null) {
                 last.fill();
             }
         }
+    }
+
+    /** Whether a failure or {@link #close} has ended all writing. */
+    boolean isStopped() {
+        return failure != null;
+    }
+
+    /** The caller holds the lock. */
+    boolean isClosed() {
+        return closed;
     }
 
     void checkWritable() throws IOException {
@@ -203,7 +227,7 @@ public final class SegmentedLog implements Closeable {
 
     /** The bytes are in the file, though not yet durable. */
     void written(PendingWrite write) {
-        synchronized (lock) {
+        synchronized (state) {
             state.written(write);
         }
         publish();
@@ -232,7 +256,7 @@ public final class SegmentedLog implements Closeable {
             fence(cause);
         }
         try {
-            synchronized (lock) {
+            synchronized (state) {
                 state.finished(write);
             }
         } catch (Invariant.Violation e) {
@@ -242,7 +266,7 @@ public final class SegmentedLog implements Closeable {
     }
 
     private void fence(Exception cause) {
-        synchronized (lock) {
+        synchronized (state) {
             if (failure != null) {
                 return;
             }
@@ -255,19 +279,24 @@ public final class SegmentedLog implements Closeable {
         listener.failed(cause);
     }
 
+    void damaged(String what) {
+        LOG.error("log damaged directory={} what=\"{}\"", directory, what);
+        listener.damaged(what);
+    }
+
     // ---- committing
 
     /** Everything up to the index is committed, and with it the records below the offset. */
     public void commit(long index, long offset) {
-        synchronized (lock) {
+        synchronized (state) {
             state.commit(index, offset);
         }
         publish();
     }
 
-    private void publish() {
+    void publish() {
         long now;
-        synchronized (lock) {
+        synchronized (state) {
             if (!state.publish()) {
                 return;
             }
@@ -276,19 +305,11 @@ public final class SegmentedLog implements Closeable {
         listener.highWatermark(now);
     }
 
-    /** Records below the offset are gone for readers; their files go when {@link #purged} and a checkpoint allow. */
+    /** Records below the offset are gone for readers; their files go when {@link SegmentDisposal} allows. */
     public void trim(long offset) {
-        synchronized (lock) {
+        synchronized (state) {
             state.trim(offset);
         }
-    }
-
-    /** The Raft log holds nothing below the index any more. */
-    public void purged(long index) {
-        synchronized (lock) {
-            state.reclaimer().purged(index);
-        }
-        reclaim();
     }
 
     // ---- checkpoint
@@ -305,7 +326,7 @@ public final class SegmentedLog implements Closeable {
 
     /** Does not wait for the disk. */
     public PendingSync prepareSync() {
-        synchronized (lock) {
+        synchronized (state) {
             long index = state.committedIndex();
             Map<LogSegment, SegmentMark> marks = state.committedParts();
             return () -> syncUpTo(index, marks);
@@ -336,271 +357,6 @@ public final class SegmentedLog implements Closeable {
         return List.copyOf(marks.values());
     }
 
-    /** The checkpoint at the index is durable: what only the time before it needed may go. */
-    public void checkpointed(long index, long startOffsetThen) {
-        synchronized (lock) {
-            state.reclaimer().checkpointed(index, startOffsetThen);
-        }
-        reclaim();
-    }
-
-    private void reclaim() {
-        synchronized (lock) {
-            if (closed || !state.reclaimer().plan()) {
-                return;
-            }
-        }
-        queue.add(new Maintenance("reclaim " + directory, this::reclaimNow));
-        queue.drainSoon();
-    }
-
-    private void reclaimNow() throws IOException {
-        Maintenance.Work work;
-        synchronized (lock) {
-            if (closed || failure != null) {
-                return;
-            }
-            work = state.reclaim();
-        }
-        work.run();
-    }
-
-    // ---- replacing by a snapshot
-
-    /** What a snapshot that is not complete has copied so far. */
-    public Optional<StagedLog> staged() {
-        synchronized (lock) {
-            return Optional.ofNullable(staged);
-        }
-    }
-
-    /** A new place beside the log for entries copied from a peer. */
-    public StagedLog stage(long fromOffset) {
-        synchronized (lock) {
-            staged = new StagedLog(fromOffset, this::newSegment, config);
-            return staged;
-        }
-    }
-
-    /** Deletes what a snapshot copied. */
-    public void unstage() throws IOException {
-        StagedLog gone;
-        synchronized (lock) {
-            gone = staged;
-            staged = null;
-        }
-        if (gone != null) {
-            gone.discard();
-        }
-    }
-
-    private LogSegment newSegment(long baseOffset) {
-        synchronized (lock) {
-            return state.newSegment(baseOffset);
-        }
-    }
-
-    /**
-     * Continues with what was staged in place of everything above the high watermark; or of everything, where the copy begins
-     * elsewhere. The staged entries are durable and committed up to the index.
-     */
-    public void adopt(long index, long newStartOffset, long newHighWatermark) {
-        List<WriteQueue.Write> work = new ArrayList<>();
-        synchronized (lock) {
-            StagedLog copy = Objects.requireNonNull(staged, "staged");
-            staged = null;
-            state.adopt(copy, index, newStartOffset, newHighWatermark, work);
-        }
-        work.forEach(queue::add);
-        publish();
-    }
-
-    // ---- compacting
-
-    /** How far this replica has compacted its segments. */
-    public CleaningProgress cleaning() {
-        return state.cleaning();
-    }
-
-    /** Keeps the cleaner from replacing segments until it is closed, which may be done repeatedly. */
-    public interface Pin extends AutoCloseable {
-        @Override
-        void close();
-    }
-
-    /** For reading many segments as they were at one moment. */
-    public Pin pin() {
-        synchronized (lock) {
-            pins++;
-        }
-        AtomicBoolean held = new AtomicBoolean(true);
-        return () -> {
-            if (held.getAndSet(false)) {
-                synchronized (lock) {
-                    pins--;
-                }
-            }
-        };
-    }
-
-    /** Keeps the current segments readable until the result is closed. */
-    public HeldLog hold() {
-        synchronized (lock) {
-            state.reclaimer().hold();
-            return new HeldLog(this, state.segments(), state.cleaning());
-        }
-    }
-
-    void release() {
-        synchronized (lock) {
-            state.reclaimer().release();
-        }
-        reclaim();
-    }
-
-    boolean isPinned() {
-        synchronized (lock) {
-            return pins > 0;
-        }
-    }
-
-    int rewrites() {
-        return state.rewrites();
-    }
-
-    /** Starts the retention of tombstones that were found while there was no agreed time, or while the clock was ahead. */
-    void startAging(long nowMs) {
-        synchronized (lock) {
-            CleaningProgress progress = state.cleaning();
-            if (progress.agingSinceMs() == CleaningProgress.NO_TIME || progress.agingSinceMs() > nowMs) {
-                state.cleaning(progress.withAging(progress.agingTo(), nowMs));
-            }
-        }
-    }
-
-    void postponeAging(long byMs) {
-        synchronized (lock) {
-            CleaningProgress progress = state.cleaning();
-            if (progress.agingSinceMs() != CleaningProgress.NO_TIME) {
-                state.cleaning(progress.withAging(progress.agingTo(), progress.agingSinceMs() + byMs));
-            }
-        }
-    }
-
-    /** Counts the log as compacted up to the offset if retention has already deleted that much. */
-    boolean skipTrimmed(long cleanTo) {
-        synchronized (lock) {
-            CleaningProgress progress = state.cleaning();
-            if (cleanTo > state.startOffset() || cleanTo < progress.cleanedTo()) {
-                return false;
-            }
-            state.cleaning(progress.withCleanedTo(cleanTo).withAging(0, CleaningProgress.NO_TIME));
-            return true;
-        }
-    }
-
-    /**
-     * Seals the segments with offsets below {@code cleanTo} and returns them. Returns none while Raft may still ask for one of those
-     * entries, or recovery may still look behind the end of a segment.
-     */
-    List<LogSegment> sealForCleaning(long cleanTo) throws IOException {
-        List<WriteQueue.Write> work = new ArrayList<>();
-        List<LogSegment> below;
-        boolean settled;
-        long purgedIndex;
-        synchronized (lock) {
-            checkWritable();
-            below = state.segments().stream()
-                    .filter(s -> s.name().baseOffset() < cleanTo)
-                    .toList();
-            if (below.size() == state.segments().size()) {
-                state.sealLast(work);
-            }
-            settled = !below.isEmpty()
-                    && cleanTo <= state.highWatermark()
-                    && below.stream().allMatch(state.reclaimer()::isSettled);
-            purgedIndex = state.reclaimer().purgedIndex();
-        }
-        work.forEach(queue::add);
-        reclaim();
-        if (!settled) {
-            return List.of();
-        }
-        LogSegment last = below.get(below.size() - 1);
-        EntryRow newest = last.index().row(last.index().firstEndingAfter(cleanTo - 1, last.rows()));
-        return newest.index() < purgedIndex ? below : List.of();
-    }
-
-    /** A place for one segment of any size. */
-    StagedLog newRewrite(long baseOffset) {
-        return new StagedLog(baseOffset, this::newSegment, new LogConfig(Long.MAX_VALUE, Long.MAX_VALUE, 0, 0, true));
-    }
-
-    /**
-     * Continues with the durable output in place of the inputs, which are deleted after the next checkpoint. No checkpoint may be in
-     * progress.
-     */
-    void swap(List<LogSegment> inputs, LogSegment output, CleaningProgress progress) throws LogCleaner.Interrupted {
-        synchronized (lock) {
-            if (failure != null || pins > 0 || !state.swap(inputs, output, progress)) {
-                throw new LogCleaner.Interrupted("The segments " + inputs + " cannot be replaced now.");
-            }
-        }
-    }
-
-    // ---- reading
-
-    /**
-     * Whole batches from the one that contains the offset on, up to the high watermark; at least one where there is one.
-     *
-     * @param bytesMax beyond the first batch
-     * @throws io.gq.core.BrokerException OFFSET_OUT_OF_RANGE below the log start or above the log end
-     */
-    public Slice read(long offset, int bytesMax) {
-        return reader.read(offset, bytesMax);
-    }
-
-    /** Reads and checks a batch that starts {@code position} bytes into the committed batch at the offset. */
-    public RecordBatch readNested(long offset, int position, int length) {
-        return reader.readNested(offset, position, length);
-    }
-
-    /** The first committed record whose timestamp is at least {@code timestampMs}. */
-    public Optional<TimestampOffset> find(long timestampMs) {
-        return reader.find(timestampMs);
-    }
-
-    /** The bytes of the entries that end at or below the offset. */
-    public long bytesBelow(long offset) {
-        return reader.bytesBelow(offset);
-    }
-
-    LogReader reader() {
-        return reader;
-    }
-
-    /** Calls back with every committed batch that begins at or after the log start, whole, in order, its CRC checked. */
-    public void visit(Consumer<ByteBuffer> visitor) {
-        reader.visit(visitor);
-    }
-
-    /** The payload of a stored entry, checked against its checksum. */
-    public ByteBuffer payload(long term, long index) throws IOException {
-        synchronized (lock) {
-            PendingWrite write =
-                    state.lastPending(w -> w.row().index() == index && w.row().term() == term);
-            if (write != null) {
-                return write.payload();
-            }
-        }
-        return reader.payload(term, index);
-    }
-
-    void damaged(String what) {
-        LOG.error("log damaged directory={} what=\"{}\"", directory, what);
-        listener.damaged(what);
-    }
-
     // ---- numbers
 
     /** The first offset a reader may ask for. */
@@ -618,9 +374,14 @@ public final class SegmentedLog implements Closeable {
         return state.endOffset();
     }
 
+    /** How far this replica has compacted its segments. */
+    public CleaningProgress cleaning() {
+        return state.cleaning();
+    }
+
     /** Bytes of record batches in the log's segments. */
     public long bytes() {
-        synchronized (lock) {
+        synchronized (state) {
             return state.segments().stream()
                     .mapToLong(LogSegment::reservedBytes)
                     .sum();
@@ -629,9 +390,13 @@ public final class SegmentedLog implements Closeable {
 
     /** The log's segments, oldest first. */
     public List<SegmentInfo> infos() {
-        synchronized (lock) {
+        synchronized (state) {
             return state.segments().stream().map(LogSegment::info).toList();
         }
+    }
+
+    int rewrites() {
+        return state.rewrites();
     }
 
     List<LogSegment> segments() {
@@ -655,7 +420,7 @@ public final class SegmentedLog implements Closeable {
     @Override
     public void close() throws IOException {
         List<LogSegment> all = new ArrayList<>();
-        synchronized (lock) {
+        synchronized (state) {
             if (closed) {
                 return;
             }
@@ -665,9 +430,7 @@ public final class SegmentedLog implements Closeable {
             }
             all.addAll(state.segments());
             state.reclaimer().retired().stream().filter(s -> !all.contains(s)).forEach(all::add);
-            if (staged != null) {
-                all.addAll(staged.segments());
-            }
+            staging.staged().ifPresent(copy -> all.addAll(copy.segments()));
         }
         queue.drain(); // tells what waits that it is too late
         IOException first = null;

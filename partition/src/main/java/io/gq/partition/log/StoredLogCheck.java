@@ -1,6 +1,7 @@
 package io.gq.partition.log;
 
 import io.gq.core.io.StorageFiles;
+import io.gq.core.replication.DamagedReplicaException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
@@ -31,6 +32,16 @@ public final class StoredLogCheck {
             }
         }
         return List.copyOf(damage);
+    }
+
+    /**
+     * Returns how many entries of the tail, counted from the first, have their whole payload here.
+     *
+     * @throws DamagedReplicaException if the checkpoint names payload that is missing or incomplete
+     */
+    public int held(LogConfig config, LogCheckpoint checkpoint, List<StoredEntry> tail)
+            throws IOException, DamagedReplicaException {
+        return new LogRecovery(directory, files, config, checkpoint).held(tail);
     }
 
     /** Of payload and rows, read so far. */

@@ -135,7 +135,7 @@ final class LogHarness implements LogListener {
         List<SegmentMark> marks = log.sync();
         long index = raftLog.isEmpty() ? -1 : raftLog.get(raftLog.size() - 1).index();
         checkpoint = new LogCheckpoint(index, log.startOffset(), log.highWatermark(), marks, List.of(), 0);
-        log.checkpointed(index, log.startOffset());
+        log.disposal().checkpointed(index, log.startOffset());
     }
 
     StoredEntry entry(ByteBuffer... batches) {
@@ -178,7 +178,7 @@ final class LogHarness implements LogListener {
         List<Long> offsets = new ArrayList<>();
         long offset = log.startOffset();
         while (offset < log.highWatermark()) {
-            Slice slice = log.read(offset, bytesMax);
+            Slice slice = log.reader().read(offset, bytesMax);
             for (RecordBatch batch : RecordBatches.in(slice.batches())) {
                 batch.records().forEach(r -> offsets.add(r.offset()));
             }

@@ -56,10 +56,10 @@ class SegmentedLogTest {
         harness.write(LogHarness.batch(1, 2, 3), LogHarness.batch(4, 5), LogHarness.batch(6))
                 .join();
         harness.commit();
-        Slice slice = harness.log.read(4, 1);
+        Slice slice = harness.log.reader().read(4, 1);
         assertThat(RecordBatch.at(slice.batches(), 0).baseOffset()).isEqualTo(3);
         assertThat(slice.nextOffset()).isEqualTo(5);
-        assertThat(harness.log.read(4, 1000).nextOffset()).isEqualTo(6);
+        assertThat(harness.log.reader().read(4, 1000).nextOffset()).isEqualTo(6);
     }
 
     @Test
@@ -67,8 +67,8 @@ class SegmentedLogTest {
         harness.appendMany(3);
         harness.write(9).join();
         assertThat(harness.readAll(1000)).containsExactly(0L, 1L, 2L);
-        assertThat(harness.log.read(3, 1000).batches().remaining()).isZero();
-        assertThat(harness.log.read(4, 1000).batches().remaining()).isZero();
+        assertThat(harness.log.reader().read(3, 1000).batches().remaining()).isZero();
+        assertThat(harness.log.reader().read(4, 1000).batches().remaining()).isZero();
         assertThat(harness.log.endOffset()).isEqualTo(4);
         assertThat(harness.seenHighWatermark).isEqualTo(3);
     }
@@ -80,14 +80,14 @@ class SegmentedLogTest {
         assertOutOfRange(1);
         assertOutOfRange(6);
         assertOutOfRange(-1);
-        assertThat(harness.log.read(2, 10).nextOffset()).isEqualTo(3);
+        assertThat(harness.log.reader().read(2, 10).nextOffset()).isEqualTo(3);
     }
 
     @Test
     void shouldNeverShowPreallocatedZeros() throws Exception {
         harness.appendMany(1);
         assertThat(harness.faulty.bytes(harness.logFiles().get(0))).hasSize(512);
-        assertThat(harness.log.read(0, 100_000).batches().remaining()).isLessThan(100);
+        assertThat(harness.log.reader().read(0, 100_000).batches().remaining()).isLessThan(100);
     }
 
     @Test
@@ -143,15 +143,15 @@ class SegmentedLogTest {
         harness.append(100, 110, 120);
         harness.append(90);
         harness.append(130, 125, 140);
-        assertThat(harness.log.find(0)).contains(new TimestampOffset(0, 100));
-        assertThat(harness.log.find(101)).contains(new TimestampOffset(1, 110));
-        assertThat(harness.log.find(121)).contains(new TimestampOffset(4, 130));
-        assertThat(harness.log.find(131)).contains(new TimestampOffset(6, 140));
-        assertThat(harness.log.find(141)).isEmpty();
+        assertThat(harness.log.reader().find(0)).contains(new TimestampOffset(0, 100));
+        assertThat(harness.log.reader().find(101)).contains(new TimestampOffset(1, 110));
+        assertThat(harness.log.reader().find(121)).contains(new TimestampOffset(4, 130));
+        assertThat(harness.log.reader().find(131)).contains(new TimestampOffset(6, 140));
+        assertThat(harness.log.reader().find(141)).isEmpty();
         harness.log.trim(2);
-        assertThat(harness.log.find(0)).contains(new TimestampOffset(2, 120));
+        assertThat(harness.log.reader().find(0)).contains(new TimestampOffset(2, 120));
         harness.log.trim(3);
-        assertThat(harness.log.find(100)).contains(new TimestampOffset(4, 130));
+        assertThat(harness.log.reader().find(100)).contains(new TimestampOffset(4, 130));
     }
 
     @Test
@@ -174,7 +174,7 @@ class SegmentedLogTest {
                         .filter(o -> times.get((int) o) >= wanted)
                         .mapToObj(o -> new TimestampOffset(o, times.get((int) o)))
                         .findFirst();
-                assertThat(h.log.find(wanted)).isEqualTo(expected);
+                assertThat(h.log.reader().find(wanted)).isEqualTo(expected);
             }
         });
     }
@@ -408,7 +408,7 @@ class SegmentedLogTest {
     }
 
     private static int held(LogHarness h) throws Exception {
-        return SegmentedLog.held(h.directory, h.files, h.config, h.checkpoint, h.raftLog);
+        return new StoredLogCheck(h.directory, h.files).held(h.config, h.checkpoint, h.raftLog);
     }
 
     @Test
@@ -447,7 +447,7 @@ class SegmentedLogTest {
                 .isInstanceOfSatisfying(
                         BrokerException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.REPLICA_DAMAGED));
         assertThatThrownBy(() -> harness.log.payload(1, 0)).isInstanceOf(DamagedLogException.class);
-        assertThatThrownBy(() -> harness.log.visit(b -> {})).isInstanceOf(BrokerException.class);
+        assertThatThrownBy(() -> harness.log.reader().visit(b -> {})).isInstanceOf(BrokerException.class);
         assertThat(harness.damages).hasSize(3);
         CommittedEntries entries = new CommittedEntries(harness.log, 0, harness.log.highWatermark());
         assertThatThrownBy(entries::next).isInstanceOf(DamagedLogException.class);
@@ -596,7 +596,7 @@ class SegmentedLogTest {
         assertThat(harness.write(6)).isCompletedExceptionally();
         assertThat(harness.log.flush(10)).isCompletedExceptionally();
         assertThatThrownBy(harness.log::sync).isInstanceOf(IOException.class);
-        harness.log.purged(1);
+        harness.log.disposal().purged(1);
         assertThat(harness.faulty.forcesAfterFailure()).isZero();
         assertThat(harness.failures).isOne();
         assertThat(harness.readAll(100)).hasSize(2);
@@ -629,11 +629,11 @@ class SegmentedLogTest {
         assertThat(harness.logFiles()).hasSize(all);
         harness.checkpoint();
         assertThat(harness.logFiles()).hasSize(all);
-        harness.log.purged(30);
+        harness.log.disposal().purged(30);
         int some = harness.logFiles().size();
         assertThat(some).isLessThan(all);
         assertThat(harness.log.payload(1, 30).remaining()).isPositive();
-        harness.log.purged(100);
+        harness.log.disposal().purged(100);
         assertThat(harness.logFiles().size()).isLessThan(some);
         assertThat(harness.readAll(100)).containsExactlyElementsOf(offsets(50, 100));
         harness.checkpoint();
@@ -647,7 +647,7 @@ class SegmentedLogTest {
         harness.appendMany(10);
         harness.log.trim(10);
         harness.checkpoint();
-        harness.log.purged(100);
+        harness.log.disposal().purged(100);
         assertThat(harness.logFiles()).isEmpty();
         harness.checkpoint();
         harness.restart();
@@ -675,7 +675,7 @@ class SegmentedLogTest {
     @Test
     void shouldReadAcrossGapsInOffsets() throws Exception {
         harness.appendMany(3);
-        StagedLog staged = harness.log.stage(3);
+        StagedLog staged = harness.log.staging().stage(3);
         long[] bases = {10, 11, 500};
         for (int i = 0; i < bases.length; i++) {
             ByteBuffer batch = LogHarness.batch(50 + i);
@@ -685,10 +685,10 @@ class SegmentedLogTest {
                     batch);
         }
         staged.sync();
-        harness.log.adopt(5, 0, 501);
+        harness.log.staging().adopt(5, 0, 501);
         assertThat(harness.readAll(1)).containsExactly(0L, 1L, 2L, 10L, 11L, 500L);
-        assertThat(harness.log.read(7, 1).nextOffset()).isEqualTo(11);
-        assertThat(harness.log.read(100, 1).nextOffset()).isEqualTo(501);
+        assertThat(harness.log.reader().read(7, 1).nextOffset()).isEqualTo(11);
+        assertThat(harness.log.reader().read(100, 1).nextOffset()).isEqualTo(501);
     }
 
     // ---- many threads
@@ -712,7 +712,7 @@ class SegmentedLogTest {
                 if (i % 100 == 99) {
                     h.log.trim(i - 80);
                     h.checkpoint();
-                    h.log.purged(h.nextIndex - 50);
+                    h.log.disposal().purged(h.nextIndex - 50);
                 }
             }
             done.set(true);
@@ -732,7 +732,7 @@ class SegmentedLogTest {
         long offset = 0;
         while (!done.get() || offset < h.log.highWatermark()) {
             try {
-                Slice slice = h.log.read(offset, 400);
+                Slice slice = h.log.reader().read(offset, 400);
                 for (RecordBatch batch : RecordBatches.in(slice.batches())) {
                     for (Record record : batch.records()) {
                         if (record.offset() != record.timestampMs()) {
@@ -753,7 +753,7 @@ class SegmentedLogTest {
     }
 
     private void assertOutOfRange(long offset) {
-        assertThatThrownBy(() -> harness.log.read(offset, 10))
+        assertThatThrownBy(() -> harness.log.reader().read(offset, 10))
                 .isInstanceOfSatisfying(
                         BrokerException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.OFFSET_OUT_OF_RANGE));
     }

@@ -88,7 +88,7 @@ final class SyncBehindTest {
         harness.append(1_000);
         harness.log.trim(35);
         harness.checkpoint();
-        harness.log.purged(harness.nextIndex);
+        harness.log.disposal().purged(harness.nextIndex);
         harness.append(1_001);
 
         scheduler.advance(INTERVAL);

@@ -50,6 +50,6 @@ public class IndexBenchmark {
 
     @Benchmark
     public Slice find() {
-        return log.log().read(random.nextLong(log.nextOffset()), 1);
+        return log.log().reader().read(random.nextLong(log.nextOffset()), 1);
     }
 }

@@ -128,8 +128,8 @@ public final class LogRecoveryFuzzTest {
                 DIRECTORY, files, new DiskFlusher(Runnable::run), listener, CONFIG, checkpoint, tail, 0)) {
             assertThat(log.endOffset()).isGreaterThanOrEqualTo(log.highWatermark());
             try {
-                log.read(log.startOffset(), 1000);
-                log.find(100);
+                log.reader().read(log.startOffset(), 1000);
+                log.reader().find(100);
             } catch (BrokerException expected) {
                 assertThat(expected.code()).isNotNull();
             }
