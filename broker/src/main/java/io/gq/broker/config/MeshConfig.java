@@ -1,5 +1,6 @@
 package io.gq.broker.config;
 
+import io.gq.core.Durations;
 import java.time.Duration;
 
 /**

@@ -1,6 +1,7 @@
 package io.gq.broker.config;
 
 import io.gq.core.ByteSize;
+import io.gq.core.Durations;
 import java.time.Duration;
 
 /**

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.gq.controller.topic.TopicConfig;
 import io.gq.controller.topic.TopicSetting;
 import io.gq.core.ByteSize;
+import io.gq.core.Durations;
 import java.io.IOException;
 import java.lang.reflect.RecordComponent;
 import java.nio.file.Files;

@@ -1,6 +1,7 @@
 package io.gq.cli.support;
 
 import io.gq.core.ByteSize;
+import io.gq.core.Durations;
 import io.gq.core.record.Compression;
 import java.time.Duration;
 import java.time.Instant;
@@ -12,7 +13,6 @@ import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine;
 import picocli.CommandLine.TypeConversionException;
@@ -20,16 +20,14 @@ import picocli.CommandLine.TypeConversionException;
 /** How option values are written. */
 public final class Values {
 
-    private static final Pattern DURATION = Pattern.compile("(\\d{1,9})(ms|s|m|h|d)");
+    /** Stricter than settings, so that {@code --keep-for 6M} is an error and not six minutes. */
+    private static final Pattern DURATION = Pattern.compile("\\d{1,9}(ms|s|m|h|d)");
 
     /** A century; the SDK counts in nanoseconds, which end after three. */
     private static final Duration DURATION_MAX = Duration.ofDays(36_500);
 
     /** Of a time in seconds, from 2001 to 2286; milliseconds of those years have thirteen. */
     private static final int SECONDS_DIGITS = 10;
-
-    private static final long HOUR_MS = Duration.ofHours(1).toMillis();
-    private static final long DAY_MS = Duration.ofDays(1).toMillis();
 
     private Values() {}
 
@@ -42,37 +40,19 @@ public final class Values {
 
     /** {@code 500ms}, {@code 10s}, {@code 2m}, {@code 1h}, {@code 7d}. */
     public static Duration duration(String text) {
-        Matcher m = DURATION.matcher(text);
-        if (!m.matches()) {
+        if (!DURATION.matcher(text).matches()) {
             throw new TypeConversionException("'" + text + "' (expected: a number with a unit ms, s, m, h or d)");
         }
-        long n = Long.parseLong(m.group(1));
-        Duration duration = switch (m.group(2)) {
-            case "ms" -> Duration.ofMillis(n);
-            case "s" -> Duration.ofSeconds(n);
-            case "m" -> Duration.ofMinutes(n);
-            case "h" -> Duration.ofHours(n);
-            default -> Duration.ofDays(n);
-        };
+        Duration duration = Durations.parse(text);
         if (duration.compareTo(DURATION_MAX) > 0) {
             throw new TypeConversionException("'" + text + "' (expected: at most " + DURATION_MAX.toDays() + "d)");
         }
         return duration;
     }
 
-    /** As {@link #duration} reads it, in the largest unit that gives a whole number. */
+    /** Formats a duration so that {@link #duration} can parse it. */
     public static String text(Duration time) {
-        long ms = time.toMillis();
-        if (ms % DAY_MS == 0 && ms > 0) {
-            return ms / DAY_MS + "d";
-        }
-        if (ms % HOUR_MS == 0 && ms > 0) {
-            return ms / HOUR_MS + "h";
-        }
-        if (ms % 60_000 == 0 && ms > 60_000) {
-            return ms / 60_000 + "m";
-        }
-        return ms % 1000 == 0 ? ms / 1000 + "s" : ms + "ms";
+        return time.toMillis() == 60_000 ? "60s" : Durations.format(time);
     }
 
     /** For what is held in one array. */

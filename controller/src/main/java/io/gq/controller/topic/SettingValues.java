@@ -1,14 +1,12 @@
 package io.gq.controller.topic;
 
 import io.gq.core.ByteSize;
+import io.gq.core.Durations;
 import io.gq.core.service.TopicService;
 import java.math.BigDecimal;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** The values a setting takes: how they are written, and which are allowed. */
 sealed interface SettingValues {
@@ -29,26 +27,15 @@ sealed interface SettingValues {
     /** A whole number of milliseconds, or of days (7d), hours, minutes or seconds; -1 stands for "no limit" where allowed. */
     record Millis(long min, long max, boolean unlimited) implements SettingValues {
 
-        private static final Pattern FORM = Pattern.compile("(\\d{1,19})\\s*(ms|s|m|h|d)?");
-        private static final Map<String, Long> UNITS =
-                Map.of("ms", 1L, "s", 1_000L, "m", 60_000L, "h", 3_600_000L, "d", 86_400_000L);
-
         @Override
         public String canonical(String text) {
-            if (unlimited && text.trim().equals("-1")) {
+            String value = text.trim();
+            if (unlimited && value.equals("-1")) {
                 return "-1";
             }
-            Matcher form = FORM.matcher(text.trim().toLowerCase(Locale.ROOT));
-            if (!form.matches()) {
-                throw new IllegalArgumentException(text);
-            }
-            long unit = form.group(2) == null ? 1 : UNITS.getOrDefault(form.group(2), 1L);
-            try {
-                long millis = Math.multiplyExact(Long.parseLong(form.group(1)), unit);
-                return Numbers.within(min, max, Math.min(millis, TopicService.DURATION_MS_MAX));
-            } catch (ArithmeticException e) {
-                throw new IllegalArgumentException(text, e);
-            }
+            long millis = Durations.parse(value.matches("\\d+") ? value + "ms" : value)
+                    .toMillis();
+            return Numbers.within(min, max, Math.min(millis, TopicService.DURATION_MS_MAX));
         }
 
         @Override
