@@ -2,6 +2,8 @@ package io.gq.client.schedule;
 
 import io.gq.client.GqException;
 import io.gq.core.ErrorCode;
+import io.gq.core.service.ScheduleService.Position;
+import io.gq.core.service.SortedPage;
 import io.gq.proto.v1.ListScheduledRequest;
 import io.gq.proto.v1.ListScheduledResponse;
 import io.gq.proto.v1.ScheduledPosition;
@@ -10,9 +12,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
-import java.util.NavigableSet;
-import java.util.Optional;
-import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -20,9 +19,6 @@ import java.util.regex.Pattern;
 final class SchedulePages {
 
     private static final Pattern CURSOR = Pattern.compile("(\\d{1,18})-(\\d{1,9})-(\\d{1,18})");
-    private static final Comparator<ScheduledRecord> ORDER = Comparator.comparingLong(ScheduledRecord::getDueMs)
-            .thenComparingInt(ScheduledRecord::getPartition)
-            .thenComparingLong(ScheduledRecord::getOffset);
 
     private SchedulePages() {}
 
@@ -39,35 +35,30 @@ final class SchedulePages {
     }
 
     static Schedules.Page merge(ListScheduledRequest request, List<ListScheduledResponse> responses) {
-        NavigableSet<ScheduledRecord> all = new TreeSet<>(ORDER);
-        responses.forEach(response -> all.addAll(response.getRecordsList()));
-        if (request.hasAfter() && !all.isEmpty() && ORDER.compare(all.first(), at(request.getAfter())) <= 0) {
+        SortedPage<Scheduled> page = SortedPage.merge(
+                responses.stream().map(SchedulePages::page).toList(),
+                Comparator.comparing(SchedulePages::at),
+                request.getRecordsMax());
+        ScheduledPosition after = request.getAfter();
+        Position start = new Position(after.getDueMs(), after.getPartition(), after.getOffset());
+        if (request.hasAfter() && page.items().stream().anyMatch(item -> at(item).compareTo(start) <= 0)) {
             throw new GqException(
                     ErrorCode.UNSUPPORTED_VERSION,
                     "A broker does not support paging through delayed records; upgrade it.");
         }
-        // Past the end of one broker's page, its unseen records may precede those of the others.
-        Optional<ScheduledRecord> end = responses.stream()
-                .filter(ListScheduledResponse::getMore)
-                .map(response -> response.getRecords(response.getRecordsCount() - 1))
-                .min(ORDER);
-        List<Scheduled> records = end.map(last -> all.headSet(last, true)).orElse(all).stream()
-                .limit(request.getRecordsMax())
-                .map(SchedulePages::scheduled)
-                .toList();
-        boolean more = end.isPresent() || records.size() < all.size();
         return new Schedules.Page(
                 responses.stream().mapToLong(ListScheduledResponse::getWaiting).sum(),
-                records,
-                more ? cursor(records.get(records.size() - 1)) : "");
+                page.items(),
+                page.more() ? cursor(page.last()) : "");
     }
 
-    private static ScheduledRecord at(ScheduledPosition position) {
-        return ScheduledRecord.newBuilder()
-                .setDueMs(position.getDueMs())
-                .setPartition(position.getPartition())
-                .setOffset(position.getOffset())
-                .build();
+    private static SortedPage<Scheduled> page(ListScheduledResponse response) {
+        return new SortedPage<>(
+                response.getRecordsList().stream().map(SchedulePages::scheduled).toList(), response.getMore());
+    }
+
+    private static Position at(Scheduled record) {
+        return new Position(record.due().toEpochMilli(), record.partition(), record.offset());
     }
 
     private static String cursor(Scheduled last) {

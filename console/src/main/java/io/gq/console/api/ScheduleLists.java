@@ -12,6 +12,7 @@ import io.gq.core.record.Repeat;
 import io.gq.core.service.Principal;
 import io.gq.core.service.ScheduleService;
 import io.gq.core.service.ScheduleService.Position;
+import io.gq.core.service.SortedPage;
 import io.gq.core.service.TopicDescription;
 import io.gq.core.service.TopicSpec;
 import java.util.Collection;
@@ -21,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Lists delayed records and schedules. */
@@ -112,22 +112,16 @@ final class ScheduleLists {
                         new Query(topic.name(), position(request.query("after")), request.limit()))
                 .thenApply(gathered -> {
                     Collection<Found> parts = gathered.results().values();
-                    // A broker's page can end early because of its size, and the merged page must not skip its
-                    // remaining items.
-                    Optional<Position> end = parts.stream()
-                            .filter(part -> part.more() && !part.items().isEmpty())
-                            .map(part ->
-                                    part.items().get(part.items().size() - 1).position())
-                            .min(Comparator.naturalOrder());
-                    Stream<Schedule> merged = parts.stream()
-                            .flatMap(part -> part.items().stream())
-                            .distinct()
-                            .filter(item -> end.isEmpty() || item.position().compareTo(end.get()) <= 0)
-                            .sorted(Comparator.comparing(Schedule::position));
+                    SortedPage<Schedule> merged = SortedPage.merge(
+                            parts.stream()
+                                    .map(part -> new SortedPage<>(part.items(), part.more()))
+                                    .toList(),
+                            Comparator.comparing(Schedule::position),
+                            request.limit());
                     return Page.first(
-                                    merged,
+                                    merged.items().stream(),
                                     request.limit(),
-                                    end.isPresent(),
+                                    merged.more(),
                                     item -> item.dueMs() + ":" + item.partition() + ":" + item.offset())
                             .withTotal(parts.stream().mapToLong(Found::waiting).sum())
                             .withUnavailablePartitions(Page.missing(
