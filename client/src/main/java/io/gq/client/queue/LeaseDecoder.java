@@ -5,6 +5,8 @@ import io.gq.client.consumer.ConsumedRecord;
 import io.gq.client.internal.Codecs;
 import io.gq.core.BrokerException;
 import io.gq.core.TopicPartition;
+import io.gq.core.queue.LeaseCursor;
+import io.gq.core.queue.Settlement;
 import io.gq.core.record.BrokerHeaders;
 import io.gq.core.record.Record;
 import io.gq.core.record.RecordBatch;
@@ -46,36 +48,32 @@ final class LeaseDecoder {
         for (LeasedRecords leased : response.getRecordsList()) {
             TopicPartition partition = new TopicPartition(source.topic(), leased.getPartition());
             Duration duration = leased.getLeaseMs() == 0 ? source.lease() : Duration.ofMillis(leased.getLeaseMs());
-            long next = leased.getFromOffset();
-            long seen = next;
+            var cursor = new LeaseCursor(
+                    leased.getPartition(),
+                    leased.getFromOffset(),
+                    leased.getToOffset(),
+                    leased.getToken(),
+                    this::settle);
             try {
                 for (Unpacked batch : unpacked.computeIfAbsent(holder(response, leased), LeaseDecoder::unpack)) {
-                    for (Record record : batch.records()) {
-                        if (record.offset() >= next && record.offset() < leased.getToOffset()) {
-                            settle(SettlementKind.SETTLEMENT_KIND_ACKNOWLEDGE, leased, next, record.offset(), "");
-                            next = record.offset() + 1;
-                            ConsumedRecord consumed = new ConsumedRecord(partition, record);
-                            Lease lease =
-                                    new Lease(leased.getToken(), duration, leased.getIsolation(), requestedAt, now);
-                            records.add(new QueueRecord(consumed, lease, leased.getAttempts(), priority(consumed)));
-                        }
-                    }
-                    seen = Math.min(batch.batch().nextOffset(), leased.getToOffset());
+                    cursor.read(batch.batch(), batch.records(), record -> {
+                        ConsumedRecord consumed = new ConsumedRecord(partition, record);
+                        Lease lease = new Lease(leased.getToken(), duration, leased.getIsolation(), requestedAt, now);
+                        return records.add(new QueueRecord(consumed, lease, leased.getAttempts(), priority(consumed)));
+                    });
                 }
-                settle(SettlementKind.SETTLEMENT_KIND_ACKNOWLEDGE, leased, next, seen, "");
-                settle(SettlementKind.SETTLEMENT_KIND_RELEASE, leased, Math.max(next, seen), leased.getToOffset(), "");
+                cursor.release();
             } catch (GqException e) {
                 // The records are sound, so they go to another worker without losing an attempt.
-                settle(SettlementKind.SETTLEMENT_KIND_RELEASE, leased, next, leased.getToOffset(), "");
+                cursor.release();
                 failed.accept(e);
             } catch (BrokerException e) {
-                LOG.warn("corrupt batch partition={} offset={} reason={}", leased.getPartition(), next, e.getMessage());
-                settle(
-                        SettlementKind.SETTLEMENT_KIND_RETRY,
-                        leased,
-                        next,
-                        leased.getToOffset(),
-                        "corrupted in transit");
+                LOG.warn(
+                        "corrupt batch partition={} offset={} reason={}",
+                        leased.getPartition(),
+                        cursor.next(),
+                        e.getMessage());
+                cursor.fail(leased.getToOffset(), "corrupted in transit");
             }
         }
         return records;
@@ -109,9 +107,10 @@ final class LeaseDecoder {
         return batches;
     }
 
-    private void settle(SettlementKind kind, LeasedRecords leased, long from, long to, String cause) {
-        for (long offset = from; offset < to; offset++) {
-            settlements.submitQuietly(kind, leased.getPartition(), offset, leased.getToken(), cause);
+    private void settle(Settlement range) {
+        SettlementKind kind = SettlementKind.valueOf("SETTLEMENT_KIND_" + range.kind());
+        for (long offset = range.from(); offset < range.to(); offset++) {
+            settlements.submitQuietly(kind, range.partition(), offset, range.token(), range.text());
         }
     }
 }

@@ -3,9 +3,9 @@ package io.gq.console.api;
 import io.gq.console.api.Leases.Item;
 import io.gq.core.BrokerException;
 import io.gq.core.queue.JobEncoding;
+import io.gq.core.queue.LeaseCursor;
 import io.gq.core.queue.Leased;
 import io.gq.core.queue.Settlement;
-import io.gq.core.queue.Settlement.Kind;
 import io.gq.core.record.BrokerHeaders;
 import io.gq.core.record.CorruptBatchException;
 import io.gq.core.record.DecodeGate;
@@ -30,8 +30,6 @@ final class LeaseDecoder {
     private final List<Item> items = new ArrayList<>();
     private final List<Settlement> settlements = new ArrayList<>();
     private long length;
-    /** The first offset of the current range that is neither an item nor settled. */
-    private long next;
 
     LeaseDecoder(QueueService.Queue queue, Duration duration, int recordBytesMax) {
         this.queue = queue;
@@ -48,51 +46,40 @@ final class LeaseDecoder {
     }
 
     void add(Leased range) {
-        next = range.from();
+        var cursor = new LeaseCursor(range.partition(), range.from(), range.to(), range.token(), settlements::add);
         for (RecordBatch batch : RecordBatches.in(range.batches())) {
-            long end = Math.min(batch.nextOffset(), range.to());
-            if (length < RESPONSE_LENGTH && Math.max(next, batch.baseOffset()) < end) {
+            if (length < RESPONSE_LENGTH && cursor.next() < cursor.end(batch)) {
                 try {
-                    DecodeGate.run(() -> addBatch(range, batch, end));
+                    DecodeGate.run(() -> addBatch(range, cursor, batch));
                 } catch (CorruptBatchException e) {
-                    settle(Kind.RETRY, range, end, "The record cannot be decoded: " + e.getMessage());
+                    cursor.fail(cursor.end(batch), "The record cannot be decoded: " + e.getMessage());
                 } catch (BrokerException e) {
                     break; // the broker is busy, which must not count as an attempt
                 }
             }
         }
-        settle(Kind.RELEASE, range, range.to(), "");
+        cursor.release();
     }
 
-    private void addBatch(Leased range, RecordBatch batch, long end) {
+    private void addBatch(Leased range, LeaseCursor cursor, RecordBatch batch) {
         batch.validate(Integer.MAX_VALUE);
-        for (Record record :
-                batch.control() ? List.<Record>of() : DecodedBatch.of(batch).between(next, end)) {
+        List<Record> records =
+                batch.control() ? List.of() : DecodedBatch.of(batch).between(cursor.next(), range.to());
+        cursor.read(batch, records, record -> {
             if (length >= RESPONSE_LENGTH) {
-                return;
+                return false;
             }
-            settle(Kind.ACKNOWLEDGE, range, record.offset(), "");
             if (RecordBatchBuilder.recordBytesMax(record.key(), record.value(), record.headers()) > recordBytesMax) {
-                settle(
-                        Kind.RETRY,
-                        range,
-                        next + 1,
+                cursor.fail(
+                        record.offset() + 1,
                         "HTTP workers cannot receive records larger than " + recordBytesMax + " bytes.");
             } else {
                 Item item = item(range, record);
                 items.add(item);
                 length += item.record().length();
-                next++;
             }
-        }
-        settle(Kind.ACKNOWLEDGE, range, end, "");
-    }
-
-    private void settle(Kind kind, Leased range, long to, String cause) {
-        if (next < to) {
-            settlements.add(new Settlement(kind, range.partition(), next, to, range.token(), Duration.ZERO, cause));
-            next = to;
-        }
+            return true;
+        });
     }
 
     private Item item(Leased range, Record record) {
