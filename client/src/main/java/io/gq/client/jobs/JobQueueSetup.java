@@ -14,6 +14,7 @@ import io.gq.client.queue.QueueDescription;
 import io.gq.client.queue.Queues;
 import io.gq.core.ErrorCode;
 import io.gq.core.QueueLimits;
+import io.gq.core.queue.JobTopics;
 import io.gq.core.record.RecordBatch;
 import io.gq.core.record.RecordBatchBuilder;
 import io.gq.core.service.ReadLevel;
@@ -86,13 +87,9 @@ final class JobQueueSetup {
     }
 
     private void check(QueueDescription queue, Consumer<String> warnings) {
-        if (!queue.topic().equals(name)) {
-            throw new GqException(
-                    ErrorCode.QUEUE_EXISTS,
-                    "A job queue must have the same name as its topic, but " + name + " reads " + queue.topic() + ".");
-        }
+        JobTopics.checkName(name, queue.topic(), message -> new GqException(ErrorCode.QUEUE_EXISTS, message));
         Map<String, String> config = topic().config();
-        if (!"true".equals(config.get("deduplication_enabled"))) {
+        if (!JobTopics.deduplicates(config)) {
             throw new GqException(
                     ErrorCode.TOPIC_EXISTS,
                     "Queue " + name + " is not a job queue: its topic has no deduplication.",

@@ -1,10 +1,8 @@
 package io.gq.client.jobs;
 
-import io.gq.client.internal.Causes;
 import io.gq.client.producer.ProducerRecord;
 import io.gq.core.Tags;
 import io.gq.core.queue.JobEncoding;
-import io.gq.core.record.BrokerHeaders;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -37,32 +35,10 @@ public record NewJob(
         OptionalInt attemptsMax,
         List<String> tags) {
 
-    private static final Duration TIME_MAX = Duration.ofMillis(BrokerHeaders.TIME_MS_MAX);
-
     public NewJob {
         tags = Tags.in(Tags.text(tags));
-        if (id.isEmpty() || id.length() > BrokerHeaders.ID_MAX) {
-            throw new IllegalArgumentException(
-                    "id: '" + Causes.abbreviate(id, 60) + "' (expected: 1 to " + BrokerHeaders.ID_MAX + " characters)");
-        }
-        if (priority < 0 || priority > BrokerHeaders.PRIORITY_MAX) {
-            throw new IllegalArgumentException(
-                    "priority: " + priority + " (expected: 0 to " + BrokerHeaders.PRIORITY_MAX + ")");
-        }
-        if (attemptsMax.isPresent()
-                && (attemptsMax.getAsInt() < 1 || attemptsMax.getAsInt() > BrokerHeaders.ATTEMPTS_MAX_MAX)) {
-            throw new IllegalArgumentException(
-                    "attempts: " + attemptsMax.getAsInt() + " (expected: 1 to " + BrokerHeaders.ATTEMPTS_MAX_MAX + ")");
-        }
-        check("timeout_ms", timeout);
-        check("delay_ms", delay);
-    }
-
-    private static void check(String field, Duration time) {
-        if (time.isNegative() || time.compareTo(TIME_MAX) > 0) {
-            throw new IllegalArgumentException(
-                    field + ": " + time.toMillis() + " (expected: 0 to " + TIME_MAX.toMillis() + ", a year)");
-        }
+        var unused = new JobEncoding(id, key, type, timeout, delay, priority, attemptsMax, tags, false)
+                .validated("attempts");
     }
 
     public static NewJob of(String id, byte[] payload) {

@@ -8,7 +8,7 @@ import io.gq.client.internal.Errors;
 import io.gq.client.internal.QueueCalls;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
-import io.gq.core.queue.JobEncoding;
+import io.gq.core.queue.JobTopics;
 import io.gq.core.queue.QueuePolicy;
 import java.time.Duration;
 import java.util.List;
@@ -16,9 +16,6 @@ import java.util.Map;
 
 /** Creates and configures the topics that queues read. */
 final class QueueTopics {
-
-    private static final String DEDUPLICATION = "deduplication_enabled";
-    private static final String WINDOW = "deduplication_window_ms";
 
     private final QueueCalls calls;
     private final Admin admin;
@@ -30,25 +27,26 @@ final class QueueTopics {
         this.timeout = timeout;
     }
 
-    /** Creates the queue's topic if it is missing, but only after the queue has passed validation. */
-    void ensure(NewQueue queue, int partitions) {
-        NewTopic topic = new NewTopic(
-                queue.topic(), partitions, 0, queue.jobs() ? JobEncoding.topicConfig(JobEncoding.WINDOW_MS) : Map.of());
+    /**
+     * Creates the queue's topic if it is missing, but only after the queue has passed validation.
+     *
+     * @return whether this call created the topic
+     */
+    boolean ensure(NewQueue queue, int partitions) {
+        NewTopic topic =
+                new NewTopic(queue.topic(), partitions, 0, queue.jobs() ? JobTopics.config(Map.of()) : Map.of());
         try {
             validate(queue, admin.validateTopic(topic).partitions().size());
             var unused = admin.createTopic(topic);
+            return true;
         } catch (GqException e) {
             if (e.code() != ErrorCode.TOPIC_EXISTS) {
                 throw e;
             }
-            if (queue.jobs() && !"true".equals(config(queue.topic()).get(DEDUPLICATION))) {
-                throw new GqException(
-                        ErrorCode.TOPIC_EXISTS,
-                        "Topic " + queue.topic()
-                                + " exists without deduplication, which jobs need. Enable it with: gq-admin alter-topic "
-                                + queue.topic() + " --config " + DEDUPLICATION + "=true --config " + WINDOW + "="
-                                + JobEncoding.WINDOW_MS);
+            if (queue.jobs() && !JobTopics.deduplicates(config(queue.topic()))) {
+                throw new GqException(ErrorCode.TOPIC_EXISTS, JobTopics.withoutDeduplication(queue.topic()));
             }
+            return false;
         }
     }
 
@@ -97,9 +95,7 @@ final class QueueTopics {
 
     /** Enables deduplication with a window of at least a day. */
     void enableJobs(String topic) {
-        long windowMs = Long.parseLong(config(topic).getOrDefault(WINDOW, "0"));
-        var unused =
-                admin.alterTopic(topic, JobEncoding.topicConfig(Math.max(windowMs, JobEncoding.WINDOW_MS)), List.of());
+        var unused = admin.alterTopic(topic, JobTopics.config(config(topic)), List.of());
     }
 
     private Map<String, String> config(String topic) {

@@ -8,7 +8,9 @@ import io.gq.client.internal.Pages;
 import io.gq.client.internal.QueueCalls;
 import io.gq.client.internal.QueueLeaderCalls;
 import io.gq.core.ErrorCode;
+import io.gq.core.queue.JobTopics;
 import io.gq.proto.v1.AlterQueueRequest;
+import io.gq.proto.v1.CreateQueueRequest;
 import io.gq.proto.v1.DeleteQueueRequest;
 import io.gq.proto.v1.PurgeQueueRequest;
 import io.gq.proto.v1.QueueDepthResponse;
@@ -59,32 +61,36 @@ public final class Queues {
      * @throws GqException UNKNOWN_TOPIC, QUEUE_EXISTS or INVALID_REQUEST
      */
     public QueueDescription create(NewQueue queue) {
-        QueueInfo created =
-                calls.create(QueueMessages.request(queue).build(), timeout).getQueue();
+        return create(queue, queue.fromStart());
+    }
+
+    private QueueDescription create(NewQueue queue, boolean fromStart) {
+        CreateQueueRequest request =
+                QueueMessages.request(queue).setFromStart(fromStart).build();
+        QueueInfo created = calls.create(request, timeout).getQueue();
         // A 0.2.0 broker responds before the partitions have opened the queue.
         var unused = depths(queue.name(), created.getPartitions());
         return QueueMessages.description(created);
     }
 
     /**
-     * Creates a queue, and its topic if that does not exist. A rejected queue leaves no topic behind.
+     * Creates a queue, and its topic if that does not exist. A rejected queue leaves no topic behind. A new topic is read
+     * from its start, so the queue skips nothing that another client writes before the queue has opened.
      *
      * @param partitions the partition count of a new topic, or 0 for the cluster default
      * @throws GqException QUEUE_EXISTS, INVALID_REQUEST, or TOPIC_EXISTS if a job queue's topic lacks deduplication
      */
     public QueueDescription createWithTopic(NewQueue queue, int partitions) {
-        new QueueTopics(runtime, timeout).ensure(queue, partitions);
-        return create(queue);
+        boolean created = new QueueTopics(runtime, timeout).ensure(queue, partitions);
+        return create(queue, created || queue.fromStart());
     }
 
     /** Changes a queue's settings without affecting its records. Running workers need no restart. */
     public QueueDescription alter(String name, QueueChanges changes) {
         AlterQueueRequest request = changes.request(name);
         QueueDescription before = describe(name);
-        if (request.getJobs() && !before.topic().equals(name)) {
-            throw new GqException(
-                    ErrorCode.INVALID_REQUEST,
-                    "A job queue must have the same name as its topic, but " + name + " reads " + before.topic() + ".");
+        if (request.getJobs()) {
+            JobTopics.checkName(name, before.topic(), message -> new GqException(ErrorCode.INVALID_REQUEST, message));
         }
         QueueDescription altered = alter(request, "Altering a queue");
         if (request.getJobs()) {

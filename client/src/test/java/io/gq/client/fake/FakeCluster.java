@@ -40,6 +40,7 @@ public final class FakeCluster implements AutoCloseable {
     private final Map<String, FakeTopic> topics = new TreeMap<>();
     private BiFunction<FakeBroker, TopicPartition, Trouble> troubles = (broker, tp) -> Trouble.NONE;
     final Map<String, QueueInfo> queues = new ConcurrentHashMap<>();
+    public final Map<String, Boolean> queuesFromStart = new ConcurrentHashMap<>();
     private final FakeLeases leases = new FakeLeases();
     private int answersToLose;
     private long nextProducerId = 1000;

@@ -45,9 +45,13 @@ final class FakeQueueService extends QueuesGrpc.QueuesImplBase {
                     .setJobs(q.getJobs())
                     .setPriorities(q.getPriorities())
                     .build();
+            if (q.getValidateOnly()) {
+                return CreateQueueResponse.getDefaultInstance();
+            }
             if (cluster.queues.putIfAbsent(q.getName(), queue) != null) {
                 throw new BrokerException(ErrorCode.QUEUE_EXISTS, "queue: " + q.getName());
             }
+            cluster.queuesFromStart.put(q.getName(), q.getFromStart());
             cluster.maybeLoseAnswer();
             return CreateQueueResponse.newBuilder().setQueue(queue).build();
         });

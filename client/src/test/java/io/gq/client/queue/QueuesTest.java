@@ -45,4 +45,12 @@ class QueuesTest {
                         .code())
                 .isEqualTo(ErrorCode.UNKNOWN_QUEUE);
     }
+
+    @Test
+    void shouldReadFromTheStartOnlyIfItCreatedTheTopic() {
+        queues.createWithTopic(NewQueue.over("orders", "first"), 1);
+        queues.createWithTopic(NewQueue.over("orders", "second"), 1);
+
+        assertThat(cluster.queuesFromStart).containsEntry("first", true).containsEntry("second", false);
+    }
 }

@@ -6,7 +6,6 @@ import io.gq.console.http.Failures;
 import io.gq.console.http.Inputs;
 import io.gq.console.http.Payload;
 import io.gq.core.queue.JobEncoding;
-import io.gq.core.record.BrokerHeaders;
 import io.gq.core.service.QueueService;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -34,23 +33,25 @@ record NewJob(
                     + " is not a job queue. Write records to its topic, or convert it with: gq-admin alter-queue "
                     + queue.name() + " --jobs");
         }
-        Inputs.range("length of id", jobId.length(), 1, BrokerHeaders.ID_MAX);
+        if (!queue.policy().priorities()) {
+            Inputs.range("priority", priority, 0, 0);
+        }
         JobEncoding job = new JobEncoding(
                 jobId,
                 key,
                 requireNonNullElse(type, ""),
-                Duration.ofMillis(Inputs.range("timeout_ms", timeoutMs, 0, BrokerHeaders.TIME_MS_MAX)),
-                Duration.ofMillis(Inputs.range("delay_ms", delayMs, 0, BrokerHeaders.TIME_MS_MAX)),
-                (int) Inputs.range(
-                        "priority", priority, 0, queue.policy().priorities() ? BrokerHeaders.PRIORITY_MAX : 0),
-                maxAttempts == null
-                        ? OptionalInt.empty()
-                        : OptionalInt.of(
-                                (int) Inputs.range("max_attempts", maxAttempts, 1, BrokerHeaders.ATTEMPTS_MAX_MAX)),
+                Duration.ofMillis(timeoutMs),
+                Duration.ofMillis(delayMs),
+                priority,
+                maxAttempts == null ? OptionalInt.empty() : OptionalInt.of(maxAttempts),
                 requireNonNullElse(tags, List.of()),
                 replace);
         ByteBuffer value = requireNonNullElse(
                 Inputs.bytes("payload", Payload.textOf(payload), payloadBase64), ByteBuffer.allocate(0));
-        return new RecordDraft(null, job.recordKey(), value, Inputs.parsed(job::headers));
+        return new RecordDraft(
+                null,
+                job.recordKey(),
+                value,
+                Inputs.parsed(() -> job.validated("max_attempts").headers()));
     }
 }

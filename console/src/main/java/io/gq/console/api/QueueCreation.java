@@ -9,14 +9,13 @@ import io.gq.console.http.Failures;
 import io.gq.console.http.Inputs;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
-import io.gq.core.queue.JobEncoding;
+import io.gq.core.queue.JobTopics;
 import io.gq.core.queue.QueuePolicy;
 import io.gq.core.service.Principal;
 import io.gq.core.service.QueueService;
 import io.gq.core.service.TopicDescription;
 import io.gq.core.service.TopicService;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -69,7 +68,9 @@ record QueueCreation(Cluster cluster, Principal principal, String name, NewQueue
     private CompletableFuture<QueueService.Queue> create() {
         QueueService queues = cluster.local().queues();
         QueuePolicy policy = body.applyTo(QueuePolicy.DEFAULT);
-        Inputs.check(!body.jobs() || topic().equals(name), "A job queue must have the same name as its topic.");
+        if (body.jobs()) {
+            JobTopics.checkName(name, topic(), Failures::invalid);
+        }
         Inputs.check(!policy.paused(), "A queue cannot be created paused. Pause it with a PATCH request.");
         queues.validate(
                 principal, new QueueService.NewQueue(name, topic(), body.fromBeginning(), policy), body.partitions());
@@ -84,7 +85,7 @@ record QueueCreation(Cluster cluster, Principal principal, String name, NewQueue
 
     private CompletableFuture<TopicDescription> createTopic() {
         var topic = new TopicService.NewTopic(
-                topic(), body.partitions(), 0, body.jobs() ? JobEncoding.topicConfig(JobEncoding.WINDOW_MS) : Map.of());
+                topic(), body.partitions(), 0, body.jobs() ? JobTopics.config(Map.of()) : Map.of());
         return cluster.onWorker(
                         Async.attempt(() -> cluster.local().topics().create(principal, topic, Cluster.COMMIT_TIMEOUT)))
                 .exceptionallyCompose(failure -> {
@@ -100,11 +101,8 @@ record QueueCreation(Cluster cluster, Principal principal, String name, NewQueue
                     "Topic " + topic.name() + " exists with a partition count of "
                             + topic.partitions().size() + ".");
         }
-        if (body.jobs() && !"true".equals(topic.config().get("deduplication_enabled"))) {
-            throw new BrokerException(
-                    ErrorCode.TOPIC_EXISTS,
-                    "Topic " + topic.name() + " exists without deduplication, which jobs need. Set "
-                            + new TreeMap<>(JobEncoding.topicConfig(JobEncoding.WINDOW_MS)) + " on it.");
+        if (body.jobs() && !JobTopics.deduplicates(topic.config())) {
+            throw new BrokerException(ErrorCode.TOPIC_EXISTS, JobTopics.withoutDeduplication(topic.name()));
         }
     }
 }

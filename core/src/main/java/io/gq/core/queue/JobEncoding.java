@@ -9,7 +9,6 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
@@ -26,14 +25,38 @@ public record JobEncoding(
         List<String> tags,
         boolean replace) {
 
-    /** How long a new job queue remembers a job that has ended. */
-    public static final long WINDOW_MS = Duration.ofDays(1).toMillis();
-
     private static final String TIMEOUT_MS = "gq-job-timeout-ms";
+    private static final Duration TIME_MAX = Duration.ofMillis(BrokerHeaders.TIME_MS_MAX);
 
-    /** The settings that a job queue's topic needs. */
-    public static Map<String, String> topicConfig(long windowMs) {
-        return Map.of("deduplication_enabled", "true", "deduplication_window_ms", Long.toString(windowMs));
+    /**
+     * Returns this job if its fields are within the limits of their headers.
+     *
+     * @param attemptsName the name of {@code attemptsMax} in the caller's API
+     * @throws IllegalArgumentException if a field is out of range
+     */
+    public JobEncoding validated(String attemptsName) {
+        if (id.isEmpty() || id.length() > BrokerHeaders.ID_MAX) {
+            throw new IllegalArgumentException("id: '" + (id.isEmpty() ? "" : id.substring(0, 60) + "...")
+                    + "' (expected: 1 to " + BrokerHeaders.ID_MAX + " characters)");
+        }
+        check("priority", priority, 0, BrokerHeaders.PRIORITY_MAX);
+        check(attemptsName, attemptsMax.orElse(1), 1, BrokerHeaders.ATTEMPTS_MAX_MAX);
+        check("timeout_ms", timeout);
+        check("delay_ms", delay);
+        return this;
+    }
+
+    private static void check(String field, int value, int min, int max) {
+        if (value < min || value > max) {
+            throw new IllegalArgumentException(field + ": " + value + " (expected: " + min + " to " + max + ")");
+        }
+    }
+
+    private static void check(String field, Duration time) {
+        if (time.isNegative() || time.compareTo(TIME_MAX) > 0) {
+            throw new IllegalArgumentException(
+                    field + ": " + time.toMillis() + " (expected: 0 to " + TIME_MAX.toMillis() + ", a year)");
+        }
     }
 
     public ByteBuffer recordKey() {

@@ -2,6 +2,7 @@ package io.gq.core.queue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.gq.core.record.Murmur2;
 import io.gq.core.record.RecordHeader;
@@ -9,6 +10,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class JobEncodingTest {
 
@@ -48,5 +51,32 @@ class JobEncodingTest {
         assertThat(job.headers()).map(RecordHeader::toString).containsExactly("gq-id=foobar");
         assertThat(JobEncoding.timeoutOf(job.headers())).isZero();
         assertThat(Murmur2.partition(job.recordKey(), 1000)).isEqualTo(166);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0, 0, 1, 0, 0, id: ''",
+        "256, 0, 1, 0, 0, id: 'xxx",
+        "255, 10, 1, 0, 0, priority: 10",
+        "1, 9, 0, 0, 0, tries: 0",
+        "1, 0, 1, -1, 0, timeout_ms: -1",
+        "1, 0, 1, 0, 99999999999, delay_ms: 99999999999"
+    })
+    void shouldNameTheFieldThatIsOutOfRange(
+            int idLength, int priority, int attempts, long timeoutMs, long delayMs, String message) {
+        JobEncoding job = new JobEncoding(
+                "x".repeat(idLength),
+                null,
+                "",
+                Duration.ofMillis(timeoutMs),
+                Duration.ofMillis(delayMs),
+                priority,
+                OptionalInt.of(attempts),
+                List.of(),
+                false);
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> job.validated("tries"))
+                .withMessageStartingWith(message);
     }
 }
