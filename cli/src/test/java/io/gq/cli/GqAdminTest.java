@@ -3,7 +3,10 @@ package io.gq.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gq.cli.support.ExitCodes;
+import io.gq.client.GqClient;
 import io.gq.client.fake.FakeCluster;
+import io.gq.client.producer.Producer;
+import io.gq.client.producer.ProducerRecord;
 import io.gq.core.TopicPartition;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -15,6 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class GqAdminTest {
@@ -68,6 +72,24 @@ class GqAdminTest {
         assertThat(cli.admin("delete-topic", "logs")).isZero();
         assertThat(cli.errText()).contains("deleted topic logs");
         assertThat(cli.admin("describe-topic", "logs")).isEqualTo(ExitCodes.NOT_FOUND);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 2", "3, 3", "9, 4"})
+    void shouldResetToTheNearestOffsetInTheLog(String requested, long expected) {
+        cluster.createTopic("logs", 1);
+        try (GqClient client = GqClient.connect(cluster.bootstrap());
+                Producer producer = client.producer().build()) {
+            for (int i = 0; i < 4; i++) {
+                producer.sendAndWait(ProducerRecord.ofText("logs", "key", "value"));
+            }
+        }
+        cluster.trim(new TopicPartition("logs", 0), 2);
+
+        assertThat(cli.admin("reset-offsets", "indexer", "--topic", "logs", "--to-offset", requested, "--dry-run"))
+                .as(cli.errText())
+                .isZero();
+        assertThat(cli.outText()).containsPattern("logs +0 +- +" + expected);
     }
 
     @Test

@@ -19,7 +19,9 @@ import io.gq.client.consumer.FoundOffset;
 import io.gq.client.group.GroupDescription;
 import io.gq.client.group.Groups;
 import io.gq.core.ErrorCode;
+import io.gq.core.LogBounds;
 import io.gq.core.TopicPartition;
+import io.gq.core.service.Isolation;
 import io.gq.core.service.ReadLevel;
 import java.io.IOException;
 import java.io.InputStream;
@@ -82,7 +84,7 @@ public final class ResetOffsetsCommand extends ClientCommand {
     @Option(
             names = "--to-offset",
             paramLabel = "N",
-            description = "Reset each partition to this offset, or to its end if it is shorter.")
+            description = "Reset each partition to this offset, or to the nearest one that is in its log.")
     @Nullable
     Long toOffset;
 
@@ -172,7 +174,10 @@ public final class ResetOffsetsCommand extends ClientCommand {
         List<String> names = topics.isEmpty()
                 ? before.keySet().stream().map(TopicPartition::topic).distinct().toList()
                 : topics;
-        try (Consumer consumer = client.consumer().blockMax(limit).build()) {
+        try (Consumer consumer = client.consumer()
+                .isolation(Isolation.READ_UNCOMMITTED)
+                .blockMax(limit)
+                .build()) {
             List<TopicPartition> partitions = names.stream()
                     .flatMap(name -> consumer.partitionsOf(name).stream())
                     .toList();
@@ -192,7 +197,8 @@ public final class ResetOffsetsCommand extends ClientCommand {
                 if (offset < 0) {
                     throw new UsageException("--to-offset: " + offset + " (expected: >= 0)");
                 }
-                ends.forEach((tp, end) -> offsets.put(tp, Math.min(offset, end)));
+                consumer.beginningOffsets(partitions)
+                        .forEach((tp, start) -> offsets.put(tp, new LogBounds(start, ends.get(tp)).nearest(offset)));
                 return offsets;
             }
             Map<TopicPartition, Long> times = new HashMap<>();

@@ -9,6 +9,7 @@ import io.gq.console.http.Failures;
 import io.gq.console.http.Inputs;
 import io.gq.console.http.Routes;
 import io.gq.core.ErrorCode;
+import io.gq.core.LogBounds;
 import io.gq.core.service.Principal;
 import io.gq.core.service.TopicDescription;
 import java.util.HashMap;
@@ -123,7 +124,7 @@ record OffsetResets(Cluster cluster, Coordinators coordinators, Logs logs) {
                             position.topicId(),
                             position.partition(),
                             from,
-                            Math.max(offsets.start(), Math.min(offsets.end(), target)));
+                            new LogBounds(offsets.start(), offsets.end()).nearest(target));
                 });
     }
 

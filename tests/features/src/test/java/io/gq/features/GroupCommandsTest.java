@@ -8,6 +8,7 @@ import io.gq.cli.Tool;
 import io.gq.client.GqClient;
 import io.gq.client.producer.Producer;
 import io.gq.client.producer.ProducerRecord;
+import io.gq.client.producer.TransactionalProducer;
 import io.gq.it.cluster.AdminTool;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.SharedCluster;
@@ -73,6 +74,20 @@ class GroupCommandsTest {
         assertThat(admin(cluster, "list-groups")).contains("typists");
         admin(cluster, "delete-group", "typists");
         assertThat(admin(cluster, "list-groups")).doesNotContain("typists");
+    }
+
+    @Test
+    void shouldResetPastAnOpenTransaction(ClusterFixture cluster) {
+        new Topics(cluster).create("undecided", 1, 3);
+        try (GqClient client = GqClient.connect(cluster.bootstrap());
+                TransactionalProducer producer = client.producer().buildTransactional("undecided")) {
+            producer.begin();
+            var unused = producer.send(ProducerRecord.ofText("undecided", "key", "value"));
+            producer.flush();
+
+            assertThat(admin(cluster, "reset-offsets", "skipper", "--topic", "undecided", "--to-latest", "--dry-run"))
+                    .containsPattern("undecided +0 +- +1");
+        }
     }
 
     private static String admin(ClusterFixture cluster, String... arguments) {
