@@ -6,8 +6,10 @@ import io.gq.core.Invariant;
 import io.gq.core.replication.Entry;
 import io.gq.core.replication.LogPosition;
 import io.gq.core.replication.Outcome;
+import io.gq.partition.content.Contents;
 import io.gq.partition.delay.DelayChanges;
 import io.gq.partition.delay.DelayedBatch;
+import io.gq.partition.delay.Delays;
 import io.gq.partition.half.HalfChange;
 import io.gq.partition.log.CommittedEntries;
 import io.gq.partition.log.HeldLog;
@@ -15,7 +17,6 @@ import io.gq.partition.log.LogCompaction;
 import io.gq.partition.log.SegmentedLog;
 import io.gq.partition.producer.AppendedBatch;
 import io.gq.partition.producer.ProducerStateTable;
-import io.gq.partition.queue.QueueCommand;
 import io.gq.partition.queue.QueueResult;
 import io.gq.partition.table.FrozenRows;
 import java.nio.ByteBuffer;
@@ -139,36 +140,56 @@ final class AppliedState {
         }
         producers.limit(append.producersMax());
         committedOffset = append.endOffset();
-        // The batches are in the log and cannot be rejected; the appender checked the version.
-        append.delayChanges().forEach(changes -> tables.delays().apply(changes, logStart));
-        delay(append);
-        append.halfChanges().forEach(this::changeHalfMessage);
-        append.routeMarks().forEach(tables.routes()::apply);
-        if (tables.upgraded()) {
-            tables.ids().adopt(append.contents().batches(), append.timestampMs()); // in flight during the upgrade
-            tables.ids().apply(append.ids(), append.baseOffset(), append.timestampMs());
-        } else {
-            tables.level2Contents().apply(append.contents(), append.timestampMs());
-        }
         metrics.committed(append.batches().size(), append.endOffset() - append.baseOffset(), append.payloadBytes());
-        if (append.queueCommands().isEmpty()) {
+        if (append.effects().isEmpty()) {
             return Outcome.DONE;
         }
         List<QueueResult> results = new ArrayList<>();
-        for (QueueCommand command : append.queueCommands()) {
-            results.add(tables.queues().apply(command, index, append.timestampMs(), logStart, committedOffset));
+        for (AppendEffect effect : append.effects()) {
+            QueueResult result = apply(effect, append, index, logStart);
+            if (result != null) {
+                results.add(result);
+            }
         }
-        return Outcome.done(QueueResult.encodeAll(results));
+        return results.isEmpty() ? Outcome.DONE : Outcome.done(QueueResult.encodeAll(results));
     }
 
-    private void delay(PartitionCommand.Append append) {
-        // A level-2 delivery that was planned before the upgrade can arrive in the form of level 3.
-        if (append.level3() && append.delays().ended().isEmpty()) {
-            tables.delays().appended(append.delays().begun(), append.ids(), append.baseOffset());
-        } else {
-            tables.level2Delays().apply(append.delays());
+    /** Returns the result of a queue's steps, and null for any other effect. */
+    private @Nullable QueueResult apply(
+            AppendEffect effect, PartitionCommand.Append append, long index, long logStart) {
+        long entryMs = append.timestampMs();
+        // Error Prone fails the build if a kind is missing here.
+        switch (effect.kind()) {
+            case DELAY -> tables.delays().apply(((AppendEffect.Delay) effect).changes(), logStart);
+            case WAITS -> delay(((AppendEffect.Waits) effect).delays(), append);
+            case HALF -> changeHalfMessage(((AppendEffect.Half) effect).change());
+            case ROUTE -> tables.routes().apply(((AppendEffect.Route) effect).mark());
+            case CONTENTS -> remember(((AppendEffect.Level2Contents) effect).contents(), entryMs);
+            case IDS -> tables.ids().apply(((AppendEffect.Ids) effect).changes(), append.baseOffset(), entryMs);
+            case QUEUE -> {
+                return tables.queues()
+                        .apply(((AppendEffect.Queue) effect).command(), index, entryMs, logStart, committedOffset);
+            }
         }
-        for (DelayedBatch batch : append.delays().begun()) {
+        return null;
+    }
+
+    private void remember(Contents contents, long entryMs) {
+        if (tables.upgraded()) {
+            tables.ids().adopt(contents.batches(), entryMs); // in flight during the upgrade
+        } else {
+            tables.level2Contents().apply(contents, entryMs);
+        }
+    }
+
+    private void delay(Delays delays, PartitionCommand.Append append) {
+        // A level-2 delivery that was planned before the upgrade can arrive in the form of level 3.
+        if (append.level3() && delays.ended().isEmpty()) {
+            tables.delays().appended(delays.begun(), append.ids(), append.baseOffset());
+        } else {
+            tables.level2Delays().apply(delays);
+        }
+        for (DelayedBatch batch : delays.begun()) {
             if (batch.offset() >= append.baseOffset()) { // new in the log: so far each of its records waits
                 tables.queues().passed(batch.offset(), batch.offset() + batch.records());
             }

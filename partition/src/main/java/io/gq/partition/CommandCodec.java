@@ -1,27 +1,21 @@
 package io.gq.partition;
 
 import io.gq.core.UnsupportedVersionException;
-import io.gq.core.record.RecordBatch;
-import io.gq.partition.content.Contents;
-import io.gq.partition.content.IdChanges;
+import io.gq.partition.AppendCodec.Sections;
 import io.gq.partition.content.IdCommand;
 import io.gq.partition.delay.DelayChanges;
 import io.gq.partition.delay.Delays;
-import io.gq.partition.half.HalfChange;
 import io.gq.partition.half.HalfCommand;
 import io.gq.partition.level2.QueueCommands;
 import io.gq.partition.load.LoadRows;
 import io.gq.partition.queue.QueueCommand;
 import io.gq.partition.route.RouteCommand;
-import io.gq.partition.route.RouteMark;
 import io.gq.partition.table.Decoder;
 import io.gq.partition.table.Encoder;
-import io.gq.partition.transaction.TransactionTag;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,29 +23,20 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   version u8 = 1, kind u8
- *   APPEND (1): timestampMs i64, term i64, baseOffset i64, endOffset i64, payloadBytes i32, payloadCrc u32, producersMax i32,
- *               batches i32, then each: bytes i32, offsets i32, maxTimestampMs i64, idempotent u8,
- *               and where idempotent: producerId i64, producerEpoch i16, baseSequence i32
- *   APPEND_INLINE (3): as APPEND, then the payload
+ *   APPEND forms: see {@link AppendCodec}
  *   TRIM   (2): timestampMs i64, startOffset i64, producersBeforeMs i64, then zeros, as many as the leader likes
  *   QUEUE  (4): timestampMs i64, {@link QueueCommands}
- *   APPEND_MORE (5), APPEND_MORE_INLINE (6): as APPEND, then {@link Delays} and {@link Contents}, then the payload of the second
  *   CANCEL (7): timestampMs i64, offset i64, {@link Delays}
  *   From feature level 3:
- *   APPEND_3 (8), APPEND_3_INLINE (9): as APPEND, then {@link Delays}, {@link IdChanges}, a list of {@link DelayChanges},
- *               a list of {@link HalfChange}, then the payload of the second
- *               A batch's idempotent byte has bit 1 set if a {@link TransactionTag} follows the batch.
  *   TRIM_GUARDED (13): as TRIM
  *   IDS   (10): timestampMs i64, {@link IdCommand}
  *   DELAY (12): timestampMs i64, {@link DelayChanges}
  *   QUEUE_3 (11): timestampMs i64, {@link QueueCommand}
  *   ASSIGN (14): timestampMs i64, epoch i64, a list of node ids
  *   COMPACT (15): timestampMs i64, cleanTo i64, then zeros, as for TRIM
- *   APPEND_QUEUES (20), APPEND_QUEUES_INLINE (21): as APPEND_3, with a list of {@link QueueCommand} before the payload
  *   HALF (30): timestampMs i64, {@link HalfCommand}
  *   LOAD (40): timestampMs i64, {@link LoadRows}
  *   ROUTING (50): timestampMs i64, {@link RouteCommand}
- *   APPEND_ROUTED (51), APPEND_ROUTED_INLINE (52): as APPEND_QUEUES, with a list of {@link RouteMark} before the payload
  *   From feature level 4:
  *   TRIM_VERSIONED (70): timestampMs i64, startOffset i64, producersBeforeMs i64, guarded u8, metadataVersion i64, then zeros
  *   COMPACT_VERSIONED (71): timestampMs i64, cleanTo i64, metadataVersion i64, then zeros
@@ -59,74 +44,91 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CommandCodec {
 
-    private static final byte VERSION = 1;
-
-    private static final int APPEND_BYTES = 2 + 4 * Long.BYTES + 4 * Integer.BYTES;
-    private static final int BATCH_BYTES = 2 * Integer.BYTES + Long.BYTES + 1;
-    private static final int PRODUCER_BYTES = Long.BYTES + Short.BYTES + Integer.BYTES;
-    private static final int TRIM_BYTES = 2 + 3 * Long.BYTES;
-
-    private static final int IDEMPOTENT = 1;
-    private static final int TAGGED = 2;
+    static final byte VERSION = 1;
 
     private CommandCodec() {}
 
-    /** How a command is written. A number that was given stays given. */
-    private enum Form {
-        APPEND(1),
-        TRIM(2),
-        APPEND_INLINE(3),
-        QUEUE(4),
-        APPEND_MORE(5),
-        APPEND_MORE_INLINE(6),
-        CANCEL(7),
-        APPEND_3(8),
-        APPEND_3_INLINE(9),
-        IDS(10),
-        QUEUE_3(11),
-        DELAY(12),
-        TRIM_GUARDED(13),
-        ASSIGN(14),
-        COMPACT(15),
-        APPEND_QUEUES(20),
-        APPEND_QUEUES_INLINE(21),
-        HALF(30),
-        LOAD(40),
-        ROUTING(50),
-        APPEND_ROUTED(51),
-        APPEND_ROUTED_INLINE(52),
-        TRIM_VERSIONED(70),
-        COMPACT_VERSIONED(71);
+    /** How a command is written. A released code keeps its meaning. */
+    @SuppressWarnings("ImmutableEnumChecker") // readers have no state
+    enum Form {
+        APPEND(1, Sections.NONE, false),
+        TRIM(2, in -> padded(new PartitionCommand.Trim(in.getLong(), in.getLong(), in.getLong(), false), in)),
+        APPEND_INLINE(3, Sections.NONE, true),
+        QUEUE(4, in -> new PartitionCommand.Queue(in.getLong(), QueueCommands.decode(new Decoder(in)), false)),
+        APPEND_MORE(5, Sections.LEVEL_2, false),
+        APPEND_MORE_INLINE(6, Sections.LEVEL_2, true),
+        CANCEL(7, in -> new PartitionCommand.Cancel(in.getLong(), in.getLong(), Delays.decode(in))),
+        APPEND_3(8, Sections.LEVEL_3, false),
+        APPEND_3_INLINE(9, Sections.LEVEL_3, true),
+        IDS(10, in -> new PartitionCommand.Ids(in.getLong(), IdCommand.decode(new Decoder(in)))),
+        QUEUE_3(11, in -> new PartitionCommand.Queue(in.getLong(), QueueCommand.decode(new Decoder(in)), true)),
+        DELAY(12, in -> new PartitionCommand.Delay(in.getLong(), DelayChanges.decode(new Decoder(in)))),
+        TRIM_GUARDED(13, in -> padded(new PartitionCommand.Trim(in.getLong(), in.getLong(), in.getLong(), true), in)),
+        ASSIGN(14, in -> new PartitionCommand.Assign(in.getLong(), LoggedAssignment.decode(new Decoder(in)))),
+        COMPACT(15, in -> padded(new PartitionCommand.Compact(in.getLong(), in.getLong()), in)),
+        APPEND_QUEUES(20, Sections.QUEUES, false),
+        APPEND_QUEUES_INLINE(21, Sections.QUEUES, true),
+        HALF(30, in -> new PartitionCommand.Half(in.getLong(), HalfCommand.decode(new Decoder(in)))),
+        LOAD(40, in -> new PartitionCommand.Load(in.getLong(), LoadRows.decode(new Decoder(in)))),
+        ROUTING(50, in -> new PartitionCommand.Routing(in.getLong(), RouteCommand.decode(new Decoder(in)))),
+        APPEND_ROUTED(51, Sections.ROUTED, false),
+        APPEND_ROUTED_INLINE(52, Sections.ROUTED, true),
+        TRIM_VERSIONED(70, in -> padded(versionedTrim(in), in)),
+        COMPACT_VERSIONED(71, in -> padded(versionedCompact(in), in));
+
+        private static final Form[] ALL = values();
 
         private final byte code;
+        private final Sections sections;
+        private final boolean inline;
+        /** Null for an append. */
+        private final @Nullable Function<ByteBuffer, PartitionCommand> reader;
 
-        Form(int code) {
+        /** @param inline whether the append ends with its payload */
+        Form(int code, Sections sections, boolean inline) {
+            this(code, sections, inline, null);
+        }
+
+        Form(int code, Function<ByteBuffer, PartitionCommand> reader) {
+            this(code, Sections.NONE, false, reader);
+        }
+
+        Form(int code, Sections sections, boolean inline, @Nullable Function<ByteBuffer, PartitionCommand> reader) {
             this.code = (byte) code;
+            this.sections = sections;
+            this.inline = inline;
+            this.reader = reader;
         }
 
         static Form of(PartitionCommand.Append append) {
-            if (!append.routeMarks().isEmpty()) {
-                return append.payload() == null ? APPEND_ROUTED : APPEND_ROUTED_INLINE;
+            Sections sections = Sections.of(append);
+            for (Form form : ALL) {
+                if (form.reader == null && form.sections == sections && form.inline == (append.payload() != null)) {
+                    return form;
+                }
             }
-            if (!append.queueCommands().isEmpty()) {
-                return append.payload() == null ? APPEND_QUEUES : APPEND_QUEUES_INLINE;
-            }
-            if (append.level3()) {
-                return append.payload() == null ? APPEND_3 : APPEND_3_INLINE;
-            }
-            if (!append.more()) {
-                return append.payload() == null ? APPEND : APPEND_INLINE;
-            }
-            return append.payload() == null ? APPEND_MORE : APPEND_MORE_INLINE;
+            throw new IllegalStateException("No form has the sections " + sections + ".");
         }
 
         static @Nullable Form of(byte code) {
-            for (Form form : values()) {
+            for (Form form : ALL) {
                 if (form.code == code) {
                     return form;
                 }
             }
             return null;
+        }
+
+        byte code() {
+            return code;
+        }
+
+        Sections sections() {
+            return sections;
+        }
+
+        boolean inline() {
+            return inline;
         }
     }
 
@@ -153,11 +155,7 @@ public final class CommandCodec {
             return false;
         }
         Form form = Form.of(command.get(command.position() + 1));
-        return form == Form.APPEND_INLINE
-                || form == Form.APPEND_MORE_INLINE
-                || form == Form.APPEND_3_INLINE
-                || form == Form.APPEND_QUEUES_INLINE
-                || form == Form.APPEND_ROUTED_INLINE;
+        return form != null && form.inline;
     }
 
     /** Stands in for an inlined payload, because only entries with a payload are passed to the log. */
@@ -167,7 +165,7 @@ public final class CommandCodec {
 
     public static ByteBuffer encode(PartitionCommand command) {
         return switch (command.kind()) {
-            case APPEND -> encode((PartitionCommand.Append) command);
+            case APPEND -> AppendCodec.encode((PartitionCommand.Append) command);
             case TRIM -> encode((PartitionCommand.Trim) command);
             case QUEUE -> encode((PartitionCommand.Queue) command);
             case CANCEL -> encode((PartitionCommand.Cancel) command);
@@ -206,23 +204,14 @@ public final class CommandCodec {
                             .flag(trim.guarded())
                             .i64(trim.metadataVersion()));
         }
-        ByteBuffer out =
-                ByteBuffer.allocate(TRIM_BYTES).put(VERSION).put((trim.guarded() ? Form.TRIM_GUARDED : Form.TRIM).code);
-        return out.putLong(trim.timestampMs())
-                .putLong(trim.startOffset())
-                .putLong(trim.producersBeforeMs())
-                .flip();
+        return encode(
+                trim.guarded() ? Form.TRIM_GUARDED : Form.TRIM,
+                trim,
+                out -> out.i64(trim.startOffset()).i64(trim.producersBeforeMs()));
     }
 
     private static ByteBuffer encode(PartitionCommand.Cancel cancel) {
-        ByteBuffer out = ByteBuffer.allocate(
-                        2 + 2 * Long.BYTES + cancel.delays().sizeInBytes())
-                .put(VERSION)
-                .put(Form.CANCEL.code)
-                .putLong(cancel.timestampMs())
-                .putLong(cancel.offset());
-        cancel.delays().encode(out);
-        return out.flip();
+        return encode(Form.CANCEL, cancel, out -> cancel.delays().encode(out.i64(cancel.offset())));
     }
 
     private static ByteBuffer encode(PartitionCommand.Queue queue) {
@@ -237,57 +226,6 @@ public final class CommandCodec {
         return ByteBuffer.allocate(Math.max(bytes, encoded.remaining()))
                 .put(encoded)
                 .clear();
-    }
-
-    private static ByteBuffer encode(PartitionCommand.Append append) {
-        int bytes = APPEND_BYTES;
-        for (BatchDescriptor batch : append.batches()) {
-            bytes += BATCH_BYTES + (batch.idempotent() ? PRODUCER_BYTES : 0);
-            bytes += batch.transaction() == null ? 0 : batch.transaction().encode().length;
-        }
-        ByteBuffer payload = append.payload();
-        Encoder ids = new Encoder();
-        if (append.level3()) {
-            append.ids().encode(ids);
-            ids.list(append.delayChanges(), DelayChanges::encode);
-            ids.list(append.halfChanges(), HalfChange::encode);
-            if (!append.queueCommands().isEmpty() || !append.routeMarks().isEmpty()) {
-                ids.list(append.queueCommands(), QueueCommand::encode);
-            }
-            if (!append.routeMarks().isEmpty()) {
-                ids.list(append.routeMarks(), RouteMark::encode);
-            }
-            bytes += append.delays().sizeInBytes() + ids.size();
-        } else if (append.more()) {
-            bytes += append.delays().sizeInBytes() + append.contents().sizeInBytes();
-        }
-        ByteBuffer out = ByteBuffer.allocate(bytes + (payload == null ? 0 : payload.remaining()));
-        out.put(VERSION).put(Form.of(append).code);
-        out.putLong(append.timestampMs()).putLong(append.term());
-        out.putLong(append.baseOffset()).putLong(append.endOffset());
-        out.putInt(append.payloadBytes()).putInt(append.payloadCrc()).putInt(append.producersMax());
-        out.putInt(append.batches().size());
-        for (BatchDescriptor batch : append.batches()) {
-            out.putInt(batch.bytes()).putInt(batch.offsets()).putLong(batch.maxTimestampMs());
-            out.put((byte) ((batch.idempotent() ? IDEMPOTENT : 0) | (batch.transaction() == null ? 0 : TAGGED)));
-            if (batch.idempotent()) {
-                out.putLong(batch.producerId()).putShort(batch.producerEpoch()).putInt(batch.baseSequence());
-            }
-            if (batch.transaction() != null) {
-                out.put(batch.transaction().encode());
-            }
-        }
-        if (append.level3()) {
-            append.delays().encode(out);
-            out.put(ids.toArray());
-        } else if (append.more()) {
-            append.delays().encode(out);
-            append.contents().encode(out);
-        }
-        if (payload != null) {
-            out.put(payload.duplicate());
-        }
-        return out.flip();
     }
 
     /**
@@ -306,50 +244,7 @@ public final class CommandCodec {
                         "command: version " + version + ", kind " + kind + " (expected: version 1, a known kind)",
                         true);
             }
-            PartitionCommand decoded = switch (form) {
-                case APPEND -> append(in);
-                case APPEND_INLINE -> inline(append(in), in);
-                case TRIM, TRIM_GUARDED ->
-                    padded(
-                            new PartitionCommand.Trim(
-                                    in.getLong(), in.getLong(), in.getLong(), form == Form.TRIM_GUARDED),
-                            in);
-                case COMPACT -> padded(new PartitionCommand.Compact(in.getLong(), in.getLong()), in);
-                case TRIM_VERSIONED ->
-                    padded(
-                            new PartitionCommand.Trim(
-                                    in.getLong(),
-                                    in.getLong(),
-                                    in.getLong(),
-                                    new Decoder(in).flag(),
-                                    metadataVersion(in)),
-                            in);
-                case COMPACT_VERSIONED ->
-                    padded(new PartitionCommand.Compact(in.getLong(), in.getLong(), metadataVersion(in)), in);
-                case QUEUE -> new PartitionCommand.Queue(in.getLong(), QueueCommands.decode(new Decoder(in)), false);
-                case QUEUE_3 -> new PartitionCommand.Queue(in.getLong(), QueueCommand.decode(new Decoder(in)), true);
-                case CANCEL -> new PartitionCommand.Cancel(in.getLong(), in.getLong(), Delays.decode(in));
-                case APPEND_MORE -> more(append(in), in);
-                case APPEND_MORE_INLINE -> inline(more(append(in), in), in);
-                case APPEND_3 -> level3(append(in), in);
-                case APPEND_3_INLINE -> inline(level3(append(in), in), in);
-                case APPEND_QUEUES -> withQueues(append(in), in);
-                case APPEND_QUEUES_INLINE -> inline(withQueues(append(in), in), in);
-                case APPEND_ROUTED -> routed(append(in), in);
-                case APPEND_ROUTED_INLINE -> inline(routed(append(in), in), in);
-                case ROUTING -> new PartitionCommand.Routing(in.getLong(), RouteCommand.decode(new Decoder(in)));
-                case ASSIGN -> new PartitionCommand.Assign(in.getLong(), LoggedAssignment.decode(new Decoder(in)));
-                case DELAY -> new PartitionCommand.Delay(in.getLong(), DelayChanges.decode(new Decoder(in)));
-                case HALF -> new PartitionCommand.Half(in.getLong(), HalfCommand.decode(new Decoder(in)));
-                case LOAD -> new PartitionCommand.Load(in.getLong(), LoadRows.decode(new Decoder(in)));
-                case IDS -> new PartitionCommand.Ids(in.getLong(), IdCommand.decode(new Decoder(in)));
-            };
-            if (decoded instanceof PartitionCommand.Append append
-                    && append.transactional()
-                    && Form.of(append) != form) {
-                throw new MalformedCommandException(
-                        "command: a transactional batch in an append of kind " + kind, false);
-            }
+            PartitionCommand decoded = form.reader == null ? AppendCodec.decode(form, in) : form.reader.apply(in);
             if (in.hasRemaining()) {
                 throw new MalformedCommandException("command: " + in.remaining() + " bytes too long", false);
             }
@@ -361,6 +256,15 @@ public final class CommandCodec {
         } catch (BufferUnderflowException e) {
             throw new MalformedCommandException("command: cut short at " + command.remaining() + " bytes", false);
         }
+    }
+
+    private static PartitionCommand versionedTrim(ByteBuffer in) {
+        return new PartitionCommand.Trim(
+                in.getLong(), in.getLong(), in.getLong(), new Decoder(in).flag(), metadataVersion(in));
+    }
+
+    private static PartitionCommand versionedCompact(ByteBuffer in) {
+        return new PartitionCommand.Compact(in.getLong(), in.getLong(), metadataVersion(in));
     }
 
     private static long metadataVersion(ByteBuffer in) {
@@ -376,121 +280,5 @@ public final class CommandCodec {
             in.get();
         }
         return command;
-    }
-
-    private static PartitionCommand.Append more(PartitionCommand.Append append, ByteBuffer in) {
-        PartitionCommand.Append more = append.with(Delays.decode(in), Contents.decode(in));
-        if (!more.more()) {
-            throw new IllegalArgumentException("an extended append without delays or contents");
-        }
-        return more;
-    }
-
-    private static PartitionCommand.Append withQueues(PartitionCommand.Append append, ByteBuffer in) {
-        PartitionCommand.Append extended =
-                withTables(append, in).withQueueCommands(new Decoder(in).list(QueueCommand::decode));
-        if (extended.queueCommands().isEmpty()) {
-            throw new IllegalArgumentException("an append for queues without their commands");
-        }
-        return extended;
-    }
-
-    private static PartitionCommand.Append routed(PartitionCommand.Append append, ByteBuffer in) {
-        PartitionCommand.Append extended = withTables(append, in)
-                .withQueueCommands(new Decoder(in).list(QueueCommand::decode))
-                .withRouteMarks(new Decoder(in).list(RouteMark::decode));
-        if (extended.routeMarks().isEmpty()) {
-            throw new IllegalArgumentException("a routed append without marks");
-        }
-        return extended;
-    }
-
-    private static PartitionCommand.Append withTables(PartitionCommand.Append append, ByteBuffer in) {
-        return append.with(Delays.decode(in), IdChanges.decode(new Decoder(in)))
-                .with(new Decoder(in).list(DelayChanges::decode))
-                .withHalfChanges(new Decoder(in).list(HalfChange::decode));
-    }
-
-    private static PartitionCommand.Append level3(PartitionCommand.Append append, ByteBuffer in) {
-        PartitionCommand.Append extended = withTables(append, in);
-        if (!extended.level3()) {
-            throw new IllegalArgumentException("a level-3 append that changes no table");
-        }
-        return extended;
-    }
-
-    private static PartitionCommand.Append inline(PartitionCommand.Append append, ByteBuffer in)
-            throws MalformedCommandException {
-        if (in.remaining() < append.payloadBytes()) {
-            throw new MalformedCommandException(
-                    "command: carries " + in.remaining() + " bytes (expected: " + append.payloadBytes() + ")", false);
-        }
-        ByteBuffer payload = in.slice(in.position(), append.payloadBytes()).asReadOnlyBuffer();
-        in.position(in.position() + append.payloadBytes());
-        return append.inline(payload);
-    }
-
-    private static PartitionCommand.Append append(ByteBuffer in) throws MalformedCommandException {
-        long timestampMs = in.getLong();
-        long term = in.getLong();
-        long baseOffset = in.getLong();
-        long endOffset = in.getLong();
-        int payloadBytes = in.getInt();
-        int payloadCrc = in.getInt();
-        int producersMax = in.getInt();
-        int count = in.getInt();
-        if (count < 1 || count > in.remaining() / BATCH_BYTES) {
-            throw new MalformedCommandException(
-                    "command: " + count + " batches in " + in.remaining() + " bytes", false);
-        }
-        List<BatchDescriptor> batches = new ArrayList<>(count);
-        long bytes = 0;
-        long offsets = 0;
-        for (int i = 0; i < count; i++) {
-            BatchDescriptor batch = batch(in);
-            if (batch.bytes() < RecordBatch.HEADER_BYTES || batch.offsets() < 1 || !isProducerWhole(batch)) {
-                throw new MalformedCommandException("command: " + batch, false);
-            }
-            bytes += batch.bytes();
-            offsets += batch.offsets();
-            batches.add(batch);
-        }
-        if (bytes != payloadBytes
-                || baseOffset < 0
-                || endOffset < baseOffset
-                || offsets != endOffset - baseOffset
-                || producersMax < 1) {
-            throw new MalformedCommandException(
-                    "command: offsets [" + baseOffset + "," + endOffset + "), payload " + payloadBytes + ", batches of "
-                            + offsets + " offsets and " + bytes + " bytes, producersMax " + producersMax,
-                    false);
-        }
-        return new PartitionCommand.Append(
-                timestampMs, term, baseOffset, endOffset, payloadBytes, payloadCrc, producersMax, batches);
-    }
-
-    /** Whoever says that a producer is idempotent names it. */
-    private static boolean isProducerWhole(BatchDescriptor batch) {
-        return batch.idempotent()
-                ? batch.producerId() >= 0
-                : batch.producerEpoch() == RecordBatch.NO_PRODUCER_EPOCH
-                        && batch.baseSequence() == RecordBatch.NO_SEQUENCE;
-    }
-
-    private static BatchDescriptor batch(ByteBuffer in) {
-        int bytes = in.getInt();
-        int offsets = in.getInt();
-        long maxTimestampMs = in.getLong();
-        int flags = in.get();
-        BatchDescriptor batch = (flags & ~TAGGED) == 0
-                ? new BatchDescriptor(
-                        bytes,
-                        offsets,
-                        maxTimestampMs,
-                        RecordBatch.NO_PRODUCER_ID,
-                        RecordBatch.NO_PRODUCER_EPOCH,
-                        RecordBatch.NO_SEQUENCE)
-                : new BatchDescriptor(bytes, offsets, maxTimestampMs, in.getLong(), in.getShort(), in.getInt());
-        return (flags & TAGGED) == 0 ? batch : batch.in(TransactionTag.decode(new Decoder(in)));
     }
 }

@@ -1,18 +1,16 @@
 package io.gq.partition;
 
-import io.gq.partition.content.Contents;
 import io.gq.partition.content.IdChanges;
 import io.gq.partition.content.IdCommand;
 import io.gq.partition.delay.DelayChanges;
 import io.gq.partition.delay.Delays;
-import io.gq.partition.half.HalfChange;
 import io.gq.partition.half.HalfCommand;
 import io.gq.partition.load.LoadRows;
 import io.gq.partition.log.StoredEntry;
 import io.gq.partition.queue.QueueCommand;
 import io.gq.partition.route.RouteCommand;
-import io.gq.partition.route.RouteMark;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -61,13 +59,7 @@ public sealed interface PartitionCommand {
      * @param payloadBytes of all batches together
      * @param payloadCrc CRC32C of the payload, base offsets and leader epochs included
      * @param producersMax how many producers are remembered after this entry
-     * @param contents by which batches that repeat others are known; none unless the topic asks for it
-     * @param ids replaces {@code contents} at feature level 3
-     * @param delays which batches hold records that wait, from this entry on
-     * @param delayChanges what the leader's own batches change in the delay index, at feature level 3
-     * @param halfChanges which batches prepare or decide half messages, at feature level 3
-     * @param queueCommands what queues do once the batches are appended, at feature level 3
-     * @param routeMarks which batches were routed here, and up to which source offsets, at feature level 3
+     * @param effects what the entry changes in the tables of features; kept in the order in which they are applied
      * @param payload where the command carries it; null where it is stored beside the Raft log
      */
     record Append(
@@ -79,22 +71,13 @@ public sealed interface PartitionCommand {
             int payloadCrc,
             int producersMax,
             List<BatchDescriptor> batches,
-            Delays delays,
-            Contents contents,
-            IdChanges ids,
-            List<DelayChanges> delayChanges,
-            List<HalfChange> halfChanges,
-            List<QueueCommand> queueCommands,
-            List<RouteMark> routeMarks,
+            List<AppendEffect> effects,
             @Nullable ByteBuffer payload)
             implements PartitionCommand {
 
         public Append {
             batches = List.copyOf(batches);
-            delayChanges = List.copyOf(delayChanges);
-            halfChanges = List.copyOf(halfChanges);
-            queueCommands = List.copyOf(queueCommands);
-            routeMarks = List.copyOf(routeMarks);
+            effects = AppendEffect.ordered(effects);
         }
 
         @Override
@@ -102,7 +85,7 @@ public sealed interface PartitionCommand {
             return Kind.APPEND;
         }
 
-        /** With its payload beside the Raft log, and nothing that waits. */
+        /** With its payload beside the Raft log, and without effects. */
         public Append(
                 long timestampMs,
                 long term,
@@ -121,87 +104,12 @@ public sealed interface PartitionCommand {
                     payloadCrc,
                     producersMax,
                     batches,
-                    Delays.NONE,
-                    Contents.NONE,
-                    IdChanges.NONE,
-                    List.of(),
-                    List.of(),
-                    List.of(),
                     List.of(),
                     null);
         }
 
         /** The same with its payload in the command. */
         public Append inline(ByteBuffer bytes) {
-            return with(delays, contents, ids, delayChanges, halfChanges, queueCommands, bytes);
-        }
-
-        /** The same with what it says of records that wait and of contents. */
-        public Append with(Delays changed, Contents taken) {
-            return with(changed, taken, IdChanges.NONE, List.of(), List.of(), List.of(), payload);
-        }
-
-        /** Adds delays and identities at feature level 3. */
-        public Append with(Delays changed, IdChanges newIds) {
-            return with(changed, Contents.NONE, newIds, delayChanges, halfChanges, queueCommands, payload);
-        }
-
-        /** Adds changes of the delay index at feature level 3. */
-        public Append with(List<DelayChanges> changes) {
-            return with(delays, contents, ids, changes, halfChanges, queueCommands, payload);
-        }
-
-        /** Adds changes of half messages at feature level 3. */
-        public Append withHalfChanges(List<HalfChange> changes) {
-            return with(delays, contents, ids, delayChanges, changes, queueCommands, payload);
-        }
-
-        /** Adds the marks of routed batches at feature level 3. */
-        public Append withRouteMarks(List<RouteMark> marks) {
-            return marks.isEmpty()
-                    ? this
-                    : new Append(
-                            timestampMs,
-                            term,
-                            baseOffset,
-                            endOffset,
-                            payloadBytes,
-                            payloadCrc,
-                            producersMax,
-                            batches,
-                            delays,
-                            contents,
-                            ids,
-                            delayChanges,
-                            halfChanges,
-                            queueCommands,
-                            marks,
-                            payload);
-        }
-
-        /** Adds the steps of queues at feature level 3. */
-        public Append withQueueCommands(List<QueueCommand> commands) {
-            return with(delays, contents, ids, delayChanges, halfChanges, commands, payload);
-        }
-
-        @Override
-        public boolean level3() {
-            return transactional()
-                    || !ids.isEmpty()
-                    || !delayChanges.isEmpty()
-                    || !halfChanges.isEmpty()
-                    || !queueCommands.isEmpty()
-                    || !routeMarks.isEmpty();
-        }
-
-        private Append with(
-                Delays changed,
-                Contents taken,
-                IdChanges newIds,
-                List<DelayChanges> changes,
-                List<HalfChange> halves,
-                List<QueueCommand> commands,
-                @Nullable ByteBuffer bytes) {
             return new Append(
                     timestampMs,
                     term,
@@ -211,14 +119,53 @@ public sealed interface PartitionCommand {
                     payloadCrc,
                     producersMax,
                     batches,
-                    changed,
-                    taken,
-                    newIds,
-                    changes,
-                    halves,
-                    commands,
-                    routeMarks,
+                    effects,
                     bytes);
+        }
+
+        /** The same with these effects in addition to its own. */
+        public Append with(List<? extends AppendEffect> added) {
+            if (added.isEmpty()) {
+                return this;
+            }
+            List<AppendEffect> all = new ArrayList<>(effects);
+            all.addAll(added);
+            return new Append(
+                    timestampMs,
+                    term,
+                    baseOffset,
+                    endOffset,
+                    payloadBytes,
+                    payloadCrc,
+                    producersMax,
+                    batches,
+                    all,
+                    payload);
+        }
+
+        <T extends AppendEffect> List<T> effects(Class<T> type) {
+            List<T> found = new ArrayList<>();
+            for (AppendEffect effect : effects) {
+                if (type.isInstance(effect)) {
+                    found.add(type.cast(effect));
+                }
+            }
+            return found;
+        }
+
+        IdChanges ids() {
+            List<AppendEffect.Ids> ids = effects(AppendEffect.Ids.class);
+            return ids.isEmpty() ? IdChanges.NONE : ids.get(0).changes();
+        }
+
+        @Override
+        public boolean level3() {
+            for (AppendEffect effect : effects) {
+                if (effect.kind().level3()) {
+                    return true;
+                }
+            }
+            return transactional();
         }
 
         boolean transactional() {
@@ -228,11 +175,6 @@ public sealed interface PartitionCommand {
                 }
             }
             return false;
-        }
-
-        /** Whether it says more than every version knows. */
-        boolean more() {
-            return !delays.isEmpty() || !contents.isEmpty();
         }
 
         /** What the log keeps of an entry with this command. */

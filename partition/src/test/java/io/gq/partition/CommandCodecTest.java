@@ -5,26 +5,33 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gq.core.NodeId;
 import io.gq.core.QueueId;
+import io.gq.core.half.HalfMessageId;
 import io.gq.partition.CommandCodec.MalformedCommandException;
 import io.gq.partition.content.Content;
 import io.gq.partition.content.Contents;
+import io.gq.partition.content.IdChanges;
 import io.gq.partition.content.IdCommand;
 import io.gq.partition.delay.DelayChanges;
 import io.gq.partition.delay.DelayedBatch;
 import io.gq.partition.delay.Delays;
+import io.gq.partition.half.HalfChange;
 import io.gq.partition.half.HalfCommand;
 import io.gq.partition.load.LoadRows;
 import io.gq.partition.queue.OffsetRange;
 import io.gq.partition.queue.QueueCommand;
 import io.gq.partition.queue.QueueStep;
 import io.gq.partition.route.RouteCommand;
+import io.gq.partition.route.RouteMark;
 import io.gq.testing.Seeds;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class CommandCodecTest {
@@ -59,9 +66,10 @@ class CommandCodecTest {
             + "0000000000000007" + "00000001" + "02" + "0000000000000003" + "0000000000000009" + "0000000000000000"
             + "00000000000003e8" + "0002" + "7731";
 
-    private static final PartitionCommand.Append DELAYS = APPEND.with(
-            new Delays(List.of(new DelayedBatch(5, 6, 7)), List.of(new DelayedBatch(8, 1003, 2))),
-            new Contents(3, List.of(new Contents.Placed(1000, new Content(4, 5)))));
+    private static final PartitionCommand.Append DELAYS = APPEND.with(List.of(
+            new AppendEffect.Waits(
+                    new Delays(List.of(new DelayedBatch(5, 6, 7)), List.of(new DelayedBatch(8, 1003, 2)))),
+            new AppendEffect.Level2Contents(new Contents(3, List.of(new Contents.Placed(1000, new Content(4, 5)))))));
     private static final PartitionCommand.Cancel CANCEL =
             new PartitionCommand.Cancel(5, 6, new Delays(List.of(new DelayedBatch(5, 6, 7)), List.of()));
     private static final String CANCEL_HEX = "0107" + "0000000000000005" + "0000000000000006" + "00000001" + "00000000"
@@ -155,6 +163,55 @@ class CommandCodecTest {
             assertThatThrownBy(() -> CommandCodec.decode(bytes(command + "01")))
                     .isInstanceOf(MalformedCommandException.class);
         }
+    }
+
+    @Test
+    void shouldKeepEffectsInTheOrderInWhichReplicasApplyThem() {
+        List<AppendEffect> applied = List.of(
+                new AppendEffect.Delay(DelayChanges.BARRIER),
+                DELAYS.effects().get(0),
+                new AppendEffect.Half(new HalfChange.Decide(new HalfMessageId("g", "i"), 1000, true)),
+                new AppendEffect.Route(new RouteMark(RoutedPartitions.ID, 0, 1)),
+                DELAYS.effects().get(1),
+                new AppendEffect.Ids(new IdChanges(List.of(), List.of(new IdChanges.Skipped(0, 1, true, null)))),
+                new AppendEffect.Queue(QUEUE.command()));
+        List<AppendEffect> reversed = new ArrayList<>(applied);
+        Collections.reverse(reversed);
+
+        assertThat(APPEND.with(reversed).effects()).isEqualTo(applied);
+        assertThat(applied).map(AppendEffect::kind).containsExactly(AppendEffect.Kind.values());
+    }
+
+    @Test
+    void shouldWriteTheWaitsOfAllBatchesAsOneSection() {
+        PartitionCommand.Append append = APPEND.with(List.of(
+                new AppendEffect.Waits(new Delays(List.of(), List.of(new DelayedBatch(8, 1003, 2)))),
+                DELAYS.effects().get(1),
+                new AppendEffect.Waits(new Delays(List.of(new DelayedBatch(5, 6, 7)), List.of()))));
+
+        assertThat(hex(CommandCodec.encode(append))).isEqualTo(DELAYS_HEX);
+    }
+
+    @Test
+    void shouldWriteAnExpiryTimeWithoutContentsOnlyBesideDelays() {
+        List<AppendEffect> expiry = List.of(new AppendEffect.Level2Contents(new Contents(3, List.of())));
+        PartitionCommand.Append delayed = APPEND.with(DELAYS.effects().subList(0, 1));
+
+        assertThat(hex(CommandCodec.encode(APPEND.with(expiry)))).isEqualTo(APPEND_HEX);
+        assertThat(hex(CommandCodec.encode(delayed.with(expiry)))).endsWith("0000000000000003" + "00000000");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "05, 20, an extended append without delays or contents",
+        "08, 24, a level-3 append that changes no table",
+        "14, 28, an append for queues without their commands",
+        "33, 32, a routed append without marks"
+    })
+    void shouldRejectAFormWhoseSectionsAreEmpty(String code, int sectionBytes, String error) {
+        ByteBuffer command = bytes("01" + code + APPEND_HEX.substring(4) + "00".repeat(sectionBytes));
+
+        assertThatThrownBy(() -> CommandCodec.decode(command)).hasMessage("command: " + error);
     }
 
     @Test

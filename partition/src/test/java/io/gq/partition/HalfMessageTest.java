@@ -234,9 +234,9 @@ class HalfMessageTest {
         assertBytes(new PartitionCommand.Half(1, new HalfCommand.Forget(2, 3)), head + "04 0000000000000002 00000003");
         var append = new PartitionCommand.Append(
                         1, 2, 3, 9, 100, 4, 5, List.of(new BatchDescriptor(100, 6, 7, -1, (short) -1, -1)))
-                .withHalfChanges(List.of(
-                        new HalfChange.Prepare(id, 3, 4, 5, 6, new CheckPolicy(256, 512, 7)),
-                        new HalfChange.Decide(id, 4, true)));
+                .with(List.of(
+                        new AppendEffect.Half(new HalfChange.Prepare(id, 3, 4, 5, 6, new CheckPolicy(256, 512, 7))),
+                        new AppendEffect.Half(new HalfChange.Decide(id, 4, true))));
         assertBytes(
                 append,
                 "00000002 01" + idHex + "0000000000000003 00000004 00000005 0000000000000006"

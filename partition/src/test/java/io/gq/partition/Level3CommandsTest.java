@@ -10,7 +10,6 @@ import io.gq.partition.content.Content;
 import io.gq.partition.content.IdChanges;
 import io.gq.partition.content.IdCommand;
 import io.gq.partition.content.RecordIds;
-import io.gq.partition.delay.Delays;
 import io.gq.partition.queue.KeyLimits;
 import io.gq.partition.queue.Mark;
 import io.gq.partition.queue.OffsetRange;
@@ -133,7 +132,7 @@ class Level3CommandsTest {
                         new IdChanges.Skipped(5, 6, false, new IdChanges.Redrive(QUEUE, LETTER, CONTENT))));
         var append = new PartitionCommand.Append(
                         1, 2, 3, 9, 100, 4, 5, List.of(new BatchDescriptor(100, 6, 7, -1, (short) -1, -1)))
-                .with(Delays.NONE, ids);
+                .with(List.of(new AppendEffect.Ids(ids)));
         String body = "0000000000000001 0000000000000002 0000000000000003 0000000000000009"
                 + "00000064 00000004 00000005 00000001 00000064 00000006 0000000000000007 00" + "00000000 00000000"
                 + "00000003 00000000 00" + CONTENT_HEX + "00000001 01" + CONTENT_HEX + "00000002 02" + CONTENT_HEX
@@ -151,7 +150,7 @@ class Level3CommandsTest {
         Golden grant = golden(QueueStep.Kind.GRANT);
         var append = new PartitionCommand.Append(
                         1, 2, 3, 9, 100, 4, 5, List.of(new BatchDescriptor(100, 6, 7, -1, (short) -1, -1)))
-                .withQueueCommands(List.of(new QueueCommand(QUEUE, 7, List.of(grant.step()))));
+                .with(List.of(new AppendEffect.Queue(new QueueCommand(QUEUE, 7, List.of(grant.step())))));
         String body = "0000000000000001 0000000000000002 0000000000000003 0000000000000009"
                 + "00000064 00000004 00000005 00000001 00000064 00000006 0000000000000007 00" + "00000000".repeat(6)
                 + "00000001" + QUEUE_HEX + "0000000000000007 00000001" + grant.hex();

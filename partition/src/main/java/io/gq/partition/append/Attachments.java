@@ -3,10 +3,10 @@ package io.gq.partition.append;
 import io.gq.core.record.RecordBatch;
 import io.gq.core.record.RecordBatches;
 import io.gq.core.replication.Outcome;
+import io.gq.partition.AppendEffect;
 import io.gq.partition.PartitionCommand;
 import io.gq.partition.PartitionStateMachine;
 import io.gq.partition.append.AppendCompanion.Attachment;
-import io.gq.partition.queue.QueueCommand;
 import io.gq.partition.queue.QueueResult;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -40,7 +40,7 @@ final class Attachments {
         if (companions.isEmpty() || !followsStableLog(append) || !isPlain(append, payload)) {
             return append;
         }
-        List<QueueCommand> commands = new ArrayList<>();
+        List<AppendEffect> steps = new ArrayList<>();
         int bytes = commandBytes;
         for (AppendCompanion companion : companions) {
             Attachment attachment = bytes > COMMAND_BYTES_MAX
@@ -51,11 +51,11 @@ final class Attachments {
                 attached.add(attachment);
                 bytes += attachment.bytes();
                 if (attachment.command() != null) {
-                    commands.add(attachment.command());
+                    steps.add(new AppendEffect.Queue(attachment.command()));
                 }
             }
         }
-        return append.withQueueCommands(commands);
+        return append.with(steps);
     }
 
     /** Whether the partition is at feature level 3, no other append is in flight, and no transaction is open. */
@@ -66,11 +66,7 @@ final class Attachments {
     /** Whether every offset holds a record that queues deliver as soon as it is committed. */
     private static boolean isPlain(PartitionCommand.Append append, ByteBuffer payload) {
         if (payload.remaining() > PAYLOAD_BYTES_MAX
-                || !append.ids().skipped().isEmpty()
-                || !append.contents().isEmpty()
-                || !append.delays().isEmpty()
-                || !append.delayChanges().isEmpty()
-                || !append.halfChanges().isEmpty()
+                || append.effects().stream().anyMatch(Attachments::mayHideRecords)
                 || append.batches().stream().anyMatch(batch -> batch.transaction() != null)) {
             return false;
         }
@@ -80,6 +76,14 @@ final class Attachments {
             }
         }
         return true;
+    }
+
+    private static boolean mayHideRecords(AppendEffect effect) {
+        return switch (effect.kind()) {
+            case DELAY, WAITS, HALF, CONTENTS -> true;
+            case IDS -> !((AppendEffect.Ids) effect).changes().skipped().isEmpty();
+            case ROUTE, QUEUE -> false;
+        };
     }
 
     /** @param outcome null if the entry failed */

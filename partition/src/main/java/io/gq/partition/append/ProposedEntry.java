@@ -1,16 +1,12 @@
 package io.gq.partition.append;
 
+import io.gq.partition.AppendEffect;
 import io.gq.partition.BatchDescriptor;
 import io.gq.partition.CommandCodec;
 import io.gq.partition.PartitionCommand;
 import io.gq.partition.PartitionConfig;
 import io.gq.partition.TimestampType;
 import io.gq.partition.content.Contents;
-import io.gq.partition.delay.DelayChanges;
-import io.gq.partition.delay.DelayedBatch;
-import io.gq.partition.delay.Delays;
-import io.gq.partition.half.HalfChange;
-import io.gq.partition.route.RouteMark;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,25 +60,22 @@ final class ProposedEntry {
      */
     Encoded encode(int inlineBytesMax, Attachments attachments) {
         List<BatchDescriptor> descriptors = new ArrayList<>(batches.size());
-        List<DelayedBatch> ended = new ArrayList<>();
-        List<DelayedBatch> begun = new ArrayList<>();
-        List<DelayChanges> delayChanges = new ArrayList<>();
-
-        List<HalfChange> halfChanges = new ArrayList<>();
-        List<RouteMark> routeMarks = new ArrayList<>();
+        List<AppendEffect> effects = new ArrayList<>(1);
         long offset = baseOffset;
         int bytes = 0;
         int commandBytes = 0;
         for (WaitingBatch batch : batches) {
             descriptors.add(batch.assign(offset, session.term(), logAppendTime ? timestampMs : Appended.NO_TIME));
-            batch.changes(offset, ended, begun);
-            batch.delayChanges().ifPresent(delayChanges::add);
-            batch.halfChange().ifPresent(halfChanges::add);
-            batch.routeMark().ifPresent(routeMarks::add);
+            batch.addEffectsTo(effects);
             offset += batch.offsets();
             bytes += batch.sizeInBytes();
             commandBytes += batch.commandBytes();
         }
+        effects.add(
+                level3
+                        ? new AppendEffect.Ids(EntryIds.changes(batches))
+                        : new AppendEffect.Level2Contents(
+                                new Contents(forgetBeforeMs, EntryIds.level2Contents(batches))));
         ByteBuffer payload = join(bytes);
         CRC32C crc = new CRC32C();
         crc.update(payload.duplicate());
@@ -94,14 +87,9 @@ final class ProposedEntry {
                 bytes,
                 (int) crc.getValue(),
                 producersMax,
-                descriptors);
-        Delays delays = new Delays(ended, begun);
-        append = level3
-                ? append.with(delays, EntryIds.changes(batches))
-                        .with(delayChanges)
-                        .withHalfChanges(halfChanges)
-                        .withRouteMarks(routeMarks)
-                : append.with(delays, new Contents(forgetBeforeMs, EntryIds.level2Contents(batches)));
+                descriptors,
+                effects,
+                null);
         append = attachments.attach(append, payload, commandBytes + Math.min(bytes, inlineBytesMax));
         return bytes > inlineBytesMax
                 ? new Encoded(CommandCodec.encode(append), payload)

@@ -33,13 +33,13 @@ final class TransactionalAppender {
         }
     }
 
-    private final PartitionAppender appender;
+    private final AppendPipeline pipeline;
 
     /** A producer has an entry while one thread or callback works on the first of its batches. */
     private final Map<Long, Deque<Waiting>> producers = new HashMap<>();
 
-    TransactionalAppender(PartitionAppender appender) {
-        this.appender = appender;
+    TransactionalAppender(AppendPipeline pipeline) {
+        this.pipeline = pipeline;
     }
 
     CompletableFuture<Appended> append(
@@ -73,7 +73,7 @@ final class TransactionalAppender {
 
     private CompletableFuture<Long> number(Waiting head) {
         try {
-            OptionalLong open = appender.admit(head.header());
+            OptionalLong open = pipeline.admit(head.header());
             return open.isPresent()
                     ? CompletableFuture.completedFuture(open.getAsLong())
                     : head.confirm().get();
@@ -89,7 +89,7 @@ final class TransactionalAppender {
         }
         CompletableFuture<Appended> appended;
         try {
-            appended = appender.appendAdmitted(head.batch(), head.transactionalId(), number);
+            appended = pipeline.appendAdmitted(head.batch(), head.transactionalId(), number);
         } catch (RuntimeException e) {
             return reject(head, e);
         }
@@ -109,7 +109,7 @@ final class TransactionalAppender {
 
     /** Rejects the later batches of the epoch for the same reason, which is more useful than a gap in their sequences. */
     private @Nullable Waiting reject(Waiting head, @Nullable Throwable failure) {
-        appender.release(head.header().producerId());
+        pipeline.release(head.header().producerId());
         List<Waiting> rejected = new ArrayList<>();
         Waiting next = remove(head, rejected, true);
         rejected.forEach(waiting -> waiting.result().completeExceptionally(failure));

@@ -2,25 +2,21 @@ package io.gq.partition.append;
 
 import io.gq.core.record.RecordBatch;
 import io.gq.core.record.RecordBatches;
+import io.gq.partition.AppendEffect;
 import io.gq.partition.BatchDescriptor;
 import io.gq.partition.content.Content;
 import io.gq.partition.content.Contents;
 import io.gq.partition.content.IdChanges;
 import io.gq.partition.content.RecordIds;
-import io.gq.partition.delay.DelayChanges;
 import io.gq.partition.delay.DelayedBatch;
 import io.gq.partition.delay.Delays;
 import io.gq.partition.delay.TimedBatch;
-import io.gq.partition.half.HalfChange;
 import io.gq.partition.producer.AppendedBatch;
-import io.gq.partition.route.RouteMark;
-import io.gq.partition.table.Encoder;
 import io.gq.partition.transaction.TransactionTag;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -31,13 +27,15 @@ import org.jspecify.annotations.Nullable;
 final class WaitingBatch {
 
     private static final int BATCH_BYTES = 42;
-    private static final int DELAY_BYTES = 30;
 
     private final ByteBuffer bytes;
     private final RecordBatch header;
     private final int offsets;
+    /** The parts with delayed records, with offsets counted from the first record. */
     private final List<DelayedBatch> waits;
-    private final Delays delivered;
+
+    private final AppendEffect.@Nullable OfBatch effect;
+    private final int effectBytes;
     /** Null unless the whole batch is to be compared with others. */
     private final @Nullable Content content;
     /** Of single records, that stand for them from now on. */
@@ -49,10 +47,6 @@ final class WaitingBatch {
 
     private boolean deadLetter;
     private boolean loaded;
-    private @Nullable DelayChanges delayChanges;
-    private @Nullable HalfChange halfChange;
-    private @Nullable RouteMark routeMark;
-    private int changeBytes;
     private IdChanges.@Nullable Redrive redrive;
     private @Nullable TransactionTag transaction;
     private boolean skippedByQueues;
@@ -65,30 +59,35 @@ final class WaitingBatch {
      * @param content null unless it is to be compared with others
      */
     WaitingBatch(ByteBuffer bytes, @Nullable Content content, List<RecordIds.Id> ids) {
-        this(bytes, List.of(), Delays.NONE, content, ids, null);
+        this(bytes, List.of(), null, content, ids, null);
+    }
+
+    /** A batch of a feature's leader. */
+    WaitingBatch(ByteBuffer bytes, List<RecordIds.Id> ids, AppendEffect.OfBatch effect) {
+        this(bytes, List.of(), effect, null, ids, null);
     }
 
     /**
      * With records that readers get later, or got none until now.
      *
-     * @param delivered what that changes
      * @param known whether ids of records count
      */
-    WaitingBatch(TimedBatch timed, Delays delivered, boolean known, @Nullable Content content) {
-        this(timed.batches(), timed.delayed(), delivered, content, known ? timed.ids() : List.of(), null);
+    WaitingBatch(TimedBatch timed, AppendEffect.@Nullable OfBatch effect, boolean known, @Nullable Content content) {
+        this(timed.batches(), timed.delayed(), effect, content, known ? timed.ids() : List.of(), null);
     }
 
     private WaitingBatch(
             ByteBuffer bytes,
             List<DelayedBatch> waits,
-            Delays delivered,
+            AppendEffect.@Nullable OfBatch effect,
             @Nullable Content content,
             List<RecordIds.Id> ids,
             @Nullable LongSupplier original) {
         this.bytes = bytes;
         this.header = RecordBatch.at(bytes, bytes.position());
         this.waits = waits;
-        this.delivered = delivered;
+        this.effect = effect;
+        this.effectBytes = effect == null ? 0 : effect.commandBytes();
         this.content = content;
         this.ids = ids;
         this.original = original;
@@ -97,34 +96,6 @@ final class WaitingBatch {
             count += part.lastOffsetDelta() + 1;
         }
         this.offsets = count;
-    }
-
-    /** Delivered records or a container, with what they change in the delay index. */
-    static WaitingBatch changingDelays(ByteBuffer bytes, List<RecordIds.Id> ids, DelayChanges changes) {
-        WaitingBatch batch = new WaitingBatch(bytes, null, ids);
-        batch.delayChanges = changes;
-        batch.changeBytes = changes.encode(new Encoder()).size();
-        return batch;
-    }
-
-    /** The payload, the committed records or the rollback of a half message. */
-    static WaitingBatch changingHalfMessage(ByteBuffer bytes, HalfChange change) {
-        WaitingBatch batch = new WaitingBatch(bytes, null, List.of());
-        batch.halfChange = change;
-        batch.changeBytes = change.encode(new Encoder()).size();
-        return batch;
-    }
-
-    /** Records that a route copies here, with the mark that they move. */
-    static WaitingBatch routed(ByteBuffer bytes, List<RecordIds.Id> ids, RouteMark mark) {
-        WaitingBatch batch = new WaitingBatch(bytes, null, ids);
-        batch.routeMark = mark;
-        batch.changeBytes = RouteMark.BYTES;
-        return batch;
-    }
-
-    Optional<RouteMark> routeMark() {
-        return Optional.ofNullable(routeMark);
     }
 
     static WaitingBatch inTransaction(ByteBuffer bytes, TransactionTag tag) {
@@ -181,10 +152,8 @@ final class WaitingBatch {
     /** Returns the batch without its records, which are already in the log. It still advances the producer's sequence. */
     WaitingBatch repeating(LongSupplier where) {
         WaitingBatch emptied =
-                new WaitingBatch(RecordBatches.emptied(bytes, offsets), List.of(), Delays.NONE, null, List.of(), where);
+                new WaitingBatch(RecordBatches.emptied(bytes, offsets), List.of(), effect, null, List.of(), where);
         emptied.repeats = ids.stream().map(RecordIds.Id::offset).toList();
-        emptied.routeMark = routeMark;
-        emptied.changeBytes = changeBytes;
         return emptied;
     }
 
@@ -192,28 +161,18 @@ final class WaitingBatch {
         return original != null;
     }
 
-    /** Valid once the batch has its offset. */
-    Optional<DelayChanges> delayChanges() {
-        return Optional.ofNullable(delayChanges).map(changes -> changes.assigned(placedAt));
-    }
-
-    /** Valid once the batch has its offset. */
-    Optional<HalfChange> halfChange() {
-        return Optional.ofNullable(halfChange).map(change -> change.at(placedAt));
-    }
-
     /** Whether records in it are read by position, which is quickest at the start of an entry. */
     boolean isContainer() {
-        return delayChanges != null && header.control();
+        return effect instanceof AppendEffect.Delay && header.control();
     }
 
     boolean isDeadLetter() {
         return deadLetter;
     }
 
-    /** Whether it is one record that changes no delay, so that it can be emptied if it is a duplicate. */
+    /** Whether it is one record that can be emptied if it is a duplicate. */
     boolean isSingleRecord() {
-        return offsets == 1 && !header.control() && delivered.isEmpty() && delayChanges == null;
+        return offsets == 1 && !header.control() && (effect == null || effect.allowsEmptying());
     }
 
     IdChanges.@Nullable Redrive redrive() {
@@ -232,11 +191,10 @@ final class WaitingBatch {
     /** About how many bytes of an entry's command it takes. */
     int commandBytes() {
         int places = ids.size() + repeats.size() + (content == null ? 0 : 1);
-        int delays = waits.size() + delivered.ended().size() + delivered.begun().size();
         return BATCH_BYTES
                 + places * Contents.PLACED_BYTES
-                + delays * DELAY_BYTES
-                + changeBytes
+                + waits.size() * AppendEffect.Waits.BATCH_BYTES
+                + effectBytes
                 + (transaction == null ? 0 : transaction.encode().length)
                 + (redrive == null ? 0 : IdChanges.REDRIVE_BYTES);
     }
@@ -305,12 +263,17 @@ final class WaitingBatch {
                 transaction);
     }
 
-    /** Adds what it changes about batches that wait, at the place that it has in the log. */
-    void changes(long baseOffset, List<DelayedBatch> ended, List<DelayedBatch> begun) {
-        ended.addAll(delivered.ended());
-        begun.addAll(delivered.begun());
-        waits.forEach(
-                batch -> begun.add(new DelayedBatch(batch.dueMs(), baseOffset + batch.offset(), batch.records())));
+    /** Adds its effects, once it has its offset. */
+    void addEffectsTo(List<AppendEffect> effects) {
+        if (effect != null) {
+            effects.add(effect.at(placedAt));
+        }
+        if (!waits.isEmpty()) {
+            List<DelayedBatch> begun = waits.stream()
+                    .map(part -> new DelayedBatch(part.dueMs(), placedAt + part.offset(), part.records()))
+                    .toList();
+            effects.add(new AppendEffect.Waits(new Delays(List.of(), begun)));
+        }
     }
 
     int lastSequence() {

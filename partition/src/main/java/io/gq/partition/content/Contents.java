@@ -1,5 +1,6 @@
 package io.gq.partition.content;
 
+import io.gq.partition.table.Encoder;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +20,6 @@ public record Contents(long forgetBeforeMs, List<Placed> batches) {
 
     public static final Contents NONE = new Contents(Long.MIN_VALUE, List.of());
 
-    private static final int HEAD_BYTES = Long.BYTES + Integer.BYTES;
     /** Of each. */
     public static final int PLACED_BYTES = 3 * Long.BYTES;
 
@@ -34,15 +34,9 @@ public record Contents(long forgetBeforeMs, List<Placed> batches) {
         return batches.isEmpty();
     }
 
-    public int sizeInBytes() {
-        return HEAD_BYTES + batches.size() * PLACED_BYTES;
-    }
-
-    public void encode(ByteBuffer out) {
-        out.putLong(forgetBeforeMs).putInt(batches.size());
-        batches.forEach(batch -> out.putLong(batch.offset())
-                .putLong(batch.content().high())
-                .putLong(batch.content().low()));
+    public Encoder encode(Encoder out) {
+        return out.i64(forgetBeforeMs)
+                .list(batches, (batch, to) -> batch.content().encode(to.i64(batch.offset())));
     }
 
     /**

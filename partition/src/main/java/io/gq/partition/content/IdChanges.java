@@ -70,12 +70,12 @@ public record IdChanges(List<Placed> placed, List<Skipped> skipped) {
     }
 
     @SuppressWarnings("EnumOrdinal")
-    public void encode(Encoder out) {
+    public Encoder encode(Encoder out) {
         out.list(
                 placed,
                 (one, to) ->
                         one.content().encode(to.i32(one.offset()).u8(one.kind().ordinal())));
-        out.list(skipped, IdChanges::encode);
+        return out.list(skipped, IdChanges::encode);
     }
 
     private static void encode(Skipped range, Encoder out) {

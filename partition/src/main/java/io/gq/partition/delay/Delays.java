@@ -1,5 +1,6 @@
 package io.gq.partition.delay;
 
+import io.gq.partition.table.Encoder;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,14 +30,11 @@ public record Delays(List<DelayedBatch> ended, List<DelayedBatch> begun) {
         return ended.isEmpty() && begun.isEmpty();
     }
 
-    public int sizeInBytes() {
-        return 2 * Integer.BYTES + (ended.size() + begun.size()) * BATCH_BYTES;
-    }
-
-    public void encode(ByteBuffer out) {
-        out.putInt(ended.size()).putInt(begun.size());
-        ended.forEach(batch -> encode(batch, out));
-        begun.forEach(batch -> encode(batch, out));
+    public Encoder encode(Encoder out) {
+        ByteBuffer batches = ByteBuffer.allocate((ended.size() + begun.size()) * BATCH_BYTES);
+        ended.forEach(batch -> encode(batch, batches));
+        begun.forEach(batch -> encode(batch, batches));
+        return out.i32(ended.size()).i32(begun.size()).raw(batches.array());
     }
 
     public static void encode(DelayedBatch batch, ByteBuffer out) {

@@ -1,5 +1,6 @@
 package io.gq.partition.level2;
 
+import io.gq.core.record.BatchLimit;
 import io.gq.core.record.Compression;
 import io.gq.core.record.DelayedRecords;
 import io.gq.core.record.DelayedRecords.Delayed;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class DuePacking {
 
     /** The payload and the command of an entry at feature level 2. */
-    private static final int ENTRY_BYTES_MAX = (2 << 20) - (64 << 10);
+    private static final int ENTRY_BYTES_MAX = BatchLimit.STANDARD.entryBytesMax();
     /** What an id or a wrapper adds to the command, at most. */
     private static final int COMMAND_ITEM_BYTES = 30;
 

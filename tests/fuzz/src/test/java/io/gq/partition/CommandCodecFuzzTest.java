@@ -21,7 +21,6 @@ import io.gq.partition.content.IdCommand;
 import io.gq.partition.content.RecordIds;
 import io.gq.partition.delay.DelayChanges;
 import io.gq.partition.delay.DelayEntry;
-import io.gq.partition.delay.Delays;
 import io.gq.partition.half.HalfChange;
 import io.gq.partition.half.HalfCommand;
 import io.gq.partition.queue.KeyLimits;
@@ -73,12 +72,14 @@ public final class CommandCodecFuzzTest {
         seeds.put(
                 "command/compact-versioned", Input.array(CommandCodec.encode(new PartitionCommand.Compact(9, 500, 7))));
         var half = new HalfMessageId("g", "i");
-        List<HalfChange> halves = List.of(
-                new HalfChange.Prepare(half, 1000, 39, 5, 6, CheckPolicy.DEFAULT),
-                new HalfChange.Decide(half, 1002, true));
-        seeds.put("command/append-half", Input.array(CommandCodec.encode(append.withHalfChanges(halves))));
+        List<AppendEffect> halves = List.of(
+                new AppendEffect.Half(new HalfChange.Prepare(half, 1000, 39, 5, 6, CheckPolicy.DEFAULT)),
+                new AppendEffect.Half(new HalfChange.Decide(half, 1002, true)));
+        seeds.put("command/append-half", Input.array(CommandCodec.encode(append.with(halves))));
         var grant = new QueueCommand(QUEUE, 7, List.of(new QueueStep.Grant(RANGE, "w", 1, 2, false, true)));
-        seeds.put("command/append-queues", Input.array(CommandCodec.encode(append.withQueueCommands(List.of(grant)))));
+        seeds.put(
+                "command/append-queues",
+                Input.array(CommandCodec.encode(append.with(List.of(new AppendEffect.Queue(grant))))));
         var postpone = new PartitionCommand.Half(9, new HalfCommand.Postpone(half, 1, 2));
         seeds.put("command/half-postpone", Input.array(CommandCodec.encode(postpone)));
         var route = new RouteId(new UUID(1, 2));
@@ -93,7 +94,8 @@ public final class CommandCodecFuzzTest {
                         new PartitionCommand.Routing(9, new RouteCommand.Revise(route, true, version)))));
         seeds.put(
                 "command/append-routed",
-                Input.array(CommandCodec.encode(append.withRouteMarks(List.of(new RouteMark(route, 4, 5))))));
+                Input.array(
+                        CommandCodec.encode(append.with(List.of(new AppendEffect.Route(new RouteMark(route, 4, 5)))))));
         seeds.put("held/whole", Input.array(new SnapshotProgress(10, 12, 20, 7).encode()));
         tableCommands(append)
                 .forEach((name, command) -> seeds.put("command/" + name, Input.array(CommandCodec.encode(command))));
@@ -102,11 +104,9 @@ public final class CommandCodecFuzzTest {
 
     private static Map<String, PartitionCommand> tableCommands(PartitionCommand.Append append) {
         var content = new Content(4, 5);
-        var withIds = append.with(
-                Delays.NONE,
-                new IdChanges(
-                        List.of(new IdChanges.Placed(0, IdChanges.Kind.WINDOWED, content)),
-                        List.of(new IdChanges.Skipped(1, 2, false, new IdChanges.Redrive(QUEUE, LETTER, content)))));
+        var withIds = append.with(List.of(new AppendEffect.Ids(new IdChanges(
+                List.of(new IdChanges.Placed(0, IdChanges.Kind.WINDOWED, content)),
+                List.of(new IdChanges.Skipped(1, 2, false, new IdChanges.Redrive(QUEUE, LETTER, content)))))));
         var id = new RecordIds.Id(3, content, new Content(4, 6), RecordIds.Mode.NEW);
         List<QueueStep> level2 =
                 List.of(new QueueStep.Grant(RANGE, "w", 1, 2, false, false), new QueueStep.Retry(RANGE, 1, 2, "c"));
@@ -130,7 +130,7 @@ public final class CommandCodecFuzzTest {
                 "append-ids",
                 withIds,
                 "append-ids-inline",
-                withIds.with(List.of(delays)).inline(ByteBuffer.allocate(161)),
+                withIds.with(List.of(new AppendEffect.Delay(delays))).inline(ByteBuffer.allocate(161)),
                 "ids-sweep",
                 new PartitionCommand.Ids(9, new IdCommand.Sweep(2, 3)),
                 "ids-backfill",

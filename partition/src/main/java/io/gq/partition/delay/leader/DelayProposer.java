@@ -4,6 +4,7 @@ import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.record.DecodeGate;
 import io.gq.core.replication.ReplicatedGroup;
+import io.gq.partition.AppendEffect;
 import io.gq.partition.CommandCodec;
 import io.gq.partition.PartitionCommand;
 import io.gq.partition.PartitionMetrics;
@@ -96,9 +97,11 @@ final class DelayProposer {
         }
         settledTerm = PartitionStateMachine.NOT_LEADING;
         ByteBuffer payload = planned.payload();
+        DelayChanges changes = draft.changes();
         CompletableFuture<Long> applied = payload == null
-                ? propose(draft.changes()).thenApply(done -> DelayEntry.UNASSIGNED)
-                : appender.changeDelays(payload, draft.ids(), draft.changes(), term)
+                ? propose(changes).thenApply(done -> DelayEntry.UNASSIGNED)
+                : appender.append(
+                                payload, draft::ids, new AppendEffect.Delay(changes), () -> checkCurrent(changes, term))
                         .thenApply(Appended::baseOffset);
         return applied.thenApplyAsync(
                 offset -> {
@@ -107,6 +110,12 @@ final class DelayProposer {
                     return new Committed<>(result, offset);
                 },
                 outside.reads());
+    }
+
+    private void checkCurrent(DelayChanges changes, long plannedTerm) {
+        if (machine.leaderTerm() != plannedTerm || !machine.delays().isCurrent(changes)) {
+            throw new BrokerException(ErrorCode.NOT_READY, "The delayed records have changed; try again.");
+        }
     }
 
     /** Delivers due records at feature level 2, and returns whether there were any. */

@@ -9,6 +9,7 @@ import io.gq.core.half.HalfMessageId;
 import io.gq.core.record.HalfMessageBatches;
 import io.gq.core.record.RecordBatch;
 import io.gq.core.replication.ReplicatedGroup;
+import io.gq.partition.AppendEffect;
 import io.gq.partition.CommandCodec;
 import io.gq.partition.PartitionCommand;
 import io.gq.partition.PartitionMetrics;
@@ -151,7 +152,7 @@ public final class HalfMessageLeader {
             throw changing(id);
         }
         try {
-            return appender.changeHalfMessage(batch, change, () -> {
+            return appender.append(batch, new AppendEffect.Half(change), () -> {
                         if (!table.state(id).equals(expected)) {
                             throw changing(id);
                         }

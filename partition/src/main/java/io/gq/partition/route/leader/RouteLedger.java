@@ -5,12 +5,15 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.record.RecordBatch;
 import io.gq.core.replication.ReplicatedGroup;
 import io.gq.core.route.RouteId;
+import io.gq.partition.AppendEffect;
 import io.gq.partition.CommandCodec;
 import io.gq.partition.PartitionCommand;
 import io.gq.partition.PartitionStateMachine;
 import io.gq.partition.append.PartitionAppender;
+import io.gq.partition.content.RecordIds;
 import io.gq.partition.route.RouteCommand;
 import io.gq.partition.route.RouteMark;
 import io.gq.partition.route.RouteTable;
@@ -90,7 +93,8 @@ public final class RouteLedger {
                 throw new BrokerException(ErrorCode.NOT_READY, "The mark of the route has just moved; try again.");
             }
         };
-        return appender.appendRouted(forward.batch(), mark, check)
+        RecordBatch header = RecordBatch.at(forward.batch(), forward.batch().position());
+        return appender.append(forward.batch(), () -> RecordIds.in(header), new AppendEffect.Route(mark), check)
                 .thenApply(appended -> new Forward.Result(true, mark.nextOffset()));
     }
 }
