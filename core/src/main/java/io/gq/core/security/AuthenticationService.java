@@ -20,7 +20,7 @@ public interface AuthenticationService {
      * Starts the session of a caller who presents no password or token.
      *
      * @param certificate verified by the transport; if empty, the caller is anonymous
-     * @throws BrokerException UNAUTHENTICATED if the mode is enforced and the caller is anonymous, or if the certificate's user may not log
+     * @throws io.gq.core.BrokerException UNAUTHENTICATED if the mode is enforced and the caller is anonymous, or if the certificate's user may not log
      *     in with it; NOT_READY
      */
     Session connect(Origin origin, Optional<X509Certificate> certificate);

@@ -15,7 +15,7 @@ public interface KafkaCoded {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** @throws BrokerException INVALID_REQUEST if no constant has this code */
+    /** @throws io.gq.core.BrokerException INVALID_REQUEST if no constant has this code */
     static <E extends Enum<E> & KafkaCoded> E of(Class<E> type, int code) {
         for (E constant : type.getEnumConstants()) {
             if (constant.code() == code) {

@@ -8,7 +8,7 @@ public interface ScramExchange {
     /**
      * Returns the server-first message. An unknown user receives a plausible one.
      *
-     * @throws BrokerException UNAUTHENTICATED if the message is malformed; NOT_READY
+     * @throws io.gq.core.BrokerException UNAUTHENTICATED if the message is malformed; NOT_READY
      */
     byte[] challenge(byte[] clientFirst);
 

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Manages users, credentials, ACLs, quotas, tenants and the mode. Any broker serves it. Each call is authorized in every mode, and each change
  * is audited. A change completes once this broker has applied it, and needs feature level 3.
  *
- * <p>A method reports a failure as a {@link BrokerException}, either thrown or in its result. Thread-safe; no method blocks.
+ * <p>A method reports a failure as a {@link io.gq.core.BrokerException}, either thrown or in its result. Thread-safe; no method blocks.
  */
 public interface SecurityAdminService {
 

@@ -12,7 +12,7 @@ public enum SecurityMode {
     /** Every caller must log in, and may do only what an ACL allows. */
     ENFORCED;
 
-    /** @throws BrokerException INVALID_REQUEST if the text is not a {@link #label} */
+    /** @throws io.gq.core.BrokerException INVALID_REQUEST if the text is not a {@link #label} */
     public static SecurityMode parse(String label) {
         return Arrays.stream(values())
                 .filter(mode -> mode.label().equals(label))
