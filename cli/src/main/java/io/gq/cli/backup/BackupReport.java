@@ -4,9 +4,9 @@ import io.gq.cli.restore.BackupText;
 import io.gq.cli.restore.OmittedTopics;
 import io.gq.cli.store.format.Manifest;
 import io.gq.cli.support.Commands;
+import io.gq.cli.support.JsonObject;
 import io.gq.core.BrokerException;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -31,22 +31,20 @@ record BackupReport(
                         : Map.of("code", "IO", "message", String.valueOf(cause.getMessage())));
     }
 
-    Map<String, Object> json() {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("point", manifest.sequence());
-        json.put("time_ms", manifest.timeMs());
-        json.put("topics", manifest.topics().size());
-        json.put("partitions", partitions());
-        json.put("bytes", manifest.bytes());
-        json.put("written_bytes", bytesWritten);
-        json.put("pause_ms", pause.toNanos() / 1e6);
-        json.put("elapsed_ms", elapsed.toMillis());
-        json.put("verified", verified);
-        json.put("pruned_points", prunedPoints);
-        json.put("skipped_topics", skippedTopics);
-        json.put("omitted_topics", OmittedTopics.json(manifest.omitted()));
-        json.put("age_reset", ageReset);
-        return json;
+    JsonObject json() {
+        return JsonObject.of("point", manifest.sequence())
+                .with("time_ms", manifest.timeMs())
+                .with("topics", manifest.topics().size())
+                .with("partitions", partitions())
+                .with("bytes", manifest.bytes())
+                .with("written_bytes", bytesWritten)
+                .with("pause_ms", pause.toNanos() / 1e6)
+                .with("elapsed_ms", elapsed.toMillis())
+                .with("verified", verified)
+                .with("pruned_points", prunedPoints)
+                .with("skipped_topics", skippedTopics)
+                .with("omitted_topics", OmittedTopics.json(manifest.omitted()))
+                .with("age_reset", ageReset);
     }
 
     String text() {

@@ -3,12 +3,11 @@ package io.gq.cli.cluster;
 import io.gq.cli.support.AdminCommand;
 import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.Subject;
 import io.gq.cli.support.Terminal;
 import io.gq.client.admin.Admin;
 import io.gq.client.admin.LeaderBalance;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import picocli.CommandLine.Command;
 
 /** {@code gq-admin balance-leaders}. */
@@ -31,10 +30,9 @@ public final class BalanceLeadersCommand extends AdminCommand {
     @Override
     protected int run(Admin admin) {
         LeaderBalance balance = admin.balanceLeaders();
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("moved", balance.moved());
-        json.put("preferred", balance.preferred());
-        json.put("left", balance.left());
+        JsonObject json = JsonObject.of("moved", balance.moved())
+                .with("preferred", balance.preferred())
+                .with("left", balance.left());
         done(
                 json,
                 "moved " + balance.moved() + ", already on the preferred leader " + balance.preferred() + ", not moved "

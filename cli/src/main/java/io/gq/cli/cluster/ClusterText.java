@@ -1,5 +1,6 @@
 package io.gq.cli.cluster;
 
+import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.Table;
 import io.gq.client.admin.BrokerDescription;
 import io.gq.client.admin.ClusterDescription;
@@ -8,10 +9,7 @@ import io.gq.client.admin.PartitionDescription;
 import io.gq.client.admin.ReplicaDescription;
 import io.gq.core.service.LeaderDiagnosis;
 import io.gq.core.service.ReplicaState;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 
 /** The output of {@code describe-cluster}, as a table and as JSON. */
@@ -19,48 +17,44 @@ final class ClusterText {
 
     private ClusterText() {}
 
-    static Map<String, Object> json(ClusterDescription cluster) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("cluster_id", cluster.clusterId());
-        json.put("controller", cluster.controller());
-        json.put("controller_voters", cluster.controllerVoters());
-        json.put("image_version", cluster.imageVersion());
-        json.put("feature_level", cluster.featureLevel());
-        json.put("topics", cluster.topics());
-        json.put("partitions", cluster.partitions());
-        json.put("leaderless_partitions", cluster.leaderlessPartitions());
-        json.put("starting_partitions", cluster.startingPartitions());
-        json.put("healthy", cluster.healthy());
-        List<Map<String, Object>> brokers = new ArrayList<>();
-        for (BrokerDescription broker : cluster.brokers()) {
-            Map<String, Object> one = new LinkedHashMap<>();
-            one.put("node", broker.node());
-            one.put("address", broker.address());
-            one.put("rack", broker.rack());
-            one.put("alive", broker.alive());
-            one.put("incarnation", broker.incarnation());
-            one.put("replicas", broker.replicas());
-            one.put("leaders", broker.leaders());
-            one.put("version", broker.version());
-            one.put("feature_level", broker.featureLevel());
-            one.put("disk_full", broker.diskFull());
-            brokers.add(one);
-        }
-        json.put("brokers", brokers);
-        json.put("answered_by", cluster.answeredBy());
-        json.put("mesh", cluster.mesh().stream().map(ClusterText::json).toList());
-        return json;
+    static JsonObject json(ClusterDescription cluster) {
+        return JsonObject.of("cluster_id", cluster.clusterId())
+                .with("controller", cluster.controller())
+                .with("controller_voters", cluster.controllerVoters())
+                .with("image_version", cluster.imageVersion())
+                .with("feature_level", cluster.featureLevel())
+                .with("topics", cluster.topics())
+                .with("partitions", cluster.partitions())
+                .with("leaderless_partitions", cluster.leaderlessPartitions())
+                .with("starting_partitions", cluster.startingPartitions())
+                .with("healthy", cluster.healthy())
+                .with(
+                        "brokers",
+                        cluster.brokers().stream().map(ClusterText::json).toList())
+                .with("answered_by", cluster.answeredBy())
+                .with("mesh", cluster.mesh().stream().map(ClusterText::json).toList());
     }
 
-    private static Map<String, Object> json(MeshPeerDescription peer) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("node", peer.node());
-        json.put("state", peer.state());
-        json.put("silent_ms", peer.silentMs());
-        json.put("limit_ms", peer.limitMs());
-        json.put("gap_max_ms", peer.gapMaxMs());
-        json.put("deaths", peer.deaths());
-        return json;
+    private static JsonObject json(BrokerDescription broker) {
+        return JsonObject.of("node", broker.node())
+                .with("address", broker.address())
+                .with("rack", broker.rack())
+                .with("alive", broker.alive())
+                .with("incarnation", broker.incarnation())
+                .with("replicas", broker.replicas())
+                .with("leaders", broker.leaders())
+                .with("version", broker.version())
+                .with("feature_level", broker.featureLevel())
+                .with("disk_full", broker.diskFull());
+    }
+
+    private static JsonObject json(MeshPeerDescription peer) {
+        return JsonObject.of("node", peer.node())
+                .with("state", peer.state())
+                .with("silent_ms", peer.silentMs())
+                .with("limit_ms", peer.limitMs())
+                .with("gap_max_ms", peer.gapMaxMs())
+                .with("deaths", peer.deaths());
     }
 
     static String text(ClusterDescription cluster) {

@@ -3,6 +3,7 @@ package io.gq.cli.cluster;
 import io.gq.cli.support.AdminCommand;
 import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.Subject;
 import io.gq.cli.support.Table;
 import io.gq.cli.support.Terminal;
@@ -10,10 +11,6 @@ import io.gq.client.GqException;
 import io.gq.client.admin.Admin;
 import io.gq.client.admin.UpgradePlan;
 import io.gq.client.admin.UpgradePlan.BrokerVersion;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -50,22 +47,22 @@ public final class FinalizeUpgradeCommand extends AdminCommand {
         return ExitCodes.OK;
     }
 
-    private static Map<String, Object> json(UpgradePlan plan) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("feature_level", plan.featureLevel());
-        json.put("known_level", plan.knownLevel());
-        json.put("finalized", plan.finalized());
-        List<Map<String, Object>> brokers = new ArrayList<>();
-        for (BrokerVersion broker : plan.brokers()) {
-            Map<String, Object> one = new LinkedHashMap<>();
-            one.put("node", broker.node());
-            one.put("version", broker.version());
-            one.put("feature_level", broker.featureLevel());
-            brokers.add(one);
-        }
-        json.put("brokers", brokers);
-        json.put("refusal", plan.refusal().map(GqException::getMessage).orElse(""));
-        return json;
+    private static JsonObject json(UpgradePlan plan) {
+        return JsonObject.of("feature_level", plan.featureLevel())
+                .with("known_level", plan.knownLevel())
+                .with("finalized", plan.finalized())
+                .with(
+                        "brokers",
+                        plan.brokers().stream()
+                                .map(FinalizeUpgradeCommand::json)
+                                .toList())
+                .with("refusal", plan.refusal().map(GqException::getMessage).orElse(""));
+    }
+
+    private static JsonObject json(BrokerVersion broker) {
+        return JsonObject.of("node", broker.node())
+                .with("version", broker.version())
+                .with("feature_level", broker.featureLevel());
     }
 
     private static String text(UpgradePlan plan, boolean raised) {

@@ -1,14 +1,12 @@
 package io.gq.cli.cluster;
 
 import io.gq.cli.support.Commands;
+import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.Table;
 import io.gq.client.admin.RecoveryPlan;
 import io.gq.client.admin.ReplicaDescription;
 import io.gq.core.TopicPartition;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Predicate;
 
 /** What a recovery finds and gives up, in words. Pure. */
@@ -33,25 +31,14 @@ final class RecoveryText {
                 + plan.refusal().map(refusal -> "").orElseGet(() -> "\n" + loss(plan) + "\n");
     }
 
-    static Map<String, Object> json(RecoveryPlan plan, boolean recovered) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("topic", plan.partition().topic());
-        json.put("partition", plan.partition().partition());
-        List<Map<String, Object>> replicas = new ArrayList<>();
-        for (ReplicaDescription replica : plan.replicas()) {
-            Map<String, Object> one = new LinkedHashMap<>();
-            one.put("node", replica.node());
-            one.put("reachable", replica.reachable());
-            one.put("role", replica.role());
-            one.put("last_term", replica.lastTerm());
-            one.put("last_index", replica.lastIndex());
-            one.put("log_start_offset", replica.logStartOffset());
-            one.put("log_end_offset", replica.logEndOffset());
-            one.put("trust", plan.trust().contains(replica));
-            one.put("error", replica.error());
-            replicas.add(one);
-        }
-        json.put("replicas", replicas);
+    static JsonObject json(RecoveryPlan plan, boolean recovered) {
+        JsonObject json = JsonObject.of("topic", plan.partition().topic())
+                .with("partition", plan.partition().partition())
+                .with(
+                        "replicas",
+                        plan.replicas().stream()
+                                .map(replica -> json(plan, replica))
+                                .toList());
         plan.mostComplete().ifPresent(leader -> {
             json.put("most_complete", leader.node());
             json.put("kept_end_offset", leader.logEndOffset());
@@ -61,6 +48,18 @@ final class RecoveryText {
         json.put("leader", plan.leader());
         plan.refusal().ifPresent(refusal -> json.put("error", Commands.error(refusal)));
         return json;
+    }
+
+    private static JsonObject json(RecoveryPlan plan, ReplicaDescription replica) {
+        return JsonObject.of("node", replica.node())
+                .with("reachable", replica.reachable())
+                .with("role", replica.role())
+                .with("last_term", replica.lastTerm())
+                .with("last_index", replica.lastIndex())
+                .with("log_start_offset", replica.logStartOffset())
+                .with("log_end_offset", replica.logEndOffset())
+                .with("trust", plan.trust().contains(replica))
+                .with("error", replica.error());
     }
 
     /** What the operator accepts. */

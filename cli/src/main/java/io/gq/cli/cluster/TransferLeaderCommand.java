@@ -3,13 +3,12 @@ package io.gq.cli.cluster;
 import io.gq.cli.support.AdminCommand;
 import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.Subject;
 import io.gq.cli.support.Terminal;
 import io.gq.cli.support.UsageException;
 import io.gq.client.admin.Admin;
 import io.gq.core.TopicPartition;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -45,10 +44,8 @@ public final class TransferLeaderCommand extends AdminCommand {
             throw new UsageException("--partition: " + partition + ", --to: " + to + " (expected: >= 0)");
         }
         admin.transferLeader(new TopicPartition(name, partition), to);
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("topic", name);
-        json.put("partition", partition);
-        json.put("to", to);
+        JsonObject json =
+                JsonObject.of("topic", name).with("partition", partition).with("to", to);
         done(json, "leader of " + name + "-" + partition + ": " + (to == 0 ? "the preferred leader" : "node " + to));
         return ExitCodes.OK;
     }

@@ -3,6 +3,7 @@ package io.gq.cli.cluster;
 import io.gq.cli.support.AdminCommand;
 import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.Subject;
 import io.gq.cli.support.Table;
 import io.gq.cli.support.Terminal;
@@ -17,9 +18,7 @@ import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -98,44 +97,38 @@ public final class VerifyCommand extends AdminCommand {
         return wanted;
     }
 
-    private static Map<String, Object> json(List<PartitionVerification> verified, boolean clean) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("clean", clean);
-        json.put("partitions", verified.stream().map(VerifyCommand::json).toList());
-        return json;
+    private static JsonObject json(List<PartitionVerification> verified, boolean clean) {
+        return JsonObject.of("clean", clean)
+                .with("partitions", verified.stream().map(VerifyCommand::json).toList());
     }
 
-    private static Map<String, Object> json(PartitionVerification verified) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("topic", verified.partition().topic());
-        json.put("partition", verified.partition().partition());
-        json.put("clean", verified.clean());
-        json.put("equal", verified.equal());
-        json.put("records_compared", verified.recordsCompared());
-        json.put("tables_compared", verified.tablesCompared());
-        json.put("tables_equal", verified.tablesEqual());
-        json.put("digest_from_offset", verified.fromOffset());
-        json.put("digest_to_offset", verified.toOffset());
-        json.put(
-                "replicas",
-                verified.replicas().stream().map(VerifyCommand::json).toList());
-        return json;
+    private static JsonObject json(PartitionVerification verified) {
+        return JsonObject.of("topic", verified.partition().topic())
+                .with("partition", verified.partition().partition())
+                .with("clean", verified.clean())
+                .with("equal", verified.equal())
+                .with("records_compared", verified.recordsCompared())
+                .with("tables_compared", verified.tablesCompared())
+                .with("tables_equal", verified.tablesEqual())
+                .with("digest_from_offset", verified.fromOffset())
+                .with("digest_to_offset", verified.toOffset())
+                .with(
+                        "replicas",
+                        verified.replicas().stream().map(VerifyCommand::json).toList());
     }
 
-    private static Map<String, Object> json(ReplicaVerification replica) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("node", replica.node());
-        json.put("role", replica.role());
-        json.put("clean", replica.clean());
-        json.put("start_offset", replica.startOffset());
-        json.put("verified_to_offset", replica.endOffset());
-        json.put("bytes", replica.bytes());
-        json.put("digest", replica.digest());
-        json.put("table_digest", replica.tableDigest());
-        json.put("table_index", replica.tableIndex());
-        json.put("damage", replica.damage());
-        json.put("error", replica.error());
-        return json;
+    private static JsonObject json(ReplicaVerification replica) {
+        return JsonObject.of("node", replica.node())
+                .with("role", replica.role())
+                .with("clean", replica.clean())
+                .with("start_offset", replica.startOffset())
+                .with("verified_to_offset", replica.endOffset())
+                .with("bytes", replica.bytes())
+                .with("digest", replica.digest())
+                .with("table_digest", replica.tableDigest())
+                .with("table_index", replica.tableIndex())
+                .with("damage", replica.damage())
+                .with("error", replica.error());
     }
 
     private static String text(List<PartitionVerification> verified, boolean clean) {

@@ -3,6 +3,7 @@ package io.gq.cli.cluster;
 import io.gq.cli.support.AdminCommand;
 import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.Subject;
 import io.gq.cli.support.Table;
 import io.gq.cli.support.Terminal;
@@ -13,10 +14,7 @@ import io.gq.client.admin.ReplicaDescription;
 import io.gq.client.admin.TopicDetails;
 import io.gq.core.ErrorCode;
 import io.gq.core.service.LeaderDiagnosis;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -61,32 +59,29 @@ public final class WhyNoLeaderCommand extends AdminCommand {
         return diagnosis.healthy() ? ExitCodes.OK : ExitCodes.UNHEALTHY;
     }
 
-    private Map<String, Object> json(
-            PartitionDescription wanted, List<ReplicaDescription> replicas, LeaderDiagnosis diagnosis) {
-        List<Map<String, Object>> all = new ArrayList<>();
-        for (ReplicaDescription replica : replicas) {
-            Map<String, Object> one = new LinkedHashMap<>();
-            one.put("node", replica.node());
-            one.put("reachable", replica.reachable());
-            one.put("role", replica.role());
-            one.put("follows", replica.follows());
-            one.put("term", replica.term());
-            one.put("last_index", replica.lastIndex());
-            one.put("commit_index", replica.commitIndex());
-            one.put("voted_for", replica.votedFor());
-            one.put("disk", disk(replica));
-            one.put("disk_free_bytes", replica.diskFreeBytes());
-            one.put("error", replica.error());
-            all.add(one);
-        }
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("topic", topic);
-        json.put("partition", partition);
-        json.put("leader", wanted.leader());
-        json.put("healthy", diagnosis.healthy());
-        json.put("why", diagnosis.sentence());
-        json.put("replicas", all);
-        return json;
+    private JsonObject json(PartitionDescription wanted, List<ReplicaDescription> replicas, LeaderDiagnosis diagnosis) {
+        return JsonObject.of("topic", topic)
+                .with("partition", partition)
+                .with("leader", wanted.leader())
+                .with("healthy", diagnosis.healthy())
+                .with("why", diagnosis.sentence())
+                .with(
+                        "replicas",
+                        replicas.stream().map(WhyNoLeaderCommand::json).toList());
+    }
+
+    private static JsonObject json(ReplicaDescription replica) {
+        return JsonObject.of("node", replica.node())
+                .with("reachable", replica.reachable())
+                .with("role", replica.role())
+                .with("follows", replica.follows())
+                .with("term", replica.term())
+                .with("last_index", replica.lastIndex())
+                .with("commit_index", replica.commitIndex())
+                .with("voted_for", replica.votedFor())
+                .with("disk", disk(replica))
+                .with("disk_free_bytes", replica.diskFreeBytes())
+                .with("error", replica.error());
     }
 
     private static String text(List<ReplicaDescription> replicas, LeaderDiagnosis diagnosis) {

@@ -2,6 +2,7 @@ package io.gq.cli.config;
 
 import io.gq.cli.support.AdminCommand;
 import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.Table;
 import io.gq.cli.support.Terminal;
 import io.gq.client.GqException;
@@ -66,15 +67,14 @@ abstract class ConfigCommand extends AdminCommand {
         return value.isEmpty() ? "''" : value;
     }
 
-    private static Map<String, Object> json(BrokerSettings broker, Predicate<BrokerSettings.Setting> selected) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("node", broker.node());
-        json.put(
-                "settings",
-                broker.settings().stream()
-                        .filter(selected)
-                        .map(ConfigCommand::json)
-                        .toList());
+    private static JsonObject json(BrokerSettings broker, Predicate<BrokerSettings.Setting> selected) {
+        JsonObject json = JsonObject.of("node", broker.node())
+                .with(
+                        "settings",
+                        broker.settings().stream()
+                                .filter(selected)
+                                .map(ConfigCommand::json)
+                                .toList());
         broker.error().ifPresent(error -> {
             json.put("error", error.code().name());
             json.put("message", String.valueOf(error.getMessage()));
@@ -82,13 +82,11 @@ abstract class ConfigCommand extends AdminCommand {
         return json;
     }
 
-    private static Map<String, Object> json(BrokerSettings.Setting setting) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("key", setting.key());
-        json.put("value", setting.value());
-        json.put("origin", setting.origin());
-        json.put("startup_value", setting.startupValue());
-        json.put("needs_restart", setting.needsRestart());
-        return json;
+    private static JsonObject json(BrokerSettings.Setting setting) {
+        return JsonObject.of("key", setting.key())
+                .with("value", setting.value())
+                .with("origin", setting.origin())
+                .with("startup_value", setting.startupValue())
+                .with("needs_restart", setting.needsRestart());
     }
 }

@@ -1,6 +1,7 @@
 package io.gq.cli.doctor;
 
 import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.JsonObject;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -59,27 +60,20 @@ record DoctorReport(Map<String, List<Finding>> checks) {
                 : text + "\nSome checks were skipped. " + String.join(" ", forSkipped) + "\n";
     }
 
-    Map<String, Object> json() {
-        List<Map<String, Object>> all = new ArrayList<>();
+    JsonObject json() {
+        List<JsonObject> all = new ArrayList<>();
         checks.forEach((name, findings) -> {
-            Map<String, Object> check = new LinkedHashMap<>();
-            check.put("check", name);
-            check.put("status", worst(findings.stream()).label());
-            check.put("findings", findings.stream().map(DoctorReport::json).toList());
-            all.add(check);
+            all.add(JsonObject.of("check", name)
+                    .with("status", worst(findings.stream()).label())
+                    .with("findings", findings.stream().map(DoctorReport::json).toList()));
         });
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("status", status().label());
-        json.put("checks", all);
-        return json;
+        return JsonObject.of("status", status().label()).with("checks", all);
     }
 
-    private static Map<String, Object> json(Finding finding) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("severity", finding.severity().label());
-        json.put("problem", finding.problem());
-        json.put("action", finding.action());
-        return json;
+    private static JsonObject json(Finding finding) {
+        return JsonObject.of("severity", finding.severity().label())
+                .with("problem", finding.problem())
+                .with("action", finding.action());
     }
 
     private Finding.Severity status() {

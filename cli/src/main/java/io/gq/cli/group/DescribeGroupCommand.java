@@ -3,6 +3,7 @@ package io.gq.cli.group;
 import io.gq.cli.support.ClientCommand;
 import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.Subject;
 import io.gq.cli.support.Table;
 import io.gq.cli.support.Terminal;
@@ -13,7 +14,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
@@ -60,7 +60,7 @@ public final class DescribeGroupCommand extends ClientCommand {
 
         Table table =
                 new Table("TOPIC", "PARTITION", "COMMITTED", "END", "LAG", "LAG TIME", "MEMBER", "SINCE", "REASON");
-        List<Map<String, Object>> partitions = new ArrayList<>();
+        List<JsonObject> partitions = new ArrayList<>();
         for (TopicPartition tp : all) {
             Owner owner = owners.get(tp);
             Long offset = group.offsets().get(tp);
@@ -77,14 +77,13 @@ public final class DescribeGroupCommand extends ClientCommand {
                     owner == null ? "-" : owner.reading().reason());
             partitions.add(json(tp, offset, lag, owner));
         }
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("group", group.group());
-        json.put("epoch", group.epoch());
-        json.put("rebalancing", group.rebalancing());
-        json.put(
-                "members",
-                group.members().stream().map(DescribeGroupCommand::json).toList());
-        json.put("partitions", partitions);
+        JsonObject json = JsonObject.of("group", group.group())
+                .with("epoch", group.epoch())
+                .with("rebalancing", group.rebalancing())
+                .with(
+                        "members",
+                        group.members().stream().map(DescribeGroupCommand::json).toList())
+                .with("partitions", partitions);
         reply(
                 json,
                 "group " + group.group() + ": " + group.members().size() + " members, epoch " + group.epoch()
@@ -106,29 +105,25 @@ public final class DescribeGroupCommand extends ClientCommand {
         return (name.isEmpty() ? "" : name + " ") + id.substring(0, Math.min(8, id.length())) + " " + member.host();
     }
 
-    private static Map<String, Object> json(GroupDescription.Member member) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("id", member.id());
-        json.put("instance_id", member.instanceId());
-        json.put("client_id", member.clientId());
-        json.put("host", member.host());
-        json.put("rack", member.rack());
-        json.put("topics", member.topics());
-        json.put("pattern", member.pattern());
-        return json;
+    private static JsonObject json(GroupDescription.Member member) {
+        return JsonObject.of("id", member.id())
+                .with("instance_id", member.instanceId())
+                .with("client_id", member.clientId())
+                .with("host", member.host())
+                .with("rack", member.rack())
+                .with("topics", member.topics())
+                .with("pattern", member.pattern());
     }
 
-    private static Map<String, Object> json(TopicPartition tp, Long offset, GroupLag lag, Owner owner) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("topic", tp.topic());
-        json.put("partition", tp.partition());
-        json.put("committed", offset);
-        json.put("end", lag == null ? null : lag.end());
-        json.put("lag", lag == null ? null : lag.records());
-        json.put("lag_ms", lag == null ? null : lag.age().toMillis());
-        json.put("member", owner == null ? null : owner.member().id());
-        json.put("since_ms", owner == null ? null : owner.reading().since().toMillis());
-        json.put("reason", owner == null ? null : owner.reading().reason());
-        return json;
+    private static JsonObject json(TopicPartition tp, Long offset, GroupLag lag, Owner owner) {
+        return JsonObject.of("topic", tp.topic())
+                .with("partition", tp.partition())
+                .with("committed", offset)
+                .with("end", lag == null ? null : lag.end())
+                .with("lag", lag == null ? null : lag.records())
+                .with("lag_ms", lag == null ? null : lag.age().toMillis())
+                .with("member", owner == null ? null : owner.member().id())
+                .with("since_ms", owner == null ? null : owner.reading().since().toMillis())
+                .with("reason", owner == null ? null : owner.reading().reason());
     }
 }

@@ -6,6 +6,7 @@ import io.gq.cli.support.ClientCommand;
 import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
 import io.gq.cli.support.InputText;
+import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.JsonText;
 import io.gq.cli.support.Subject;
 import io.gq.cli.support.Table;
@@ -33,7 +34,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -252,16 +252,12 @@ public final class ResetOffsetsCommand extends ClientCommand {
         }
     }
 
-    private static List<Map<String, Object>> rows(Map<TopicPartition, Long> offsets) {
-        List<Map<String, Object>> rows = new ArrayList<>();
-        sorted(offsets).forEach((tp, offset) -> {
-            Map<String, Object> row = new LinkedHashMap<>();
-            row.put("topic", tp.topic());
-            row.put("partition", tp.partition());
-            row.put("offset", offset);
-            rows.add(row);
-        });
-        return rows;
+    private static List<JsonObject> rows(Map<TopicPartition, Long> offsets) {
+        return sorted(offsets).keySet().stream()
+                .map(tp -> JsonObject.of("topic", tp.topic())
+                        .with("partition", tp.partition())
+                        .with("offset", offsets.get(tp)))
+                .toList();
     }
 
     private static Map<TopicPartition, Long> sorted(Map<TopicPartition, Long> offsets) {
@@ -275,12 +271,11 @@ public final class ResetOffsetsCommand extends ClientCommand {
         sorted(after)
                 .forEach((tp, offset) ->
                         table.row(tp.topic(), tp.partition(), text(before.getOrDefault(tp, NONE)), text(offset)));
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("group", group);
-        json.put("dry_run", dryRun);
-        json.put("before", rows(before));
-        json.put("after", rows(after));
-        json.put("undo_file", undo == null ? null : undo.toString());
+        JsonObject json = JsonObject.of("group", group)
+                .with("dry_run", dryRun)
+                .with("before", rows(before))
+                .with("after", rows(after))
+                .with("undo_file", undo == null ? null : undo.toString());
         reply(json, table.text());
         if (undo != null) {
             terminal.say("to undo: gq-admin reset-offsets " + group + " --to-file " + undo);

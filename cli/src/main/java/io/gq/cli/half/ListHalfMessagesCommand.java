@@ -3,6 +3,7 @@ package io.gq.cli.half;
 import io.gq.cli.support.ClientCommand;
 import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.ListOutput;
 import io.gq.cli.support.Subject;
 import io.gq.cli.support.Terminal;
@@ -13,8 +14,6 @@ import io.gq.core.record.Record;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -73,26 +72,26 @@ public final class ListHalfMessagesCommand extends ClientCommand {
         return ExitCodes.OK;
     }
 
-    private static Map<String, Object> json(HalfMessage message) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("id", message.id());
-        json.put("group", message.group());
-        json.put("partition", message.topicPartition().partition());
-        json.put("state", state(message));
-        json.put("prepared_ms", message.prepared().toEpochMilli());
-        json.put("checks", message.checks());
-        json.put("next_check_ms", message.nextCheck().map(Instant::toEpochMilli).orElse(null));
-        json.put(
-                "records",
-                message.records().stream().map(ListHalfMessagesCommand::json).toList());
-        return json;
+    private static JsonObject json(HalfMessage message) {
+        return JsonObject.of("id", message.id())
+                .with("group", message.group())
+                .with("partition", message.topicPartition().partition())
+                .with("state", state(message))
+                .with("prepared_ms", message.prepared().toEpochMilli())
+                .with("checks", message.checks())
+                .with(
+                        "next_check_ms",
+                        message.nextCheck().map(Instant::toEpochMilli).orElse(null))
+                .with(
+                        "records",
+                        message.records().stream()
+                                .map(ListHalfMessagesCommand::json)
+                                .toList());
     }
 
-    private static Map<String, Object> json(Record record) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("key", record.key() == null ? null : BrokerHeaders.text(record.key()));
-        json.put("value", record.value() == null ? null : BrokerHeaders.text(record.value()));
-        return json;
+    private static JsonObject json(Record record) {
+        return JsonObject.of("key", record.key() == null ? null : BrokerHeaders.text(record.key()))
+                .with("value", record.value() == null ? null : BrokerHeaders.text(record.value()));
     }
 
     private static String state(HalfMessage message) {

@@ -4,6 +4,7 @@ import io.gq.cli.support.ClientCommand;
 import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.Confirmation;
 import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.Subject;
 import io.gq.cli.support.Terminal;
 import io.gq.cli.support.UsageException;
@@ -14,9 +15,7 @@ import io.gq.client.half.HalfMessages;
 import io.gq.core.ErrorCode;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -96,10 +95,7 @@ public final class ResolveHalfMessagesCommand extends ClientCommand {
             }
             throw e;
         }
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("topic", topic);
-        json.put("group", group);
-        json.put(outcome.replace(' ', '_'), resolved);
+        JsonObject json = JsonObject.of("topic", topic).with("group", group).with(outcome.replace(' ', '_'), resolved);
         done(json, "half messages " + outcome + ": " + resolved);
         return ExitCodes.OK;
     }

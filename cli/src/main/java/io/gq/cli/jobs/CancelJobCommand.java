@@ -3,11 +3,11 @@ package io.gq.cli.jobs;
 import io.gq.cli.support.ClientCommand;
 import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.Terminal;
 import io.gq.client.GqClient;
 import io.gq.client.jobs.JobQueue;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -42,10 +42,9 @@ final class CancelJobCommand extends ClientCommand {
         Map<Boolean, List<String>> outcome = selection.change(jobs, ids, id -> jobs.cancel(id, selection.key));
         List<String> changed = outcome.get(true);
         List<String> skipped = outcome.get(false);
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("queue", selection.queue);
-        json.put("cancelled", changed);
-        json.put("not_cancelled", skipped);
+        JsonObject json = JsonObject.of("queue", selection.queue)
+                .with("cancelled", changed)
+                .with("not_cancelled", skipped);
         done(json, "cancelled: " + changed.size() + JobSelection.skipped("ended or unknown", skipped));
         return skipped.isEmpty() ? ExitCodes.OK : ExitCodes.NOT_FOUND;
     }

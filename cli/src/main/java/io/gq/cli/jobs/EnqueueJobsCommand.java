@@ -5,6 +5,7 @@ import io.gq.cli.queue.PartitionCount;
 import io.gq.cli.support.ClientCommand;
 import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.ProgressMeter;
 import io.gq.cli.support.Terminal;
 import io.gq.cli.support.UsageException;
@@ -19,8 +20,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -145,11 +144,10 @@ final class EnqueueJobsCommand extends ClientCommand {
 
     private void report(EnqueueCounts counts) {
         boolean reported = counts.unreported() == 0;
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("queue", queue);
-        json.put("jobs", counts.total());
-        json.put("new", reported ? counts.added() : null);
-        json.put("known", reported ? counts.known() : null);
+        JsonObject json = JsonObject.of("queue", queue)
+                .with("jobs", counts.total())
+                .with("new", reported ? counts.added() : null)
+                .with("known", reported ? counts.known() : null);
         done(
                 json,
                 reported

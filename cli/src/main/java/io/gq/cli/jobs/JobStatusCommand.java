@@ -3,6 +3,7 @@ package io.gq.cli.jobs;
 import io.gq.cli.support.ClientCommand;
 import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.Table;
 import io.gq.cli.support.Terminal;
 import io.gq.cli.support.UsageException;
@@ -15,7 +16,6 @@ import io.gq.client.queue.QueueDescription;
 import io.gq.core.ErrorCode;
 import io.gq.core.Feature;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -82,17 +82,16 @@ final class JobStatusCommand extends ClientCommand {
         long delayed = hasLevel3(client, limit)
                 ? depth.delayed()
                 : client.schedules().within(limit).next(queue.topic(), 1).waiting();
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("queue", queue.name());
-        json.put("pending", depth.ready());
-        json.put("in_flight", depth.leased());
-        json.put("waiting", depth.waiting());
-        json.put("completed", depth.acknowledged());
-        json.put("dead", depth.deadLetters());
-        json.put("dead_letters", depth.deadLetters());
-        json.put("delayed", delayed);
-        json.put("cancelled", depth.cancelled());
-        json.put("paused", queue.paused());
+        JsonObject json = JsonObject.of("queue", queue.name())
+                .with("pending", depth.ready())
+                .with("in_flight", depth.leased())
+                .with("waiting", depth.waiting())
+                .with("completed", depth.acknowledged())
+                .with("dead", depth.deadLetters())
+                .with("dead_letters", depth.deadLetters())
+                .with("delayed", delayed)
+                .with("cancelled", depth.cancelled())
+                .with("paused", queue.paused());
         Table table = new Table(
                 "PENDING", "IN FLIGHT", "WAITING TO RETRY", "COMPLETED", "DEAD LETTERS", "DELAYED", "CANCELLED");
         table.row(

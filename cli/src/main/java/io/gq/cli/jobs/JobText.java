@@ -1,18 +1,15 @@
 package io.gq.cli.jobs;
 
 import io.gq.cli.support.Escapes;
+import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.Table;
 import io.gq.client.jobs.JobStatus;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Base64;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 
 /** Formats jobs as JSON and as text. */
@@ -47,31 +44,24 @@ final class JobText {
         return job.state().name().toLowerCase(Locale.ROOT);
     }
 
-    static Map<String, Object> json(JobStatus job) {
-        List<Map<String, Object>> history = new ArrayList<>();
-        for (JobStatus.Attempt attempt : job.history()) {
-            Map<String, Object> one = new LinkedHashMap<>();
-            one.put("ended_ms", attempt.ended().toEpochMilli());
-            one.put("worker", attempt.worker());
-            one.put("cause", attempt.cause());
-            history.add(one);
-        }
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("id", job.id());
-        json.put("state", state(job));
-        json.put("attempts", job.attempts());
-        json.put("worker", job.worker().isEmpty() ? null : job.worker());
-        json.put("due_ms", job.due().map(due -> (Object) due.toEpochMilli()).orElse(null));
-        json.put("progress", job.progress().isEmpty() ? null : job.progress());
-        json.put("result", job.result().isEmpty() ? null : job.result());
-        json.put("partition", job.partition());
-        json.put("offset", job.offset());
-        json.put("history", history);
-        json.put("key", job.key());
-        json.put("type", job.type().isEmpty() ? null : job.type());
-        json.put("dead_letter", job.letter().orElse(null));
-        json.put("priority", job.priority());
-        json.put("retry_at_ms", job.retryAt().map(Instant::toEpochMilli).orElse(null));
+    static JsonObject json(JobStatus job) {
+        JsonObject json = JsonObject.of("id", job.id())
+                .with("state", state(job))
+                .with("attempts", job.attempts())
+                .with("worker", job.worker().isEmpty() ? null : job.worker())
+                .with(
+                        "due_ms",
+                        job.due().map(due -> (Object) due.toEpochMilli()).orElse(null))
+                .with("progress", job.progress().isEmpty() ? null : job.progress())
+                .with("result", job.result().isEmpty() ? null : job.result())
+                .with("partition", job.partition())
+                .with("offset", job.offset())
+                .with("history", job.history().stream().map(JobText::json).toList())
+                .with("key", job.key())
+                .with("type", job.type().isEmpty() ? null : job.type())
+                .with("dead_letter", job.letter().orElse(null))
+                .with("priority", job.priority())
+                .with("retry_at_ms", job.retryAt().map(Instant::toEpochMilli).orElse(null));
         job.payload()
                 .ifPresent(payload -> decode(payload)
                         .ifPresentOrElse(
@@ -82,6 +72,12 @@ final class JobText {
                                                 .decode(Base64.getEncoder().encode(payload.duplicate()))
                                                 .toString())));
         return json;
+    }
+
+    private static JsonObject json(JobStatus.Attempt attempt) {
+        return JsonObject.of("ended_ms", attempt.ended().toEpochMilli())
+                .with("worker", attempt.worker())
+                .with("cause", attempt.cause());
     }
 
     static String text(JobStatus job) {

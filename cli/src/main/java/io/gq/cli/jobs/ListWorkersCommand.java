@@ -3,13 +3,12 @@ package io.gq.cli.jobs;
 import io.gq.cli.support.ClientCommand;
 import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.ListOutput;
 import io.gq.cli.support.Terminal;
 import io.gq.client.GqClient;
 import io.gq.client.queue.WorkerDescription;
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -36,15 +35,14 @@ final class ListWorkersCommand extends ClientCommand {
     protected int run(GqClient client, Duration limit) {
         ListOutput out = new ListOutput(terminal, common.json(), "WORKER", "LEASED", "LAST REQUEST", "TAGS", "TYPES");
         for (WorkerDescription worker : client.queues().within(limit).workers(queue)) {
-            Map<String, Object> json = new LinkedHashMap<>();
-            json.put("name", worker.name());
-            json.put("leased", worker.leased());
-            json.put("waiting", worker.waiting());
-            json.put(
-                    "last_poll_ms",
-                    worker.sinceLastRequest().map(Duration::toMillis).orElse(null));
-            json.put("tags", worker.tags());
-            json.put("types", worker.types());
+            JsonObject json = JsonObject.of("name", worker.name())
+                    .with("leased", worker.leased())
+                    .with("waiting", worker.waiting())
+                    .with(
+                            "last_poll_ms",
+                            worker.sinceLastRequest().map(Duration::toMillis).orElse(null))
+                    .with("tags", worker.tags())
+                    .with("types", worker.types());
             String last = worker.sinceLastRequest()
                     .map(time -> time.toSeconds() + " s ago")
                     .orElse("unknown");

@@ -4,6 +4,7 @@ import io.gq.cli.queue.Letters;
 import io.gq.cli.support.ClientCommand;
 import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.Terminal;
 import io.gq.client.GqClient;
 import io.gq.client.GqException;
@@ -11,7 +12,6 @@ import io.gq.client.jobs.JobQueue;
 import io.gq.client.queue.DeadLetterFilter;
 import io.gq.core.ErrorCode;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -46,10 +46,9 @@ final class RetryJobCommand extends ClientCommand {
         Map<Boolean, List<String>> outcome = selection.change(jobs, ids, id -> retry(client, limit, jobs, id));
         List<String> changed = outcome.get(true);
         List<String> skipped = outcome.get(false);
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("queue", selection.queue);
-        json.put("retried", changed.size());
-        json.put("not_dead", skipped);
+        JsonObject json = JsonObject.of("queue", selection.queue)
+                .with("retried", changed.size())
+                .with("not_dead", skipped);
         done(json, "retried: " + changed.size() + JobSelection.skipped("not dead", skipped));
         return skipped.isEmpty() ? ExitCodes.OK : ExitCodes.NOT_FOUND;
     }

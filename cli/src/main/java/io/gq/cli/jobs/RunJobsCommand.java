@@ -6,6 +6,7 @@ import io.gq.cli.support.ClientCommand;
 import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
 import io.gq.cli.support.Interrupts;
+import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.Terminal;
 import io.gq.cli.support.UsageException;
 import io.gq.client.GqClient;
@@ -174,10 +175,9 @@ final class RunJobsCommand extends ClientCommand {
                 startExisting(waiting, admin, settings, group);
                 return untilEmpty && admin.drained(queues);
             });
-            Map<String, Object> json = new LinkedHashMap<>();
-            json.put("queue", String.join(",", queues));
-            json.put("completed", completed.get());
-            json.put("failed", failed.get());
+            JsonObject json = JsonObject.of("queue", String.join(",", queues))
+                    .with("completed", completed.get())
+                    .with("failed", failed.get());
             done(json, "completed: " + completed + ", failed attempts: " + failed);
             return ExitCodes.OK;
         } catch (IOException e) {
@@ -277,14 +277,13 @@ final class RunJobsCommand extends ClientCommand {
         if (quiet) {
             return;
         }
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("id", job.id());
-        json.put("attempt", job.attempt());
-        json.put("outcome", outcome);
-        json.put("ms", ms);
-        json.put("told", output);
-        json.put("key", job.key());
-        json.put("queue", queue);
+        JsonObject json = JsonObject.of("id", job.id())
+                .with("attempt", job.attempt())
+                .with("outcome", outcome)
+                .with("ms", ms)
+                .with("told", output)
+                .with("key", job.key())
+                .with("queue", queue);
         List<String> lines = output.lines().toList();
         String summary = lines.size() < 2 ? output : lines.get(0) + " ... " + lines.get(lines.size() - 1);
         reply(

@@ -3,11 +3,11 @@ package io.gq.cli.jobs;
 import io.gq.cli.support.ClientCommand;
 import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.Terminal;
 import io.gq.client.GqClient;
 import io.gq.client.jobs.JobQueue;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -39,10 +39,9 @@ final class RunNowCommand extends ClientCommand {
         Map<Boolean, List<String>> outcome = selection.change(jobs, ids, id -> jobs.runNow(id, selection.key));
         List<String> changed = outcome.get(true);
         List<String> skipped = outcome.get(false);
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("queue", selection.queue);
-        json.put("released", changed);
-        json.put("not_scheduled", skipped);
+        JsonObject json = JsonObject.of("queue", selection.queue)
+                .with("released", changed)
+                .with("not_scheduled", skipped);
         done(json, "released: " + changed.size() + JobSelection.skipped("not scheduled", skipped));
         return skipped.isEmpty() ? ExitCodes.OK : ExitCodes.NOT_FOUND;
     }

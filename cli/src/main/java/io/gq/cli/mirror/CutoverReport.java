@@ -1,11 +1,11 @@
 package io.gq.cli.mirror;
 
+import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.Table;
 import io.gq.core.source.SourceCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -14,7 +14,7 @@ import java.util.Map;
 final class CutoverReport {
 
     private final Map<String, Long> bytes = new HashMap<>();
-    private final List<Map<String, Object>> rows = new ArrayList<>();
+    private final List<JsonObject> rows = new ArrayList<>();
     private final Table table = new Table("TOPIC", "STATE", "PARTITIONS", "BYTES COPIED", "RECORDS VERIFIED");
     private List<String> groups = List.of();
     private long copyNanos;
@@ -41,26 +41,22 @@ final class CutoverReport {
             String state = topic == null ? "already_open" : "opened";
             long topicBytes = bytes.getOrDefault(plan.name(), 0L);
             long records = topic == null ? 0 : verification.records(topic);
-            Map<String, Object> row = new LinkedHashMap<>();
-            row.put("topic", plan.name());
-            row.put("state", state);
-            row.put("partitions", plan.sourceTopic().partitions());
-            row.put("bytes_copied", topicBytes);
-            row.put("records_verified", records);
-            row.put("notes", notes.getOrDefault(plan.name(), List.of()));
-            rows.add(row);
+            rows.add(JsonObject.of("topic", plan.name())
+                    .with("state", state)
+                    .with("partitions", plan.sourceTopic().partitions())
+                    .with("bytes_copied", topicBytes)
+                    .with("records_verified", records)
+                    .with("notes", notes.getOrDefault(plan.name(), List.of())));
             table.row(plan.name(), state.replace('_', ' '), plan.sourceTopic().partitions(), topicBytes, records);
         }
     }
 
-    Map<String, Object> json() {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("topics", rows);
-        json.put("groups", groups);
-        json.put("bytes_copied", totalBytes());
-        json.put("copy_ms", Duration.ofNanos(copyNanos).toMillis());
-        json.put("verify_ms", Duration.ofNanos(verifyNanos).toMillis());
-        return json;
+    JsonObject json() {
+        return JsonObject.of("topics", rows)
+                .with("groups", groups)
+                .with("bytes_copied", totalBytes())
+                .with("copy_ms", Duration.ofNanos(copyNanos).toMillis())
+                .with("verify_ms", Duration.ofNanos(verifyNanos).toMillis());
     }
 
     String text() {

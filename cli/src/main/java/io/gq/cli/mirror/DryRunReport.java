@@ -1,11 +1,11 @@
 package io.gq.cli.mirror;
 
 import io.gq.cli.support.Commands;
+import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.Table;
 import io.gq.core.BrokerException;
 import io.gq.core.source.SourceCluster;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -29,13 +29,12 @@ final class DryRunReport {
             List<String> notes,
             @Nullable BrokerException error) {
         String action = error == null ? plan.action().name().toLowerCase(Locale.ROOT) : "conflict";
-        Map<String, Object> row = new LinkedHashMap<>();
-        row.put("topic", plan.name());
-        row.put("action", action);
-        row.put("partitions", plan.partitions().size());
-        row.put("offsets_to_copy", remaining);
-        row.put("settings", new TreeMap<>(settings));
-        row.put("notes", notes);
+        JsonObject row = JsonObject.of("topic", plan.name())
+                .with("action", action)
+                .with("partitions", plan.partitions().size())
+                .with("offsets_to_copy", remaining)
+                .with("settings", new TreeMap<>(settings))
+                .with("notes", notes);
         notes.forEach(note -> remarks.append(plan.name() + ": " + note + "\n"));
         fail(row, plan.name() + ": ", error);
         topics.add(row);
@@ -62,12 +61,8 @@ final class DryRunReport {
         return possible;
     }
 
-    Map<String, Object> json() {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("dry_run", true);
-        json.put("topics", topics);
-        json.put("groups", groups);
-        return json;
+    JsonObject json() {
+        return JsonObject.of("dry_run", true).with("topics", topics).with("groups", groups);
     }
 
     String text() {

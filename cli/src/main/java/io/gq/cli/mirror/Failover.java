@@ -1,5 +1,6 @@
 package io.gq.cli.mirror;
 
+import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.Table;
 import io.gq.client.GqClient;
 import io.gq.client.GqException;
@@ -21,7 +22,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -153,17 +153,15 @@ final class Failover {
 
     private Report report(Map<TopicPartition, Long> ends, Set<String> clampedGroups, boolean dryRun) {
         Table table = new Table("TOPIC", "PARTITION", "MISSING FROM OFFSET", "LAST RECORD");
-        List<Map<String, Object>> rows = new ArrayList<>();
+        List<JsonObject> rows = new ArrayList<>();
         try (Consumer consumer = consumer()) {
             Map<TopicPartition, Long> starts = consumer.beginningOffsets(ends.keySet());
             ends.forEach((partition, end) -> {
                 long timestampMs = lastTimestampMs(consumer, partition, starts.get(partition), end);
-                Map<String, Object> row = new LinkedHashMap<>();
-                row.put("topic", partition.topic());
-                row.put("partition", partition.partition());
-                row.put("missing_from_offset", end);
-                row.put("last_timestamp_ms", timestampMs < 0 ? null : timestampMs);
-                rows.add(row);
+                rows.add(JsonObject.of("topic", partition.topic())
+                        .with("partition", partition.partition())
+                        .with("missing_from_offset", end)
+                        .with("last_timestamp_ms", timestampMs < 0 ? null : timestampMs));
                 table.row(
                         partition.topic(),
                         partition.partition(),
@@ -175,11 +173,10 @@ final class Failover {
                 .filter(topic -> !topic.loading())
                 .map(TopicDescription::name)
                 .toList();
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("dry_run", dryRun);
-        json.put("partitions", rows);
-        json.put("already_open", alreadyOpen);
-        json.put("clamped_groups", clampedGroups);
+        JsonObject json = JsonObject.of("dry_run", dryRun)
+                .with("partitions", rows)
+                .with("already_open", alreadyOpen)
+                .with("clamped_groups", clampedGroups);
         return new Report(
                 json,
                 (rows.isEmpty()

@@ -1,12 +1,11 @@
 package io.gq.cli.mirror;
 
+import io.gq.cli.support.JsonObject;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.ToDoubleFunction;
@@ -60,10 +59,9 @@ record MirrorStatus(Instant time, List<Topic> topics, double offsetsAgeSeconds, 
             return new Topic(name, State.PROMOTED, 0, 0, 0, null);
         }
 
-        Map<String, Object> json() {
-            Map<String, Object> json = new LinkedHashMap<>();
-            json.put("topic", name);
-            json.put("state", state.name().toLowerCase(Locale.ROOT));
+        JsonObject json() {
+            JsonObject json =
+                    JsonObject.of("topic", name).with("state", state.name().toLowerCase(Locale.ROOT));
             if (state == State.MIRRORING) {
                 json.put("lag", lag);
                 json.put("lag_seconds", lagSeconds);
@@ -80,15 +78,13 @@ record MirrorStatus(Instant time, List<Topic> topics, double offsetsAgeSeconds, 
         return topics.stream().filter(topic -> topic.state() == state).toList();
     }
 
-    Map<String, Object> json() {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("time", time.truncatedTo(ChronoUnit.MILLIS).toString());
-        json.put("lag", lag());
-        json.put("lag_seconds", lagSeconds());
-        json.put("group_offsets_age_seconds", offsetsAgeSeconds);
-        json.put("topics", topics.stream().map(Topic::json).toList());
-        json.put("problems", problems);
-        return json;
+    JsonObject json() {
+        return JsonObject.of("time", time.truncatedTo(ChronoUnit.MILLIS).toString())
+                .with("lag", lag())
+                .with("lag_seconds", lagSeconds())
+                .with("group_offsets_age_seconds", offsetsAgeSeconds)
+                .with("topics", topics.stream().map(Topic::json).toList())
+                .with("problems", problems);
     }
 
     String text() {

@@ -1,14 +1,13 @@
 package io.gq.cli.move;
 
+import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.Table;
 import io.gq.client.admin.ReplicaMove;
 import io.gq.core.TopicPartition;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.stream.Collectors;
 
 /** Formats moves as text and JSON. */
@@ -16,24 +15,21 @@ final class MoveText {
 
     private MoveText() {}
 
-    static Map<String, Object> json(TopicPartition partition, List<Integer> target) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("topic", partition.topic());
-        json.put("partition", partition.partition());
-        json.put("target", target);
-        return json;
+    static JsonObject json(TopicPartition partition, List<Integer> target) {
+        return JsonObject.of("topic", partition.topic())
+                .with("partition", partition.partition())
+                .with("target", target);
     }
 
-    static Map<String, Object> json(ReplicaMove move) {
-        Map<String, Object> json = json(move.partition(), move.target());
-        json.put("origin", move.origin());
-        json.put("replicas", move.replicas());
-        json.put("state", state(move));
-        json.put("detail", move.detail());
-        json.put("bytes_copied", move.bytesCopied());
-        json.put("bytes_total", move.bytesTotal());
-        json.put("started_ms", move.started().toEpochMilli());
-        return json;
+    static JsonObject json(ReplicaMove move) {
+        return json(move.partition(), move.target())
+                .with("origin", move.origin())
+                .with("replicas", move.replicas())
+                .with("state", state(move))
+                .with("detail", move.detail())
+                .with("bytes_copied", move.bytesCopied())
+                .with("bytes_total", move.bytesTotal())
+                .with("started_ms", move.started().toEpochMilli());
     }
 
     static String table(List<ReplicaMove> moves) {

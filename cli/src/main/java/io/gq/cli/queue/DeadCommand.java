@@ -4,6 +4,7 @@ import io.gq.cli.support.ClientCommand;
 import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.Confirmation;
 import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.ListOutput;
 import io.gq.cli.support.Subject;
 import io.gq.cli.support.Terminal;
@@ -14,8 +15,6 @@ import io.gq.client.queue.DeadLetterFilter;
 import io.gq.client.queue.Queues;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -207,11 +206,10 @@ public final class DeadCommand extends ClientCommand {
         if (id != null) {
             requireMatch(count, name);
         }
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("queue", name);
-        json.put(verb, dryRun ? 0 : count);
-        json.put("dead", dryRun ? count : null);
-        json.put("failed", failures);
+        JsonObject json = JsonObject.of("queue", name)
+                .with(verb, dryRun ? 0 : count)
+                .with("dead", dryRun ? count : null)
+                .with("failed", failures);
         done(json, (dryRun ? "would be " : "") + verb + ": " + count + (failures == 0 ? "" : "; failed: " + failures));
     }
 
@@ -223,20 +221,18 @@ public final class DeadCommand extends ClientCommand {
     }
 
     /** Partition, offset and attempts are strings in the released format. */
-    private static Map<String, Object> json(DeadLetter letter) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("id", letter.id().toString());
-        json.put("written_ms", letter.timestampMs());
-        json.put("topic", letter.source().topic());
-        json.put("partition", Integer.toString(letter.source().partition()));
-        json.put("offset", Long.toString(letter.offset()));
-        json.put("attempts", Integer.toString(letter.attempts()));
-        json.put("cause", letter.cause());
-        json.put("history", letter.history());
-        json.put("key", letter.keyText());
-        json.put("value", letter.valueText());
-        json.put("job_id", letter.jobId().isEmpty() ? null : letter.jobId());
-        json.put("truncated", letter.truncated());
-        return json;
+    private static JsonObject json(DeadLetter letter) {
+        return JsonObject.of("id", letter.id().toString())
+                .with("written_ms", letter.timestampMs())
+                .with("topic", letter.source().topic())
+                .with("partition", Integer.toString(letter.source().partition()))
+                .with("offset", Long.toString(letter.offset()))
+                .with("attempts", Integer.toString(letter.attempts()))
+                .with("cause", letter.cause())
+                .with("history", letter.history())
+                .with("key", letter.keyText())
+                .with("value", letter.valueText())
+                .with("job_id", letter.jobId().isEmpty() ? null : letter.jobId())
+                .with("truncated", letter.truncated());
     }
 }

@@ -3,6 +3,7 @@ package io.gq.cli.queue;
 import io.gq.cli.support.ClientCommand;
 import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.Subject;
 import io.gq.cli.support.Table;
 import io.gq.cli.support.Terminal;
@@ -13,9 +14,7 @@ import io.gq.client.queue.QueueDescription;
 import io.gq.core.ErrorCode;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -44,7 +43,7 @@ public final class DescribeQueueCommand extends ClientCommand {
     protected int run(GqClient client, Duration limit) {
         QueueDescription queue = client.queues().within(limit).describe(name);
         Table table = new Table("PARTITION", "READY", "LEASED", "WAITING", "DEAD LETTERS", "DONE", "OLDEST", "DELAYED");
-        List<Map<String, Object>> partitions = new ArrayList<>();
+        List<JsonObject> partitions = new ArrayList<>();
         client.queues().within(limit).partitionDepths(name).forEach((partition, depth) -> {
             table.row(
                     partition,
@@ -57,8 +56,7 @@ public final class DescribeQueueCommand extends ClientCommand {
                     depth.delayed());
             partitions.add(json(partition, depth));
         });
-        Map<String, Object> json = QueueText.json(queue);
-        json.put("depth", partitions);
+        JsonObject json = QueueText.json(queue).with("depth", partitions);
         long delayed = delayed(client, limit, queue);
         json.put("delayed", delayed);
         reply(
@@ -83,9 +81,8 @@ public final class DescribeQueueCommand extends ClientCommand {
         }
     }
 
-    private static Map<String, Object> json(int partition, QueueDepth depth) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("partition", partition);
+    private static JsonObject json(int partition, QueueDepth depth) {
+        JsonObject json = JsonObject.of("partition", partition);
         json.putAll(QueueText.json(depth));
         return json;
     }

@@ -4,12 +4,11 @@ import io.gq.cli.support.ClientCommand;
 import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.Confirmation;
 import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.Subject;
 import io.gq.cli.support.Terminal;
 import io.gq.client.GqClient;
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -42,9 +41,7 @@ public final class PurgeQueueCommand extends ClientCommand {
     protected int run(GqClient client, Duration limit) {
         confirmation.require(terminal, "This removes all waiting records from queue " + name + ".");
         long purged = client.queues().within(limit).purge(name);
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("queue", name);
-        json.put("purged", purged);
+        JsonObject json = JsonObject.of("queue", name).with("purged", purged);
         done(json, "purged: " + purged + " records from " + name);
         return ExitCodes.OK;
     }

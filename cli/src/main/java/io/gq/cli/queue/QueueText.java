@@ -1,14 +1,13 @@
 package io.gq.cli.queue;
 
+import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.Values;
 import io.gq.client.queue.QueueDepth;
 import io.gq.client.queue.QueueDescription;
 import io.gq.core.QueueLimits;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 
 /** Queues, as JSON and as text. */
@@ -16,27 +15,27 @@ final class QueueText {
 
     private QueueText() {}
 
-    static Map<String, Object> json(QueueDescription queue) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("name", queue.name());
-        json.put("topic", queue.topic());
-        json.put("partitions", queue.partitions());
-        json.put("lease_ms", queue.lease().toMillis());
-        json.put("max_attempts", queue.attemptsMax());
-        json.put("retry_ms", queue.retryFirst().toMillis());
-        json.put("retry_max_ms", queue.retryMax().toMillis());
-        json.put("retries_ms", queue.retries().stream().map(Duration::toMillis).toList());
-        json.put("hold_ms", queue.hold().toMillis());
-        json.put("dead_letters", queue.deadLetterTopic());
-        json.put("order", queue.byKey() ? "key" : "none");
-        json.put("priorities", queue.priorities());
-        json.put("jobs", queue.jobs());
-        json.put("running_max", queue.limits().running());
-        json.put("rate", queue.limits().rate().toString());
-        json.put("key_running_max", queue.limits().keyRunning());
-        json.put("key_rate", queue.limits().keyRate().toString());
-        json.put("paused", queue.paused());
-        return json;
+    static JsonObject json(QueueDescription queue) {
+        return JsonObject.of("name", queue.name())
+                .with("topic", queue.topic())
+                .with("partitions", queue.partitions())
+                .with("lease_ms", queue.lease().toMillis())
+                .with("max_attempts", queue.attemptsMax())
+                .with("retry_ms", queue.retryFirst().toMillis())
+                .with("retry_max_ms", queue.retryMax().toMillis())
+                .with(
+                        "retries_ms",
+                        queue.retries().stream().map(Duration::toMillis).toList())
+                .with("hold_ms", queue.hold().toMillis())
+                .with("dead_letters", queue.deadLetterTopic())
+                .with("order", queue.byKey() ? "key" : "none")
+                .with("priorities", queue.priorities())
+                .with("jobs", queue.jobs())
+                .with("running_max", queue.limits().running())
+                .with("rate", queue.limits().rate().toString())
+                .with("key_running_max", queue.limits().keyRunning())
+                .with("key_rate", queue.limits().keyRate().toString())
+                .with("paused", queue.paused());
     }
 
     static String of(QueueDescription queue) {
@@ -73,18 +72,16 @@ final class QueueText {
                 : queue.retries().stream().map(Values::text).collect(Collectors.joining(", "));
     }
 
-    static Map<String, Object> json(QueueDepth depth) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("ready", depth.ready());
-        json.put("leased", depth.leased());
-        json.put("waiting", depth.waiting());
-        json.put("dead", depth.dead());
-        json.put("acknowledged", depth.acknowledged());
-        json.put("buried", depth.buried());
-        json.put("oldest_ms", depth.oldest().toMillis());
-        json.put("delayed", depth.delayed());
-        json.put("dead_letters", depth.deadLetters());
-        json.put("cancelled", depth.cancelled());
-        return json;
+    static JsonObject json(QueueDepth depth) {
+        return JsonObject.of("ready", depth.ready())
+                .with("leased", depth.leased())
+                .with("waiting", depth.waiting())
+                .with("dead", depth.dead())
+                .with("acknowledged", depth.acknowledged())
+                .with("buried", depth.buried())
+                .with("oldest_ms", depth.oldest().toMillis())
+                .with("delayed", depth.delayed())
+                .with("dead_letters", depth.deadLetters())
+                .with("cancelled", depth.cancelled());
     }
 }

@@ -319,9 +319,7 @@ public final class ProduceCommand implements ClusterCommand, Callable<Integer> {
             return;
         }
         if (common.json()) {
-            Map<String, Object> json = tally.json();
-            json.put("notes", notes);
-            Reply.json(terminal, json);
+            Reply.json(terminal, tally.json().with("notes", notes));
         } else {
             terminal.say(tally.text());
         }

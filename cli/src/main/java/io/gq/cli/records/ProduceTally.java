@@ -1,5 +1,6 @@
 package io.gq.cli.records;
 
+import io.gq.cli.support.JsonObject;
 import io.gq.client.GqException;
 import io.gq.core.ErrorCode;
 import java.nio.ByteBuffer;
@@ -127,17 +128,15 @@ final class ProduceTally {
         return firstFailure;
     }
 
-    synchronized Map<String, Object> json() {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("records", count(Fate.ACKNOWLEDGED));
-        json.put("failed", count(Fate.FAILED));
-        json.put("outcome_unknown", count(Fate.UNKNOWN));
-        json.put("bytes", bytes);
-        json.put("seconds", Math.round(seconds() * 1000) / 1000.0);
-        json.put("lines_read", linesRead);
-        json.put("failed_lines", List.copyOf(lines(Fate.FAILED)));
-        json.put("unknown_lines", List.copyOf(lines(Fate.UNKNOWN)));
-        return json;
+    synchronized JsonObject json() {
+        return JsonObject.of("records", count(Fate.ACKNOWLEDGED))
+                .with("failed", count(Fate.FAILED))
+                .with("outcome_unknown", count(Fate.UNKNOWN))
+                .with("bytes", bytes)
+                .with("seconds", Math.round(seconds() * 1000) / 1000.0)
+                .with("lines_read", linesRead)
+                .with("failed_lines", List.copyOf(lines(Fate.FAILED)))
+                .with("unknown_lines", List.copyOf(lines(Fate.UNKNOWN)));
     }
 
     synchronized String text() {

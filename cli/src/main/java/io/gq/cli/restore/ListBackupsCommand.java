@@ -5,12 +5,11 @@ import io.gq.cli.store.format.CorruptBackupException;
 import io.gq.cli.store.format.Manifest;
 import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.ListOutput;
 import io.gq.cli.support.Subject;
 import io.gq.cli.support.Terminal;
 import java.io.IOException;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -45,8 +44,7 @@ public final class ListBackupsCommand extends StoreCommand {
         ListOutput out = new ListOutput(terminal, common.json(), "POINT", "TIME", "TOPICS", "SIZE", "NOTE");
         int exitCode = ExitCodes.OK;
         for (long sequence : reader.points()) {
-            Map<String, Object> json = new LinkedHashMap<>();
-            json.put("point", sequence);
+            JsonObject json = JsonObject.of("point", sequence);
             try {
                 Manifest manifest = reader.manifest(sequence);
                 int topics = manifest.topics().size();
@@ -84,13 +82,12 @@ public final class ListBackupsCommand extends StoreCommand {
         for (Manifest.Topic topic : manifest.topics()) {
             for (Manifest.Partition saved : topic.partitions()) {
                 long bytes = saved.bytes();
-                Map<String, Object> json = new LinkedHashMap<>();
-                json.put("point", manifest.sequence());
-                json.put("topic", topic.name());
-                json.put("partition", saved.partition());
-                json.put("start_offset", saved.startOffset());
-                json.put("end_offset", saved.endOffset());
-                json.put("bytes", bytes);
+                JsonObject json = JsonObject.of("point", manifest.sequence())
+                        .with("topic", topic.name())
+                        .with("partition", saved.partition())
+                        .with("start_offset", saved.startOffset())
+                        .with("end_offset", saved.endOffset())
+                        .with("bytes", bytes);
                 out.add(
                         json,
                         topic.name(),

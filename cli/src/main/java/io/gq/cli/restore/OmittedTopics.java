@@ -1,9 +1,8 @@
 package io.gq.cli.restore;
 
 import io.gq.cli.store.format.Manifest;
-import java.util.LinkedHashMap;
+import io.gq.cli.support.JsonObject;
 import java.util.List;
-import java.util.Map;
 
 /** Describes the topics that a restore point lacks, in the same way for every command. */
 public final class OmittedTopics {
@@ -18,16 +17,14 @@ public final class OmittedTopics {
                 .toList());
     }
 
-    public static List<Map<String, Object>> json(List<Manifest.Omitted> topics) {
+    public static List<JsonObject> json(List<Manifest.Omitted> topics) {
         return topics.stream().map(OmittedTopics::json).toList();
     }
 
-    private static Map<String, Object> json(Manifest.Omitted topic) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("name", topic.name());
-        json.put("reason", reason(topic));
-        json.put("last_point", topic.lastPoint() == 0 ? null : topic.lastPoint());
-        return json;
+    private static JsonObject json(Manifest.Omitted topic) {
+        return JsonObject.of("name", topic.name())
+                .with("reason", reason(topic))
+                .with("last_point", topic.lastPoint() == 0 ? null : topic.lastPoint());
     }
 
     private static String reason(Manifest.Omitted topic) {

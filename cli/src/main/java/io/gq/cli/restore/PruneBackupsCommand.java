@@ -3,14 +3,13 @@ package io.gq.cli.restore;
 import io.gq.cli.store.ObjectStore;
 import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.Reply;
 import io.gq.cli.support.Subject;
 import io.gq.cli.support.Terminal;
 import io.gq.cli.support.UsageException;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -45,14 +44,14 @@ public final class PruneBackupsCommand extends StoreCommand {
         BackupPruner.Result result = new BackupPruner(store, dryRun).prune(keep, Instant.now());
         result.notice().ifPresent(notice -> common.remark(terminal, notice));
         if (common.json()) {
-            Map<String, Object> json = new LinkedHashMap<>();
-            json.put("dry_run", dryRun);
-            json.put("deleted_points", result.points());
-            json.put("kept_points", result.kept());
-            json.put("deleted_objects", result.objects());
-            json.put("deleted_bytes", result.bytes());
-            json.put("notices", result.notice().stream().toList());
-            Reply.json(terminal, json);
+            Reply.json(
+                    terminal,
+                    JsonObject.of("dry_run", dryRun)
+                            .with("deleted_points", result.points())
+                            .with("kept_points", result.kept())
+                            .with("deleted_objects", result.objects())
+                            .with("deleted_bytes", result.bytes())
+                            .with("notices", result.notice().stream().toList()));
         } else {
             terminal.say((dryRun ? "would delete " : "deleted ")
                     + BackupText.count(result.points().size(), "restore point") + " and "

@@ -1,47 +1,43 @@
 package io.gq.cli.restore;
 
 import io.gq.cli.store.format.Manifest;
+import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.Table;
 import io.gq.client.load.BackupMetadata;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 
 /** The result of a restore or a dry run, as JSON and as text. */
 record RestoreReport(
         Manifest manifest, RestorePlan plan, boolean dryRun, int groups, int users, int acls, List<String> notices) {
 
-    Map<String, Object> json() {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("dry_run", dryRun);
-        json.put("point", manifest.sequence());
-        json.put("time_ms", manifest.timeMs());
-        json.put("bytes", plan.bytes());
-        json.put("topics", plan.topics().stream().map(this::json).toList());
-        json.put(
-                "routes", plan.routes().stream().map(BackupMetadata.Route::name).toList());
-        json.put("omitted_topics", OmittedTopics.json(manifest.omitted()));
-        json.put("groups", groups);
-        json.put("users", users);
-        json.put("acls", acls);
-        json.put("notices", notices);
-        return json;
+    JsonObject json() {
+        return JsonObject.of("dry_run", dryRun)
+                .with("point", manifest.sequence())
+                .with("time_ms", manifest.timeMs())
+                .with("bytes", plan.bytes())
+                .with("topics", plan.topics().stream().map(this::json).toList())
+                .with(
+                        "routes",
+                        plan.routes().stream().map(BackupMetadata.Route::name).toList())
+                .with("omitted_topics", OmittedTopics.json(manifest.omitted()))
+                .with("groups", groups)
+                .with("users", users)
+                .with("acls", acls)
+                .with("notices", notices);
     }
 
-    private Map<String, Object> json(RestorePlan.Topic topic) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("name", topic.name());
-        json.put("name_in_backup", topic.saved().name());
-        json.put("status", status(topic));
-        json.put("replicas", topic.target().replicas());
-        json.put(
-                "end_offsets",
-                topic.partitions().stream()
-                        .map(RestorePlan.Partition::endOffset)
-                        .toList());
-        json.put("queues", queues(topic));
-        json.put("bytes", topic.bytes());
-        return json;
+    private JsonObject json(RestorePlan.Topic topic) {
+        return JsonObject.of("name", topic.name())
+                .with("name_in_backup", topic.saved().name())
+                .with("status", status(topic))
+                .with("replicas", topic.target().replicas())
+                .with(
+                        "end_offsets",
+                        topic.partitions().stream()
+                                .map(RestorePlan.Partition::endOffset)
+                                .toList())
+                .with("queues", queues(topic))
+                .with("bytes", topic.bytes());
     }
 
     String table() {

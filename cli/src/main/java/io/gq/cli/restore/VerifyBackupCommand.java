@@ -6,13 +6,13 @@ import io.gq.cli.store.format.Manifest;
 import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
 import io.gq.cli.support.IoConsumer;
+import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.ListOutput;
 import io.gq.cli.support.ProgressMeter;
 import io.gq.cli.support.Subject;
 import io.gq.cli.support.Terminal;
 import io.gq.cli.support.UsageException;
 import java.io.IOException;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -87,12 +87,10 @@ public final class VerifyBackupCommand extends StoreCommand {
         }
     }
 
-    private static Map<String, Object> json(long sequence, CorruptBackupException problem) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("point", sequence);
-        json.put("ok", false);
-        json.put("object", problem.object());
-        json.put("error", String.valueOf(problem.getMessage()));
-        return json;
+    private static JsonObject json(long sequence, CorruptBackupException problem) {
+        return JsonObject.of("point", sequence)
+                .with("ok", false)
+                .with("object", problem.object())
+                .with("error", String.valueOf(problem.getMessage()));
     }
 }

@@ -1,5 +1,6 @@
 package io.gq.cli.route;
 
+import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.Table;
 import io.gq.client.admin.RouteDescription;
 import io.gq.client.admin.RouteRules;
@@ -20,59 +21,56 @@ final class RouteText {
 
     private RouteText() {}
 
-    static Map<String, Object> json(RouteDescription route) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("name", route.name());
-        json.put("source", route.source());
-        json.put(
-                "rules",
-                route.rules().rules().stream()
-                        .map(rule -> new TreeMap<>(Map.of("condition", rule.condition(), "target", rule.target())))
-                        .toList());
-        json.put("all_matches", route.rules().everyMatch());
-        json.put("default_target", orNull(route.rules().defaultTarget()));
-        json.put("dead_letter_topic", route.rules().deadLetterTopic());
-        json.put("from_beginning", route.fromBeginning());
-        json.put("revision", route.revision());
-        json.put("paused", route.paused());
-        return json;
+    static JsonObject json(RouteDescription route) {
+        return JsonObject.of("name", route.name())
+                .with("source", route.source())
+                .with(
+                        "rules",
+                        route.rules().rules().stream()
+                                .map(rule ->
+                                        new TreeMap<>(Map.of("condition", rule.condition(), "target", rule.target())))
+                                .toList())
+                .with("all_matches", route.rules().everyMatch())
+                .with("default_target", orNull(route.rules().defaultTarget()))
+                .with("dead_letter_topic", route.rules().deadLetterTopic())
+                .with("from_beginning", route.fromBeginning())
+                .with("revision", route.revision())
+                .with("paused", route.paused());
     }
 
-    static Map<String, Object> json(RouteStatus status) {
-        Map<String, Object> json = json(status.route());
-        json.put("state", state(status));
-        json.put("lag", status.lag().isPresent() ? Long.valueOf(status.lag().getAsLong()) : null);
-        json.put("partitions", status.partitions().stream().map(RouteText::json).toList());
-        return json;
+    static JsonObject json(RouteStatus status) {
+        return json(status.route())
+                .with("state", state(status))
+                .with(
+                        "lag",
+                        status.lag().isPresent() ? Long.valueOf(status.lag().getAsLong()) : null)
+                .with(
+                        "partitions",
+                        status.partitions().stream().map(RouteText::json).toList());
     }
 
-    private static Map<String, Object> json(RouteStatus.Partition partition) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("partition", partition.partition());
-        json.put("offset", partition.offset());
-        json.put("end_offset", partition.endOffset());
-        json.put("lag", partition.lag());
-        json.put("error", orNull(partition.error()));
-        return json;
+    private static JsonObject json(RouteStatus.Partition partition) {
+        return JsonObject.of("partition", partition.partition())
+                .with("offset", partition.offset())
+                .with("end_offset", partition.endOffset())
+                .with("lag", partition.lag())
+                .with("error", orNull(partition.error()));
     }
 
-    static Map<String, Object> json(RouteDescription route, List<RouteSample> samples) {
-        Map<String, Object> json = json(route);
-        json.put("dry_run", true);
-        json.put("records", samples.stream().map(RouteText::json).toList());
-        return json;
+    static JsonObject json(RouteDescription route, List<RouteSample> samples) {
+        return json(route)
+                .with("dry_run", true)
+                .with("records", samples.stream().map(RouteText::json).toList());
     }
 
-    private static Map<String, Object> json(RouteSample sample) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("partition", sample.partition());
-        json.put("offset", sample.offset());
-        json.put("key", sample.key());
-        json.put("value", sample.value());
-        json.put("targets", sample.targets());
-        json.put("unparsable", sample.unparsable());
-        json.put("rejection", orNull(sample.rejection()));
-        return json;
+    private static JsonObject json(RouteSample sample) {
+        return JsonObject.of("partition", sample.partition())
+                .with("offset", sample.offset())
+                .with("key", sample.key())
+                .with("value", sample.value())
+                .with("targets", sample.targets())
+                .with("unparsable", sample.unparsable())
+                .with("rejection", orNull(sample.rejection()));
     }
 
     static String state(RouteStatus status) {

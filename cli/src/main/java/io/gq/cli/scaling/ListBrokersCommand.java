@@ -3,14 +3,13 @@ package io.gq.cli.scaling;
 import io.gq.cli.support.ClientCommand;
 import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.Subject;
 import io.gq.cli.support.Table;
 import io.gq.cli.support.Terminal;
 import io.gq.client.GqClient;
 import io.gq.client.admin.ScalingStatus;
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import picocli.CommandLine.Command;
 
 /** {@code gq-admin list-brokers}. */
@@ -44,13 +43,12 @@ public final class ListBrokersCommand extends ClientCommand {
                     broker.replicas(),
                     broker.blocked());
         }
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put(
-                "brokers",
-                status.brokers().stream().map(ListBrokersCommand::json).toList());
-        json.put("rebalancing", status.rebalancing());
-        json.put("moves", status.moves());
-        json.put("removed", status.removed());
+        JsonObject json = JsonObject.of(
+                        "brokers",
+                        status.brokers().stream().map(ListBrokersCommand::json).toList())
+                .with("rebalancing", status.rebalancing())
+                .with("moves", status.moves())
+                .with("removed", status.removed());
         reply(
                 json,
                 table.text()
@@ -61,14 +59,12 @@ public final class ListBrokersCommand extends ClientCommand {
         return ExitCodes.OK;
     }
 
-    private static Map<String, Object> json(ScalingStatus.Member broker) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("node", broker.node());
-        json.put("state", broker.state());
-        json.put("alive", broker.alive());
-        json.put("voter", broker.voter());
-        json.put("replicas", broker.replicas());
-        json.put("blocked", broker.blocked());
-        return json;
+    private static JsonObject json(ScalingStatus.Member broker) {
+        return JsonObject.of("node", broker.node())
+                .with("state", broker.state())
+                .with("alive", broker.alive())
+                .with("voter", broker.voter())
+                .with("replicas", broker.replicas())
+                .with("blocked", broker.blocked());
     }
 }

@@ -1,11 +1,10 @@
 package io.gq.cli.scaling;
 
+import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.Table;
 import io.gq.client.admin.ScalingPlan;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
@@ -45,38 +44,30 @@ final class PlanText {
         return (plan.moves().isEmpty() ? "" : moves.text() + "\n") + brokers.text() + "\n" + summary(plan) + "\n";
     }
 
-    static Map<String, Object> json(ScalingPlan plan, String state) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("state", state);
-        json.put("moves", plan.moves().stream().map(PlanText::move).toList());
-        json.put("brokers", plan.brokers().stream().map(PlanText::share).toList());
-        return json;
+    static JsonObject json(ScalingPlan plan, String state) {
+        return JsonObject.of("state", state)
+                .with("moves", plan.moves().stream().map(PlanText::move).toList())
+                .with("brokers", plan.brokers().stream().map(PlanText::share).toList());
     }
 
-    private static Map<String, Object> move(ScalingPlan.Move move) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("topic", move.topic());
-        json.put("partition", move.partition());
-        json.put("from", move.from());
-        json.put("to", move.to());
-        json.put("bytes", move.bytes());
-        return json;
+    private static JsonObject move(ScalingPlan.Move move) {
+        return JsonObject.of("topic", move.topic())
+                .with("partition", move.partition())
+                .with("from", move.from())
+                .with("to", move.to())
+                .with("bytes", move.bytes());
     }
 
-    private static Map<String, Object> share(ScalingPlan.Share share) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("node", share.node());
-        json.put("before", load(share.before()));
-        json.put("after", load(share.after()));
-        return json;
+    private static JsonObject share(ScalingPlan.Share share) {
+        return JsonObject.of("node", share.node())
+                .with("before", load(share.before()))
+                .with("after", load(share.after()));
     }
 
-    private static Map<String, Object> load(ScalingPlan.Load load) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("replicas", load.replicas());
-        json.put("leaders", load.leaders());
-        json.put("bytes", load.bytes());
-        return json;
+    private static JsonObject load(ScalingPlan.Load load) {
+        return JsonObject.of("replicas", load.replicas())
+                .with("leaders", load.leaders())
+                .with("bytes", load.bytes());
     }
 
     private static String change(ScalingPlan.Share share, ToLongFunction<ScalingPlan.Load> value) {

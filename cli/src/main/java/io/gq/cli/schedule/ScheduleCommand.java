@@ -3,6 +3,7 @@ package io.gq.cli.schedule;
 import io.gq.cli.support.ClientCommand;
 import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.Subject;
 import io.gq.cli.support.Terminal;
 import io.gq.cli.support.UsageException;
@@ -15,10 +16,8 @@ import io.gq.client.schedule.Schedules;
 import io.gq.core.ErrorCode;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -178,10 +177,10 @@ public final class ScheduleCommand extends ClientCommand {
         }
         Schedules.Saved saved = schedules.put(name, record);
         ScheduleId id = new ScheduleId(saved.partition(), saved.offset());
-        Map<String, Object> json = result("id", id.toString());
-        json.put("name", name);
-        json.put("due_ms", saved.due().toEpochMilli());
-        json.put("replaced", saved.replaced());
+        JsonObject json = result("id", id.toString())
+                .with("name", name)
+                .with("due_ms", saved.due().toEpochMilli())
+                .with("replaced", saved.replaced());
         done(
                 json,
                 (saved.replaced() ? "replaced: " : "created: ") + topic + " " + id + " (" + name + "), next at "
@@ -218,10 +217,7 @@ public final class ScheduleCommand extends ClientCommand {
         return ScheduleId.parse(Objects.requireNonNullElse(argument, ""));
     }
 
-    private Map<String, Object> result(String field, Object value) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("topic", topic);
-        json.put(field, value);
-        return json;
+    private JsonObject result(String field, Object value) {
+        return JsonObject.of("topic", topic).with(field, value);
     }
 }

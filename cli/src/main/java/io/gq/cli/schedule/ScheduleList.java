@@ -1,13 +1,12 @@
 package io.gq.cli.schedule;
 
+import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.Table;
 import io.gq.cli.support.Values;
 import io.gq.client.schedule.Scheduled;
 import io.gq.client.schedule.Schedules;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -47,28 +46,28 @@ record ScheduleList(String topic, Schedules.Page page) {
                 + (page.cursor().isEmpty() ? "" : "; next page: --after " + page.cursor()) + "\n";
     }
 
-    Map<String, Object> json() {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("topic", topic);
-        json.put("waiting", page.waiting());
-        json.put("next", page.records().stream().map(record -> json(record)).toList());
-        json.put("cursor", emptyToNull(page.cursor()));
-        return json;
+    JsonObject json() {
+        return JsonObject.of("topic", topic)
+                .with("waiting", page.waiting())
+                .with(
+                        "next",
+                        page.records().stream().map(record -> json(record)).toList())
+                .with("cursor", emptyToNull(page.cursor()));
     }
 
-    private static Map<String, Object> json(Scheduled record) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("id", id(record));
-        json.put("due_ms", record.due().toEpochMilli());
-        json.put("key", record.keyText());
-        json.put("value", record.valueText());
-        json.put("cron", emptyToNull(record.cron()));
-        json.put("zone", record.cron().isEmpty() ? null : record.zone());
-        json.put("every_ms", record.every().isZero() ? null : record.every().toMillis());
-        json.put("name", emptyToNull(record.name()));
-        json.put("job_id", emptyToNull(record.jobId()));
-        json.put("job_type", emptyToNull(record.jobType()));
-        return json;
+    private static JsonObject json(Scheduled record) {
+        return JsonObject.of("id", id(record))
+                .with("due_ms", record.due().toEpochMilli())
+                .with("key", record.keyText())
+                .with("value", record.valueText())
+                .with("cron", emptyToNull(record.cron()))
+                .with("zone", record.cron().isEmpty() ? null : record.zone())
+                .with(
+                        "every_ms",
+                        record.every().isZero() ? null : record.every().toMillis())
+                .with("name", emptyToNull(record.name()))
+                .with("job_id", emptyToNull(record.jobId()))
+                .with("job_type", emptyToNull(record.jobType()));
     }
 
     private static String id(Scheduled record) {

@@ -1,5 +1,6 @@
 package io.gq.cli.security;
 
+import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.Table;
 import io.gq.cli.support.UsageException;
 import io.gq.core.security.Acl;
@@ -9,9 +10,7 @@ import io.gq.core.security.Resource;
 import io.gq.core.security.ResourceType;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import picocli.CommandLine.Option;
 
 /** The resources that an ACL command names. */
@@ -71,19 +70,15 @@ final class AclOptions {
                                         + "' (expected: read, write, create, delete, alter, describe, describe-configs, alter-configs, idempotent-write or all)"));
     }
 
-    static List<Map<String, Object>> json(List<Acl> acls) {
+    static List<JsonObject> json(List<Acl> acls) {
         return acls.stream()
-                .map(acl -> {
-                    Map<String, Object> json = new LinkedHashMap<>();
-                    json.put("principal", acl.principal());
-                    json.put("permission", acl.permission().label());
-                    json.put("operation", acl.operation().label());
-                    json.put("resourceType", acl.resourceType().label());
-                    json.put("name", acl.name());
-                    json.put("pattern", acl.pattern().label());
-                    json.put("host", acl.host());
-                    return json;
-                })
+                .map(acl -> JsonObject.of("principal", acl.principal())
+                        .with("permission", acl.permission().label())
+                        .with("operation", acl.operation().label())
+                        .with("resourceType", acl.resourceType().label())
+                        .with("name", acl.name())
+                        .with("pattern", acl.pattern().label())
+                        .with("host", acl.host()))
                 .toList();
     }
 

@@ -2,15 +2,14 @@ package io.gq.cli.security;
 
 import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.Subject;
 import io.gq.cli.support.Table;
 import io.gq.cli.support.Terminal;
 import io.gq.client.admin.Security;
 import io.gq.core.security.Tenant;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import picocli.CommandLine.Command;
 
 /** {@code gq-admin list-tenants}. */
@@ -28,30 +27,27 @@ public final class ListTenantsCommand extends SecurityCommand {
     @Override
     int run(Security security) {
         Table table = new Table("TENANT", "TOPICS", "PARTITIONS", "BYTES");
-        List<Map<String, Object>> all = new ArrayList<>();
+        List<JsonObject> all = new ArrayList<>();
         security.tenantUsage().forEach((tenant, usage) -> {
             table.row(
                     tenant.name(),
                     share(usage.topics(), tenant.topicsMax()),
                     share(usage.partitions(), tenant.partitionsMax()),
                     share(usage.bytes(), tenant.bytesMax()));
-            Map<String, Object> json = json(tenant);
-            json.put("topics", usage.topics());
-            json.put("partitions", usage.partitions());
-            json.put("bytes", usage.bytes());
-            all.add(json);
+            all.add(json(tenant)
+                    .with("topics", usage.topics())
+                    .with("partitions", usage.partitions())
+                    .with("bytes", usage.bytes()));
         });
         reply(all, table.text());
         return ExitCodes.OK;
     }
 
-    static Map<String, Object> json(Tenant tenant) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("name", tenant.name());
-        json.put("topicsMax", tenant.topicsMax());
-        json.put("partitionsMax", tenant.partitionsMax());
-        json.put("bytesMax", tenant.bytesMax());
-        return json;
+    static JsonObject json(Tenant tenant) {
+        return JsonObject.of("name", tenant.name())
+                .with("topicsMax", tenant.topicsMax())
+                .with("partitionsMax", tenant.partitionsMax())
+                .with("bytesMax", tenant.bytesMax());
     }
 
     private static String share(long used, long max) {

@@ -2,14 +2,13 @@ package io.gq.cli.security;
 
 import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.ListOutput;
 import io.gq.cli.support.Subject;
 import io.gq.cli.support.Terminal;
 import io.gq.client.admin.Security;
 import io.gq.core.security.Token;
 import java.time.Instant;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -38,12 +37,11 @@ public final class ListTokensCommand extends SecurityCommand {
         ListOutput out = new ListOutput(terminal, common.json(), "ID", "OWNER", "CREATED", "EXPIRES", "DESCRIPTION");
         for (Token token : security.tokens()) {
             if (owner == null || owner.equals(token.owner())) {
-                Map<String, Object> json = new LinkedHashMap<>();
-                json.put("id", token.id());
-                json.put("owner", token.owner());
-                json.put("createdMs", token.createdMs());
-                json.put("expiresMs", token.expiresMs());
-                json.put("description", token.description());
+                JsonObject json = JsonObject.of("id", token.id())
+                        .with("owner", token.owner())
+                        .with("createdMs", token.createdMs())
+                        .with("expiresMs", token.expiresMs())
+                        .with("description", token.description());
                 out.add(
                         json,
                         token.id(),

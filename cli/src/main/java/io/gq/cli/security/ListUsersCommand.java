@@ -2,6 +2,7 @@ package io.gq.cli.security;
 
 import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.ListOutput;
 import io.gq.cli.support.Subject;
 import io.gq.cli.support.Terminal;
@@ -9,9 +10,7 @@ import io.gq.client.admin.Security;
 import io.gq.core.security.ScramMechanism;
 import io.gq.core.security.User;
 import io.gq.core.security.UserDescription;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import picocli.CommandLine.Command;
 
 /** {@code gq-admin list-users}. */
@@ -38,15 +37,14 @@ public final class ListUsersCommand extends SecurityCommand {
                     .sorted()
                     .map(ScramMechanism::saslName)
                     .toList();
-            Map<String, Object> json = new LinkedHashMap<>();
-            json.put("user", user.name());
-            json.put("superuser", user.superuser());
-            json.put("tenantAdmin", user.tenantAdmin());
-            json.put("disabled", user.disabled());
-            json.put("mechanisms", mechanisms);
-            json.put("certificate", user.certificateLogin());
-            json.put("tenant", described.tenant());
-            json.put("roles", user.roles());
+            JsonObject json = JsonObject.of("user", user.name())
+                    .with("superuser", user.superuser())
+                    .with("tenantAdmin", user.tenantAdmin())
+                    .with("disabled", user.disabled())
+                    .with("mechanisms", mechanisms)
+                    .with("certificate", user.certificateLogin())
+                    .with("tenant", described.tenant())
+                    .with("roles", user.roles());
             String login = (mechanisms.isEmpty() ? "" : "password,") + (user.certificateLogin() ? "certificate," : "")
                     + "token";
             out.add(

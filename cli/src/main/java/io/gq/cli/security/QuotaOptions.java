@@ -1,5 +1,6 @@
 package io.gq.cli.security;
 
+import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.Table;
 import io.gq.cli.support.UsageException;
 import io.gq.core.ByteSize;
@@ -65,14 +66,11 @@ final class QuotaOptions {
                 .collect(Collectors.joining(" "));
     }
 
-    static Map<String, Object> json(Quota quota) {
+    static JsonObject json(Quota quota) {
         Map<String, Object> limits = new LinkedHashMap<>();
         quota.limits()
                 .forEach((key, rate) -> limits.put(key, rate == Math.rint(rate) ? (Object) rate.longValue() : rate));
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("entity", parts(quota.entity()));
-        json.put("limits", limits);
-        return json;
+        return JsonObject.of("entity", parts(quota.entity())).with("limits", limits);
     }
 
     static String text(List<Quota> quotas) {
@@ -101,10 +99,9 @@ final class QuotaOptions {
     }
 
     private static Map<String, Object> parts(QuotaEntity entity) {
-        Map<String, Object> parts = new LinkedHashMap<>();
-        parts.put("user", entity.user());
-        parts.put("client-id", entity.clientId());
-        parts.put("ip", entity.ip());
+        JsonObject parts = JsonObject.of("user", entity.user())
+                .with("client-id", entity.clientId())
+                .with("ip", entity.ip());
         parts.values().removeIf(Objects::isNull);
         return parts;
     }

@@ -11,7 +11,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
-import java.util.LinkedHashMap;
 import java.util.ListResourceBundle;
 import java.util.Map;
 import java.util.Objects;
@@ -172,27 +171,26 @@ public final class Commands {
                 : e.getClass().getSimpleName() + ": " + e.getMessage();
     }
 
-    public static Map<String, Object> error(BrokerException e) {
+    public static JsonObject error(BrokerException e) {
         String hint = e instanceof GqException known ? known.hint() : e.code().hint();
-        Map<String, Object> error = error(e.code().name(), e.code().label(), String.valueOf(e.getMessage()), hint);
-        error.put(
-                "retriable",
-                e instanceof GqException known ? known.retriable() : e.code().retriable());
-        error.put(
-                "outcome_unknown",
-                e instanceof GqException known
-                        ? known.outcomeUnknown()
-                        : e.code().kind() == ErrorCode.Kind.UNKNOWN_OUTCOME);
-        return error;
+        return error(e.code().name(), e.code().label(), String.valueOf(e.getMessage()), hint)
+                .with(
+                        "retriable",
+                        e instanceof GqException known
+                                ? known.retriable()
+                                : e.code().retriable())
+                .with(
+                        "outcome_unknown",
+                        e instanceof GqException known
+                                ? known.outcomeUnknown()
+                                : e.code().kind() == ErrorCode.Kind.UNKNOWN_OUTCOME);
     }
 
-    private static Map<String, Object> error(String name, String label, String message, String hint) {
-        Map<String, Object> error = new LinkedHashMap<>();
-        error.put("error", name);
-        error.put("code", label);
-        error.put("message", message);
-        error.put("hint", hint);
-        return error;
+    private static JsonObject error(String name, String label, String message, String hint) {
+        return JsonObject.of("error", name)
+                .with("code", label)
+                .with("message", message)
+                .with("hint", hint);
     }
 
     private void tell(boolean json, Map<String, Object> error) {

@@ -4,10 +4,7 @@ import io.gq.client.admin.PartitionDescription;
 import io.gq.client.admin.ReplicaDescription;
 import io.gq.client.admin.TopicDescription;
 import io.gq.client.admin.TopicDetails;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -16,11 +13,9 @@ public final class Shown {
 
     private Shown() {}
 
-    public static Map<String, Object> json(TopicDescription topic) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("name", topic.name());
-        json.put("id", topic.id());
-        json.put("state", state(topic));
+    public static JsonObject json(TopicDescription topic) {
+        JsonObject json =
+                JsonObject.of("name", topic.name()).with("id", topic.id()).with("state", state(topic));
         if (!topic.source().isEmpty()) {
             json.put("source", topic.source());
         }
@@ -36,38 +31,33 @@ public final class Shown {
         return topic.loading() ? "loading" : "open";
     }
 
-    private static Map<String, Object> json(PartitionDescription partition) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("partition", partition.partition());
-        json.put("leader", partition.leader());
-        json.put("term", partition.term());
-        json.put("replicas", partition.replicas());
-        json.put("group_id", partition.groupId());
-        return json;
+    private static JsonObject json(PartitionDescription partition) {
+        return JsonObject.of("partition", partition.partition())
+                .with("leader", partition.leader())
+                .with("term", partition.term())
+                .with("replicas", partition.replicas())
+                .with("group_id", partition.groupId());
     }
 
-    public static Map<String, Object> json(TopicDetails details) {
-        Map<String, Object> json = json(details.topic());
-        List<Map<String, Object>> replicas = new ArrayList<>();
-        for (ReplicaDescription replica : details.replicas()) {
-            Map<String, Object> one = new LinkedHashMap<>();
-            one.put("partition", replica.partition());
-            one.put("node", replica.node());
-            one.put("role", replica.role());
-            one.put("term", replica.term());
-            one.put("last_index", replica.lastIndex());
-            one.put("commit_index", replica.commitIndex());
-            one.put("log_start_offset", replica.logStartOffset());
-            one.put("high_watermark", replica.highWatermark());
-            one.put("log_end_offset", replica.logEndOffset());
-            one.put("bytes", replica.bytes());
-            one.put("digest", replica.digest());
-            one.put("error", replica.error());
-            one.put("peer_id", replica.peerId());
-            replicas.add(one);
-        }
-        json.put("replicas", replicas);
-        return json;
+    public static JsonObject json(TopicDetails details) {
+        return json(details.topic())
+                .with("replicas", details.replicas().stream().map(Shown::json).toList());
+    }
+
+    private static JsonObject json(ReplicaDescription replica) {
+        return JsonObject.of("partition", replica.partition())
+                .with("node", replica.node())
+                .with("role", replica.role())
+                .with("term", replica.term())
+                .with("last_index", replica.lastIndex())
+                .with("commit_index", replica.commitIndex())
+                .with("log_start_offset", replica.logStartOffset())
+                .with("high_watermark", replica.highWatermark())
+                .with("log_end_offset", replica.logEndOffset())
+                .with("bytes", replica.bytes())
+                .with("digest", replica.digest())
+                .with("error", replica.error())
+                .with("peer_id", replica.peerId());
     }
 
     public static String text(TopicDescription topic) {

@@ -3,6 +3,7 @@ package io.gq.cli.transaction;
 import io.gq.cli.support.ClientCommand;
 import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.ListOutput;
 import io.gq.cli.support.Subject;
 import io.gq.cli.support.Terminal;
@@ -15,7 +16,6 @@ import io.gq.client.transaction.Transactions;
 import io.gq.core.TopicPartition;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -71,12 +71,11 @@ public final class ListTransactionsCommand extends ClientCommand {
         Instant now = Instant.now();
         for (TransactionDescription each : transactions) {
             String state = each.state().name().toLowerCase(Locale.ROOT);
-            Map<String, Object> json = new LinkedHashMap<>();
-            json.put("transactional_id", each.transactionalId());
-            json.put("state", state);
-            json.put("producer_id", each.producerId());
-            json.put("producer_epoch", each.producerEpoch());
-            json.put("timeout_ms", each.timeout().toMillis());
+            JsonObject json = JsonObject.of("transactional_id", each.transactionalId())
+                    .with("state", state)
+                    .with("producer_id", each.producerId())
+                    .with("producer_epoch", each.producerEpoch())
+                    .with("timeout_ms", each.timeout().toMillis());
             each.startTime().ifPresent(start -> json.put("start_time_ms", start.toEpochMilli()));
             json.put(
                     "partitions",
@@ -112,10 +111,9 @@ public final class ListTransactionsCommand extends ClientCommand {
     private void printInPartition(List<PartitionTransaction> transactions) {
         ListOutput out = new ListOutput(terminal, common.json(), "TRANSACTIONAL ID", "PRODUCER ID", "START OFFSET");
         for (PartitionTransaction each : transactions) {
-            Map<String, Object> json = new LinkedHashMap<>();
-            json.put("transactional_id", each.transactionalId());
-            json.put("producer_id", each.producerId());
-            json.put("start_offset", each.startOffset());
+            JsonObject json = JsonObject.of("transactional_id", each.transactionalId())
+                    .with("producer_id", each.producerId())
+                    .with("start_offset", each.startOffset());
             out.add(json, each.transactionalId(), each.producerId(), each.startOffset());
         }
         out.finish();

@@ -16,4 +16,10 @@ class JsonTextTest {
         assertThat(JsonText.of(ordered))
                 .isEqualTo("{\"z\":{\"five\":5,\"four\":4,\"one\":1,\"three\":3,\"two\":2},\"a\":true}");
     }
+
+    @Test
+    void shouldKeepTheOrderAndTheNullsOfAnObject() {
+        assertThat(JsonText.of(JsonObject.of("z", null).with("a", JsonObject.of("b", 1))))
+                .isEqualTo("{\"z\":null,\"a\":{\"b\":1}}");
+    }
 }
