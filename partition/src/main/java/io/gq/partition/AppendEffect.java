@@ -66,7 +66,9 @@ public sealed interface AppendEffect {
         int commandBytes();
 
         /** Whether it still holds if deduplication removes the batch's records. */
-        boolean allowsEmptying();
+        default boolean allowsEmptying() {
+            return isEmpty();
+        }
     }
 
     /** Changes the delay index. */
@@ -84,11 +86,6 @@ public sealed interface AppendEffect {
         @Override
         public int commandBytes() {
             return changes.encode(new Encoder()).size();
-        }
-
-        @Override
-        public boolean allowsEmptying() {
-            return false;
         }
     }
 
@@ -116,11 +113,6 @@ public sealed interface AppendEffect {
         public int commandBytes() {
             return (delays.ended().size() + delays.begun().size()) * BATCH_BYTES;
         }
-
-        @Override
-        public boolean allowsEmptying() {
-            return isEmpty();
-        }
     }
 
     /** Prepares or decides a half message. */
@@ -138,11 +130,6 @@ public sealed interface AppendEffect {
         @Override
         public int commandBytes() {
             return change.encode(new Encoder()).size();
-        }
-
-        @Override
-        public boolean allowsEmptying() {
-            return false;
         }
     }
 

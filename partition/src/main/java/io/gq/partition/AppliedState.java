@@ -141,37 +141,29 @@ final class AppliedState {
         producers.limit(append.producersMax());
         committedOffset = append.endOffset();
         metrics.committed(append.batches().size(), append.endOffset() - append.baseOffset(), append.payloadBytes());
-        if (append.effects().isEmpty()) {
-            return Outcome.DONE;
-        }
-        List<QueueResult> results = new ArrayList<>();
-        for (AppendEffect effect : append.effects()) {
-            QueueResult result = apply(effect, append, index, logStart);
-            if (result != null) {
-                results.add(result);
-            }
-        }
-        return results.isEmpty() ? Outcome.DONE : Outcome.done(QueueResult.encodeAll(results));
+        return append.effects().isEmpty() ? Outcome.DONE : applyEffects(append, index, logStart);
     }
 
-    /** Returns the result of a queue's steps, and null for any other effect. */
-    private @Nullable QueueResult apply(
-            AppendEffect effect, PartitionCommand.Append append, long index, long logStart) {
+    private Outcome applyEffects(PartitionCommand.Append append, long index, long logStart) {
         long entryMs = append.timestampMs();
-        // Error Prone fails the build if a kind is missing here.
-        switch (effect.kind()) {
-            case DELAY -> tables.delays().apply(((AppendEffect.Delay) effect).changes(), logStart);
-            case WAITS -> delay(((AppendEffect.Waits) effect).delays(), append);
-            case HALF -> changeHalfMessage(((AppendEffect.Half) effect).change());
-            case ROUTE -> tables.routes().apply(((AppendEffect.Route) effect).mark());
-            case CONTENTS -> remember(((AppendEffect.Level2Contents) effect).contents(), entryMs);
-            case IDS -> tables.ids().apply(((AppendEffect.Ids) effect).changes(), append.baseOffset(), entryMs);
-            case QUEUE -> {
-                return tables.queues()
-                        .apply(((AppendEffect.Queue) effect).command(), index, entryMs, logStart, committedOffset);
-            }
+        List<QueueResult> results = new ArrayList<>();
+        for (AppendEffect effect : append.effects()) {
+            // An expression, so that a new kind does not compile until it is handled.
+            Runnable change = switch (effect.kind()) {
+                case DELAY -> () -> tables.delays().apply(((AppendEffect.Delay) effect).changes(), logStart);
+                case WAITS -> () -> delay(((AppendEffect.Waits) effect).delays(), append);
+                case HALF -> () -> changeHalfMessage(((AppendEffect.Half) effect).change());
+                case ROUTE -> () -> tables.routes().apply(((AppendEffect.Route) effect).mark());
+                case CONTENTS -> () -> remember(((AppendEffect.Level2Contents) effect).contents(), entryMs);
+                case IDS ->
+                    () -> tables.ids().apply(((AppendEffect.Ids) effect).changes(), append.baseOffset(), entryMs);
+                case QUEUE ->
+                    () -> results.add(tables.queues()
+                            .apply(((AppendEffect.Queue) effect).command(), index, entryMs, logStart, committedOffset));
+            };
+            change.run();
         }
-        return null;
+        return results.isEmpty() ? Outcome.DONE : Outcome.done(QueueResult.encodeAll(results));
     }
 
     private void remember(Contents contents, long entryMs) {

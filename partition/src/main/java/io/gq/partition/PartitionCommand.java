@@ -45,7 +45,7 @@ public sealed interface PartitionCommand {
 
     /** Whether it needs feature level 3. The first such command upgrades the partition's tables. */
     default boolean level3() {
-        return false;
+        return true;
     }
 
     /**
@@ -238,6 +238,11 @@ public sealed interface PartitionCommand {
         public Kind kind() {
             return Kind.CANCEL;
         }
+
+        @Override
+        public boolean level3() {
+            return false;
+        }
     }
 
     /** Gives out, settles and takes back records of a queue. */
@@ -254,11 +259,6 @@ public sealed interface PartitionCommand {
         @Override
         public Kind kind() {
             return Kind.ASSIGN;
-        }
-
-        @Override
-        public boolean level3() {
-            return true;
         }
     }
 
@@ -278,11 +278,6 @@ public sealed interface PartitionCommand {
         public Kind kind() {
             return Kind.COMPACT;
         }
-
-        @Override
-        public boolean level3() {
-            return true;
-        }
     }
 
     /** Stores table rows of a partition that is being restored. Rejected unless they continue the rows that it has. */
@@ -290,11 +285,6 @@ public sealed interface PartitionCommand {
         @Override
         public Kind kind() {
             return Kind.LOAD;
-        }
-
-        @Override
-        public boolean level3() {
-            return true;
         }
     }
 
@@ -304,11 +294,6 @@ public sealed interface PartitionCommand {
         public Kind kind() {
             return Kind.IDS;
         }
-
-        @Override
-        public boolean level3() {
-            return true;
-        }
     }
 
     /** Schedules the checks of half messages, or forgets old decisions. */
@@ -316,11 +301,6 @@ public sealed interface PartitionCommand {
         @Override
         public Kind kind() {
             return Kind.HALF;
-        }
-
-        @Override
-        public boolean level3() {
-            return true;
         }
     }
 
@@ -330,11 +310,6 @@ public sealed interface PartitionCommand {
         public Kind kind() {
             return Kind.DELAY;
         }
-
-        @Override
-        public boolean level3() {
-            return true;
-        }
     }
 
     /** Changes the cursor or the versions of a route that reads this partition, or drops a deleted route. */
@@ -342,11 +317,6 @@ public sealed interface PartitionCommand {
         @Override
         public Kind kind() {
             return Kind.ROUTING;
-        }
-
-        @Override
-        public boolean level3() {
-            return true;
         }
     }
 }
