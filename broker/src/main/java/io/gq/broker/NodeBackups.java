@@ -1,10 +1,10 @@
 package io.gq.broker;
 
+import io.gq.broker.backup.BackupAccess;
 import io.gq.broker.backup.BackupService;
 import io.gq.broker.backup.BackupSource;
-import io.gq.broker.grpc.BackupsEndpoint;
+import io.gq.broker.backup.BackupsEndpoint;
 import io.gq.broker.metrics.BrokerMetrics;
-import io.gq.broker.security.BackupAccess;
 import io.gq.core.security.Authorizer;
 import java.util.List;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package io.gq.broker;
 
 import io.gq.broker.admin.ClusterConfigService;
+import io.gq.broker.admin.ConfigEndpoint;
+import io.gq.broker.admin.DiagnosticsEndpoint;
 import io.gq.broker.admin.ListenerProbe;
 import io.gq.broker.admin.SelfInspection;
-import io.gq.broker.grpc.ConfigEndpoint;
-import io.gq.broker.grpc.DiagnosticsEndpoint;
 import io.gq.broker.peer.ConfigClient;
 import io.gq.broker.peer.PeerClients;
 import io.gq.broker.security.AuthorizedConfig;

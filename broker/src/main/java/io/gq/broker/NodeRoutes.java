@@ -1,16 +1,16 @@
 package io.gq.broker;
 
-import io.gq.broker.grpc.RoutePeerEndpoint;
 import io.gq.broker.metrics.RouteMeters;
 import io.gq.broker.peer.PeerClients;
 import io.gq.broker.peer.RoutePeerClient;
+import io.gq.broker.routes.AuthorizedRoutes;
 import io.gq.broker.routes.ClusterRouteService;
 import io.gq.broker.routes.LedRoutes;
 import io.gq.broker.routes.RouteCluster;
 import io.gq.broker.routes.RouteForwarder;
+import io.gq.broker.routes.RoutePeerEndpoint;
 import io.gq.broker.routes.RouteSampler;
 import io.gq.broker.routes.rules.RuleSet;
-import io.gq.broker.security.AuthorizedRoutes;
 import io.gq.broker.service.DiskRoom;
 import io.gq.broker.service.MetadataChanges;
 import io.gq.broker.service.Router;

@@ -5,15 +5,19 @@ import io.gq.broker.admin.PartitionRecovery;
 import io.gq.broker.admin.PartitionVerification;
 import io.gq.broker.admin.ReplicaAdmin;
 import io.gq.broker.admin.UpgradeFinalization;
+import io.gq.broker.backup.BackupsEndpoint;
 import io.gq.broker.backup.HostedBackupSource;
 import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.config.LiveConfig;
 import io.gq.broker.groups.ExistingOffsets;
 import io.gq.broker.groups.ShardedGroupService;
-import io.gq.broker.grpc.BackupsEndpoint;
+import io.gq.broker.half.AuthorizedHalfMessages;
+import io.gq.broker.half.PartitionHalfMessageService;
 import io.gq.broker.host.ControllerHost;
 import io.gq.broker.host.KnownRoster;
 import io.gq.broker.letters.ClusterLetterTopic;
+import io.gq.broker.loads.AuthorizedLoads;
+import io.gq.broker.loads.PartitionLoadService;
 import io.gq.broker.metadata.BrokerVersions;
 import io.gq.broker.metadata.LeaderTable;
 import io.gq.broker.metrics.GroupMeters;
@@ -21,32 +25,36 @@ import io.gq.broker.metrics.HalfMessageMeters;
 import io.gq.broker.metrics.MoveMeters;
 import io.gq.broker.metrics.PartitionMeters;
 import io.gq.broker.metrics.TransactionMeters;
+import io.gq.broker.moves.AuthorizedMoves;
+import io.gq.broker.moves.ControllerMoveService;
 import io.gq.broker.peer.ControllerClient;
 import io.gq.broker.peer.Mesh;
 import io.gq.broker.peer.PeerClients;
 import io.gq.broker.peer.QueuePeer;
 import io.gq.broker.peer.QueuePeerClient;
 import io.gq.broker.peer.ReplicaClient;
+import io.gq.broker.queues.AuthorizedQueues;
 import io.gq.broker.queues.LeaderQueueService;
+import io.gq.broker.scaling.AuthorizedScaling;
 import io.gq.broker.scaling.BrokerReports;
+import io.gq.broker.schedules.AuthorizedSchedules;
+import io.gq.broker.schedules.CronCalendar;
+import io.gq.broker.schedules.PartitionScheduleService;
 import io.gq.broker.security.AuthorizingServices;
 import io.gq.broker.security.ImageNames;
+import io.gq.broker.security.Permissions;
 import io.gq.broker.security.ResourceNames;
-import io.gq.broker.service.ControllerMoveService;
 import io.gq.broker.service.ControllerTopicService;
-import io.gq.broker.service.CronCalendar;
 import io.gq.broker.service.Descriptions;
 import io.gq.broker.service.DiskRoom;
 import io.gq.broker.service.ImageClusterService;
 import io.gq.broker.service.MetadataChanges;
 import io.gq.broker.service.PartitionFetchService;
-import io.gq.broker.service.PartitionHalfMessageService;
-import io.gq.broker.service.PartitionLoadService;
 import io.gq.broker.service.PartitionProduceService;
-import io.gq.broker.service.PartitionScheduleService;
 import io.gq.broker.service.PartitionStorageService;
 import io.gq.broker.service.ProducerIds;
 import io.gq.broker.service.Router;
+import io.gq.broker.transactions.AuthorizedTransactions;
 import io.gq.controller.ControllerProposals;
 import io.gq.controller.move.MoveScheduler;
 import io.gq.core.Feature;
@@ -168,8 +176,9 @@ final class NodeServices {
         NodeQueues queues = queues(clients, topics, budgets);
         queuePeer = queues.peer(groups);
         ResourceNames names = new ImageNames(state.images()::image);
+        Permissions permissions = new Permissions(authorizer, names);
         LeaderQueueService queueService = queues.service(AuthorizingServices.topics(authorizer, names, topics));
-        loads = AuthorizingServices.loads(authorizer, names, loads(topics));
+        loads = new AuthorizedLoads(permissions, loads(topics));
         TransactionService transactionService = transactions.service(produce(), proposals);
         TransactionMeters.register(
                 runtime.metrics(), runtime.clock(), () -> transactionService.list(Principal.ANONYMOUS));
@@ -190,15 +199,15 @@ final class NodeServices {
                         storageService(),
                         topics,
                         cluster(),
-                        scaling(),
+                        new AuthorizedScaling(authorizer, scaling()),
                         producerIds,
                         groups,
                         queues.groupProtocols(groups, queueService),
-                        queueService,
-                        schedules(),
-                        halfMessages(budgets),
-                        moves(),
-                        transactionService,
+                        new AuthorizedQueues(permissions, queueService),
+                        new AuthorizedSchedules(permissions, schedules()),
+                        new AuthorizedHalfMessages(permissions, halfMessages(budgets)),
+                        new AuthorizedMoves(authorizer, moves()),
+                        new AuthorizedTransactions(permissions, transactionService),
                         routes.service(authorizer, changes, AuthorizingServices.topics(authorizer, names, topics)),
                         budgets));
     }

@@ -1,7 +1,6 @@
 package io.gq.broker;
 
 import io.gq.broker.groups.ShardedGroupService;
-import io.gq.broker.grpc.TransactionPeerEndpoint;
 import io.gq.broker.peer.PeerClients;
 import io.gq.broker.peer.TransactionPeerClient;
 import io.gq.broker.service.PartitionProduceService;
@@ -12,6 +11,7 @@ import io.gq.broker.transactions.Deadline;
 import io.gq.broker.transactions.LocalTransactionPeer;
 import io.gq.broker.transactions.OrphanedTransactions;
 import io.gq.broker.transactions.ShardedTransactions;
+import io.gq.broker.transactions.TransactionPeerEndpoint;
 import io.gq.broker.transactions.TransactionRouter;
 import io.gq.controller.ControllerProposals;
 import io.gq.coordinator.TransactionCluster;

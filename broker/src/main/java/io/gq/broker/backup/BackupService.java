@@ -2,7 +2,6 @@ package io.gq.broker.backup;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.gq.broker.security.BackupAccess;
 import io.gq.controller.image.ClusterImage;
 import io.gq.controller.image.TopicImage;
 import io.gq.core.BrokerException;

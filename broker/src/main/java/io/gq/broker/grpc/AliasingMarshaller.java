@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Parses a message out of one byte array that holds its whole frame, so that its byte fields are views of that array and not copies.
  * The array belongs to the message alone.
  */
-final class AliasingMarshaller<T extends MessageLite> implements MethodDescriptor.Marshaller<T> {
+public final class AliasingMarshaller<T extends MessageLite> implements MethodDescriptor.Marshaller<T> {
 
     private final MethodDescriptor.Marshaller<T> ordinary;
     private final Parser<T> parser;
@@ -72,7 +72,7 @@ final class AliasingMarshaller<T extends MessageLite> implements MethodDescripto
 
     /** Returns the same service, with the requests of one method parsed by this marshaller. */
     @SuppressWarnings("unchecked")
-    static <Q extends MessageLite, R> ServerServiceDefinition install(
+    public static <Q extends MessageLite, R> ServerServiceDefinition install(
             ServerServiceDefinition ordinary, MethodDescriptor<Q, R> original, Parser<Q> parser) {
         MethodDescriptor<Q, R> aliased = original.toBuilder()
                 .setRequestMarshaller(new AliasingMarshaller<>(original.getRequestMarshaller(), parser))
@@ -95,7 +95,7 @@ final class AliasingMarshaller<T extends MessageLite> implements MethodDescripto
     }
 
     /** The bytes of a field of a message parsed here, writable and not copied. */
-    static ByteBuffer writable(ByteString field) {
+    public static ByteBuffer writable(ByteString field) {
         ArrayCatcher catcher = new ArrayCatcher();
         try {
             UnsafeByteOperations.unsafeWriteTo(field, catcher);

@@ -9,11 +9,12 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Answers calls that may wait for long. If the caller is gone, what it asked for is called off. */
-final class CancellableAnswers {
+public final class CancellableAnswers {
 
     private CancellableAnswers() {}
 
-    static <T, R> void answer(StreamObserver<R> out, Supplier<CompletableFuture<T>> call, Function<T, R> response) {
+    public static <T, R> void answer(
+            StreamObserver<R> out, Supplier<CompletableFuture<T>> call, Function<T, R> response) {
         answer(out, call, response, () -> {});
     }
 
@@ -21,7 +22,7 @@ final class CancellableAnswers {
      * @param response may throw a {@link BrokerException}, which fails the call
      * @param onCancel also runs if the caller is gone
      */
-    static <T, R> void answer(
+    public static <T, R> void answer(
             StreamObserver<R> out, Supplier<CompletableFuture<T>> call, Function<T, R> response, Runnable onCancel) {
         CompletableFuture<T> answer;
         try {

@@ -26,7 +26,7 @@ public record Connection(
     }
 
     /** The connection of the call that runs on this thread. */
-    static Connection current() {
+    public static Connection current() {
         Connection connection = CONTEXT.get();
         if (connection == null) {
             throw new BrokerException(ErrorCode.INTERNAL, "the request did not arrive through a gRPC listener");

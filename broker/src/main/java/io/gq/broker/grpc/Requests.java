@@ -16,18 +16,18 @@ import java.util.Optional;
 import java.util.UUID;
 
 /** Parts of requests as the services know them; refuses with INVALID_REQUEST what no client of ours would send. */
-final class Requests {
+public final class Requests {
 
     private Requests() {}
 
-    static TopicSpec topic(TopicRef topic) {
+    public static TopicSpec topic(TopicRef topic) {
         if (topic.getId().isEmpty() && topic.getName().isEmpty()) {
             throw invalid("topic", "neither id nor name", "one of them");
         }
         return new TopicSpec(topicId(topic.getId()), topic.getName());
     }
 
-    static int partition(int partition) {
+    public static int partition(int partition) {
         if (partition < 0) {
             throw new BrokerException(ErrorCode.UNKNOWN_PARTITION, "partition: " + partition + " (expected: >= 0)");
         }
@@ -75,11 +75,11 @@ final class Requests {
         return value;
     }
 
-    static BrokerException invalid(String name, Object value, String expected) {
+    public static BrokerException invalid(String name, Object value, String expected) {
         return new BrokerException(ErrorCode.INVALID_REQUEST, name + ": " + value + " (expected: " + expected + ")");
     }
 
-    static Optional<TopicId> topicId(ByteString id) {
+    public static Optional<TopicId> topicId(ByteString id) {
         if (id.isEmpty()) {
             return Optional.empty();
         }

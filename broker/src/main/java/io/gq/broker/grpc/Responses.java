@@ -21,7 +21,7 @@ import io.gq.proto.v1.TopicInfo;
 import org.jspecify.annotations.Nullable;
 
 /** What the services answer, as messages. */
-final class Responses {
+public final class Responses {
 
     private Responses() {}
 
@@ -46,7 +46,7 @@ final class Responses {
         return info.build();
     }
 
-    static TopicInfo topic(TopicDescription topic) {
+    public static TopicInfo topic(TopicDescription topic) {
         TopicInfo.Builder info = TopicInfo.newBuilder()
                 .setName(topic.name())
                 .setId(Wire.topicId(topic.id()))
@@ -88,7 +88,7 @@ final class Responses {
         return info.build();
     }
 
-    static DescribeClusterResponse cluster(ClusterDescription cluster) {
+    public static DescribeClusterResponse cluster(ClusterDescription cluster) {
         DescribeClusterResponse.Builder response = DescribeClusterResponse.newBuilder()
                 .setClusterId(cluster.clusterId())
                 .setControllerId(idOrZero(cluster.controller()))

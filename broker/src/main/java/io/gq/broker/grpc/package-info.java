@@ -1,4 +1,4 @@
-/** The native front door: the gRPC servers, their limits, and the endpoint for producers and consumers. */
+/** The native front door: the gRPC servers, their limits and logins, and the endpoint for producers and consumers. */
 @NullMarked
 package io.gq.broker.grpc;
 

@@ -111,18 +111,8 @@ record AuthorizedKafkaGroups(Permissions permissions, KafkaGroupService service)
     @Override
     public CompletableFuture<Void> alterSettings(
             Principal principal, String group, Map<String, String> set, List<String> unset, boolean validateOnly) {
-        checkSettings(permissions, principal, group, set);
+        permissions.checkGroupSettings(principal, group, set);
         return service.alterSettings(principal, group, set, unset, validateOnly);
-    }
-
-    /** The broker will create the dead-letter topic and write to it on the caller's behalf. */
-    static void checkSettings(Permissions permissions, Principal principal, String group, Map<String, String> set) {
-        permissions.checkGroup(principal, Operation.ALTER_CONFIGS, group);
-        String topic = set.getOrDefault(GroupSettings.DEAD_LETTER_TOPIC, "").strip();
-        if (!topic.isEmpty()) {
-            permissions.check(principal, Operation.WRITE, TopicSpec.named(topic));
-            AuthorizedTopics.checkCreate(permissions, principal, topic);
-        }
     }
 
     private GroupView visible(Principal principal, GroupView view) {

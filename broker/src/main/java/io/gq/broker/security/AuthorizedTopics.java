@@ -3,9 +3,7 @@ package io.gq.broker.security;
 import io.gq.controller.NewTopic;
 import io.gq.core.NodeId;
 import io.gq.core.TopicId;
-import io.gq.core.security.Authorizer;
 import io.gq.core.security.Operation;
-import io.gq.core.security.Resource;
 import io.gq.core.service.Principal;
 import io.gq.core.service.TopicDescription;
 import io.gq.core.service.TopicService;
@@ -21,13 +19,13 @@ record AuthorizedTopics(Permissions permissions, TopicService service) implement
 
     @Override
     public CompletableFuture<TopicDescription> create(Principal principal, NewTopic topic, Duration waitMax) {
-        checkCreate(permissions, principal, topic.name());
+        permissions.checkCreate(principal, topic.name());
         return service.create(principal, topic, waitMax);
     }
 
     @Override
     public TopicDescription preview(Principal principal, NewTopic topic) {
-        checkCreate(permissions, principal, topic.name());
+        permissions.checkCreate(principal, topic.name());
         return service.preview(principal, topic);
     }
 
@@ -83,14 +81,6 @@ record AuthorizedTopics(Permissions permissions, TopicService service) implement
     public TopicDescription describe(Principal principal, TopicSpec topic) {
         permissions.check(principal, Operation.DESCRIBE, topic);
         return service.describe(principal, topic);
-    }
-
-    /** As in Kafka, Create on the cluster covers every topic. */
-    static void checkCreate(Permissions permissions, Principal principal, String topic) {
-        Authorizer authorizer = permissions.authorizer();
-        boolean byCluster = !permissions.allows(principal, Operation.CREATE, topic)
-                && authorizer.allows(principal, Operation.CREATE, Resource.CLUSTER);
-        authorizer.check(principal, Operation.CREATE, byCluster ? Resource.CLUSTER : Resource.topic(topic));
     }
 
     private void check(Principal principal, Operation operation, String topic) {

@@ -5,7 +5,6 @@ import io.gq.core.security.Operation;
 import io.gq.core.security.Resource;
 import io.gq.core.security.ResourceType;
 import io.gq.core.service.GroupProtocols;
-import io.gq.core.service.LoadService;
 import io.gq.core.service.Services;
 import io.gq.core.service.TopicService;
 
@@ -19,12 +18,10 @@ public final class AuthorizingServices {
         return new AuthorizedTopics(new Permissions(authorizer, names), service);
     }
 
-    /** The same service, for callers who may load the topics they name. */
-    public static LoadService loads(Authorizer authorizer, ResourceNames names, LoadService service) {
-        return new AuthorizedLoads(new Permissions(authorizer, names), service);
-    }
-
-    /** The same services, for callers who may do what they ask to the topics they name. */
+    /**
+     * Wraps the services for records, topics, the cluster and groups. The others must already authorize: their wrappers are in the
+     * packages of their features.
+     */
     public static Services of(Authorizer authorizer, ResourceNames names, Services services) {
         Permissions permissions = new Permissions(authorizer, names);
         return new Services(
@@ -33,7 +30,7 @@ public final class AuthorizingServices {
                 new AuthorizedStorage(permissions, services.storage()),
                 new AuthorizedTopics(permissions, services.topics()),
                 new AuthorizedCluster(permissions, services.cluster()),
-                new AuthorizedScaling(authorizer, services.scaling()),
+                services.scaling(),
                 principal -> {
                     if (!authorizer.allowsAny(principal, Operation.WRITE, ResourceType.TOPIC)) {
                         authorizer.check(principal, Operation.IDEMPOTENT_WRITE, Resource.CLUSTER);
@@ -48,12 +45,12 @@ public final class AuthorizingServices {
                                 permissions, services.groupProtocols().classic()),
                         new AuthorizedShareGroups(
                                 permissions, services.groupProtocols().shares())),
-                new AuthorizedQueues(permissions, services.queues()),
-                new AuthorizedSchedules(permissions, services.schedules()),
-                new AuthorizedHalfMessages(permissions, services.halfMessages()),
-                new AuthorizedMoves(authorizer, services.moves()),
-                new AuthorizedTransactions(permissions, services.transactions()),
-                services.routes(), // an AuthorizedRoutes, which also needs the audit log
+                services.queues(),
+                services.schedules(),
+                services.halfMessages(),
+                services.moves(),
+                services.transactions(),
+                services.routes(),
                 services.budgets());
     }
 }

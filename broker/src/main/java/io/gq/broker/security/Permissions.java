@@ -2,6 +2,7 @@ package io.gq.broker.security;
 
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.GroupSettings;
 import io.gq.core.TopicId;
 import io.gq.core.security.Authorizer;
 import io.gq.core.security.Operation;
@@ -11,6 +12,7 @@ import io.gq.core.service.Principal;
 import io.gq.core.service.TopicSpec;
 import io.gq.core.time.Scheduler;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -21,18 +23,18 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The checks that the wrappers of the services share. Permissions go by name, but a request may give only a topic's id. */
-record Permissions(Authorizer authorizer, ResourceNames names) {
+public record Permissions(Authorizer authorizer, ResourceNames names) {
 
-    boolean allows(Principal principal, Operation operation, String topic) {
+    public boolean allows(Principal principal, Operation operation, String topic) {
         return authorizer.allows(principal, operation, Resource.topic(topic));
     }
 
-    boolean allows(Principal principal, Operation operation, TopicSpec topic) {
+    public boolean allows(Principal principal, Operation operation, TopicSpec topic) {
         return allows(principal, operation, name(topic).orElseGet(topic::toString));
     }
 
     /** @throws BrokerException UNAUTHORIZED if it is not allowed */
-    void check(Principal principal, Operation operation, TopicSpec topic) {
+    public void check(Principal principal, Operation operation, TopicSpec topic) {
         Optional<String> name = name(topic);
         if (name.isPresent()) {
             authorizer.check(principal, operation, Resource.topic(name.get()));
@@ -55,14 +57,31 @@ record Permissions(Authorizer authorizer, ResourceNames names) {
     }
 
     /** @throws BrokerException UNAUTHORIZED if it is not allowed */
-    void checkGroup(Principal principal, Operation operation, String group) {
+    public void checkGroup(Principal principal, Operation operation, String group) {
         authorizer.check(principal, operation, Resource.group(group));
     }
 
     /** @throws BrokerException UNAUTHORIZED if an ACL explicitly denies it */
-    void checkGroupNotDenied(Principal principal, Operation operation, String group) {
+    public void checkGroupNotDenied(Principal principal, Operation operation, String group) {
         if (authorizer.denies(principal, operation, Resource.group(group))) {
             checkGroup(principal, operation, group);
+        }
+    }
+
+    /** As in Kafka, Create on the cluster covers every topic. */
+    public void checkCreate(Principal principal, String topic) {
+        boolean byCluster = !allows(principal, Operation.CREATE, topic)
+                && authorizer.allows(principal, Operation.CREATE, Resource.CLUSTER);
+        authorizer.check(principal, Operation.CREATE, byCluster ? Resource.CLUSTER : Resource.topic(topic));
+    }
+
+    /** The broker will create the dead-letter topic and write to it on the caller's behalf. */
+    public void checkGroupSettings(Principal principal, String group, Map<String, String> set) {
+        checkGroup(principal, Operation.ALTER_CONFIGS, group);
+        String topic = set.getOrDefault(GroupSettings.DEAD_LETTER_TOPIC, "").strip();
+        if (!topic.isEmpty()) {
+            check(principal, Operation.WRITE, TopicSpec.named(topic));
+            checkCreate(principal, topic);
         }
     }
 
@@ -76,13 +95,13 @@ record Permissions(Authorizer authorizer, ResourceNames names) {
     }
 
     /** Checks a permission that the topic's owner does not need, because the call only removes something from the topic. */
-    void checkOrOwns(Principal principal, Operation operation, Resource resource, TopicSpec topic) {
+    public void checkOrOwns(Principal principal, Operation operation, Resource resource, TopicSpec topic) {
         authorizer.checkOrOwns(
                 principal, operation, resource, name(topic).stream().toList());
     }
 
     /** As the other {@code checkOrOwns}, for a permission on the topic itself. */
-    void checkOrOwns(Principal principal, Operation operation, TopicSpec topic) {
+    public void checkOrOwns(Principal principal, Operation operation, TopicSpec topic) {
         name(topic)
                 .ifPresentOrElse(
                         name -> checkOrOwns(principal, operation, Resource.topic(name), topic),
@@ -94,7 +113,7 @@ record Permissions(Authorizer authorizer, ResourceNames names) {
      *
      * @return whether the list may include the contents of records
      */
-    boolean checkListing(Principal principal, TopicSpec topic) {
+    public boolean checkListing(Principal principal, TopicSpec topic) {
         if (!allows(principal, Operation.READ, topic) && allows(principal, Operation.DELETE, topic)) {
             return false;
         }
@@ -120,7 +139,7 @@ record Permissions(Authorizer authorizer, ResourceNames names) {
     }
 
     /** Commits the offsets of the topics that the caller may read, and returns a refusal for each of the others. */
-    CompletableFuture<List<@Nullable BrokerException>> commitPermitted(
+    public CompletableFuture<List<@Nullable BrokerException>> commitPermitted(
             Principal principal,
             List<GroupService.Offset> offsets,
             Function<List<GroupService.Offset>, CompletableFuture<List<@Nullable BrokerException>>> commit) {
@@ -137,7 +156,7 @@ record Permissions(Authorizer authorizer, ResourceNames names) {
     }
 
     /** Returns the items whose topic the caller may describe. */
-    <T> List<T> visible(Principal principal, List<T> items, Function<T, String> topic) {
+    public <T> List<T> visible(Principal principal, List<T> items, Function<T, String> topic) {
         return items.stream()
                 .filter(item -> allows(principal, Operation.DESCRIBE, topic.apply(item)))
                 .toList();
@@ -149,7 +168,7 @@ record Permissions(Authorizer authorizer, ResourceNames names) {
      *
      * @param again repeats the call, which then reports the denial
      */
-    <T> CompletableFuture<T> whilePermitted(
+    public <T> CompletableFuture<T> whilePermitted(
             CompletableFuture<T> poll, BooleanSupplier permitted, Supplier<CompletableFuture<T>> again) {
         if (poll.isDone()) {
             return poll;
@@ -201,7 +220,7 @@ record Permissions(Authorizer authorizer, ResourceNames names) {
     }
 
     /** Empty if only an id is given, and no topic has it. */
-    Optional<String> name(TopicSpec topic) {
+    public Optional<String> name(TopicSpec topic) {
         return topic.name().isEmpty() && topic.id().isPresent()
                 ? names.topic(topic.id().get())
                 : Optional.of(topic.name());

@@ -88,7 +88,7 @@ public final class ControllerTopicService implements TopicService {
     }
 
     /** Like {@link #create}, for a topic in state {@code loading}. Also succeeds if another call has just created it with this source. */
-    CompletableFuture<TopicDescription> createLoading(NewTopic topic, String source, Duration waitMax) {
+    public CompletableFuture<TopicDescription> createLoading(NewTopic topic, String source, Duration waitMax) {
         return changes.propose(
                         proposals.loading(images.ready(), creation(topic), source),
                         ErrorCode.TOPIC_EXISTS,
@@ -100,7 +100,7 @@ public final class ControllerTopicService implements TopicService {
     }
 
     /** Returns the image that would result if the topic were created or changed in this one. */
-    ClusterImage previewLoad(ClusterImage image, LoadService.Planned planned) {
+    public ClusterImage previewLoad(ClusterImage image, LoadService.Planned planned) {
         NewTopic topic = planned.topic();
         if (!planned.exists()) {
             return creation(image, loads.get(), topic).preview();
@@ -116,7 +116,7 @@ public final class ControllerTopicService implements TopicService {
                 .preview();
     }
 
-    TopicDescription describe(TopicImage topic) {
+    public TopicDescription describe(TopicImage topic) {
         return descriptions.topic(topic);
     }
 
@@ -187,7 +187,7 @@ public final class ControllerTopicService implements TopicService {
         return delete(proposals.deleteTopic(images.ready(), TopicSpec.named(topic)), waitMax);
     }
 
-    CompletableFuture<Void> delete(Proposal proposal, Duration waitMax) {
+    public CompletableFuture<Void> delete(Proposal proposal, Duration waitMax) {
         TopicId id = Wire.topicId(proposal.command().getDeleteTopic().getTopicId());
         return changes.propose(
                         proposal,

@@ -28,7 +28,7 @@ public final class DiskRoom {
     }
 
     /** Name, value and expectation where there is no room; asked once for each append, so the usual answer costs next to nothing. */
-    Optional<String> refusal(TopicPartition partition, Supplier<List<NodeId>> replicas) {
+    public Optional<String> refusal(TopicPartition partition, Supplier<List<NodeId>> replicas) {
         Optional<String> here = own.get();
         if (here.isPresent()) {
             return here.map(why -> "the leader of " + partition + " on node " + self + " cannot accept writes: " + why

@@ -57,7 +57,8 @@ public final class MetadataChanges {
      *
      * @param repeated how a proposal is refused that had worked before
      */
-    CompletableFuture<ClusterImage> propose(Proposal proposal, ErrorCode repeated, Predicate<ClusterImage> wanted) {
+    public CompletableFuture<ClusterImage> propose(
+            Proposal proposal, ErrorCode repeated, Predicate<ClusterImage> wanted) {
         return propose(proposal).exceptionallyCompose(refusal -> {
             if (ErrorMapping.toBrokerException(refusal).code() != repeated) {
                 return CompletableFuture.failedFuture(refusal);

@@ -63,7 +63,7 @@ public final class Router {
     }
 
     /** Like {@link #topic}, but NOT_READY while a restarted broker replays old metadata, in which the topic may be missing. */
-    TopicImage currentTopic(TopicSpec spec) {
+    public TopicImage currentTopic(TopicSpec spec) {
         ClusterImage unused = images.current();
         return topic(spec);
     }

@@ -3,7 +3,6 @@ package io.gq.broker.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.gq.broker.security.BackupAccess;
 import io.gq.broker.wire.ErrorMapping;
 import io.gq.controller.image.ClusterImage;
 import io.gq.core.BrokerException;

@@ -17,10 +17,10 @@ import io.gq.core.security.AuditSink;
 import io.gq.core.security.Authorizer;
 import io.gq.core.security.SecurityMode;
 import io.gq.core.service.Address;
-import io.gq.core.service.ByteBudget;
 import io.gq.core.service.GroupProtocols;
 import io.gq.core.service.ProcessBudgets;
 import io.gq.core.service.Services;
+import io.grpc.BindableService;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import java.time.Duration;
@@ -37,15 +37,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** A front door on a port of loopback, with services answered by hand. */
-final class FrontDoorFixture implements AutoCloseable {
+public final class FrontDoorFixture implements AutoCloseable {
 
     final FakeServices services = new FakeServices();
-    final FakeGroups groups = new FakeGroups();
-    final FakeQueues queues = new FakeQueues();
-    final ByteBudget queueResponses = new ByteBudget(1);
     final TestScheduler scheduler = new TestScheduler();
     final AtomicLong nanos = new AtomicLong();
-    final Quotas quotas = Quotas.unmetered(nanos::get);
+    public final Quotas quotas = Quotas.unmetered(nanos::get);
     final BrokerConfig config;
     final LiveConfig live;
     final BrokerEndpoint endpoint;
@@ -55,7 +52,7 @@ final class FrontDoorFixture implements AutoCloseable {
     private final List<ManagedChannel> channels = new ArrayList<>();
 
     /** @param settings "key=value" each */
-    FrontDoorFixture(Authorizer authorizer, String... settings) {
+    private FrontDoorFixture(Authorizer authorizer, List<BindableService> others, String... settings) {
         List<String> flags = new ArrayList<>(List.of("--set", "listeners.grpc.bind=127.0.0.1:0"));
         for (String setting : settings) {
             flags.add("--set");
@@ -80,14 +77,14 @@ final class FrontDoorFixture implements AutoCloseable {
                                 services,
                                 null, // this fixture has no scaling endpoint
                                 services,
-                                groups,
+                                null, // the other services have their own endpoints
                                 new GroupProtocols(null, null, null),
-                                queues,
-                                new FakeSchedules(),
-                                null, // this fixture has no endpoint for half messages
-                                new FakeMoves(),
-                                null, // this fixture has no transactions endpoint
-                                null, // nor one for routes
+                                null,
+                                null,
+                                null,
+                                null,
+                                null,
+                                null,
                                 ProcessBudgets.limited(
                                         config.produce().processBytesMax().bytes(),
                                         config.produce().partitionBytesMax().bytes(),
@@ -111,10 +108,19 @@ final class FrontDoorFixture implements AutoCloseable {
                 new QuotaInterceptor(quotas, scheduler, FrontDoorMetrics.NONE),
                 FrontDoorMetrics.NONE,
                 endpoint,
-                List.of(new GroupsEndpoint(groups), new QueuesEndpoint(queues, queueResponses)),
+                others,
                 Map.of());
         door.start();
         door.serving(true);
+    }
+
+    FrontDoorFixture(Authorizer authorizer, String... settings) {
+        this(authorizer, List.of(), settings);
+    }
+
+    /** Also serves the endpoint of a feature. */
+    public FrontDoorFixture(BindableService other) {
+        this((principal, operation, resource) -> true, List.of(other));
     }
 
     FrontDoorFixture(String... settings) {
@@ -125,7 +131,7 @@ final class FrontDoorFixture implements AutoCloseable {
         return door.advertised().get("grpc");
     }
 
-    ManagedChannel channel() {
+    public ManagedChannel channel() {
         return channel("grpc");
     }
 

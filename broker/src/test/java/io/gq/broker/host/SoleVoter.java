@@ -2,7 +2,7 @@ package io.gq.broker.host;
 
 import io.gq.broker.metadata.ImageHolder;
 import io.gq.broker.metadata.LeaderTable;
-import io.gq.broker.service.CronCalendar;
+import io.gq.broker.schedules.CronCalendar;
 import io.gq.controller.ControllerConfig;
 import io.gq.controller.topic.TopicConfig;
 import io.gq.core.NodeId;

@@ -74,9 +74,11 @@ class LibraryRulesTest {
                 .that()
                 .resideOutsideOfPackages(
                         "io.gq.proto..", "io.gq.broker.grpc..", "io.gq.broker.peer..", "io.gq.client.internal..")
+                .and()
+                .haveNameNotMatching("io\\.gq\\.broker\\.\\w+\\.\\w+Endpoint")
                 .should()
                 .dependOnClassesThat(resideInAPackage("io.gq.proto..").and(nameMatching(".*Grpc(\\$.*)?")))
-                .because("a stub is a door: broker.grpc, broker.peer and client.internal hold all of them")
+                .because("stubs belong in broker.grpc, broker.peer, the broker's endpoints and client.internal")
                 .check(Code.MAIN);
     }
 

@@ -50,11 +50,10 @@ class ModuleArrowsTest {
             List.of("peer"),
             List.of("host"),
             List.of("service", "verify"),
-            List.of("letters", "limits"),
-            List.of("queues", "routes"),
+            List.of("grpc", "letters", "limits"),
+            List.of("half", "loads", "moves", "queues", "routes", "schedules"),
             List.of("groups"),
             List.of("admin", "backup", "scaling", "transactions"),
-            List.of("grpc"),
             List.of("metrics"));
 
     static Stream<String> modules() {

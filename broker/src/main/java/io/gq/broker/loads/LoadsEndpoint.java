@@ -1,0 +1,268 @@
+package io.gq.broker.loads;
+
+import com.google.protobuf.ByteString;
+import io.gq.broker.grpc.AliasingMarshaller;
+import io.gq.broker.grpc.CancellableAnswers;
+import io.gq.broker.grpc.Connection;
+import io.gq.broker.grpc.Requests;
+import io.gq.broker.grpc.Responses;
+import io.gq.broker.wire.ErrorMapping;
+import io.gq.controller.image.RouteWire;
+import io.gq.core.NodeId;
+import io.gq.core.TopicId;
+import io.gq.core.TopicName;
+import io.gq.core.service.ByteBudget;
+import io.gq.core.service.LoadService;
+import io.gq.core.service.TopicDescription;
+import io.gq.core.service.TopicService;
+import io.gq.core.service.TopicSpec;
+import io.gq.proto.v1.AdvanceStartRequest;
+import io.gq.proto.v1.CreateLoadingTopicRequest;
+import io.gq.proto.v1.DiscardTopicRequest;
+import io.gq.proto.v1.DiscardTopicResponse;
+import io.gq.proto.v1.LoadGroupSettingsRequest;
+import io.gq.proto.v1.LoadGroupSettingsResponse;
+import io.gq.proto.v1.LoadProgress;
+import io.gq.proto.v1.LoadRecordsRequest;
+import io.gq.proto.v1.LoadRecordsResponse;
+import io.gq.proto.v1.LoadRowsRequest;
+import io.gq.proto.v1.LoadedTopicResponse;
+import io.gq.proto.v1.LoadingPartition;
+import io.gq.proto.v1.LoadsGrpc;
+import io.gq.proto.v1.OpenTopicRequest;
+import io.gq.proto.v1.TopicInfo;
+import io.gq.proto.v1.UpdateLoadingTopicRequest;
+import io.gq.proto.v1.ValidateLoadRequest;
+import io.gq.proto.v1.ValidateLoadResponse;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/** Translates the gRPC service {@code Loads} into calls of {@link LoadService}. */
+public final class LoadsEndpoint implements LoadsGrpc.AsyncService, BindableService {
+
+    private final LoadService service;
+    private final ByteBudget produceBudget;
+
+    /** @param produceBudget is charged for records until they are committed */
+    public LoadsEndpoint(LoadService service, ByteBudget produceBudget) {
+        this.service = service;
+        this.produceBudget = produceBudget;
+    }
+
+    @Override
+    public ServerServiceDefinition bindService() {
+        return AliasingMarshaller.install(
+                LoadsGrpc.bindService(this), LoadsGrpc.getAppendMethod(), LoadRecordsRequest.parser());
+    }
+
+    @Override
+    public void create(CreateLoadingTopicRequest request, StreamObserver<LoadedTopicResponse> out) {
+        CancellableAnswers.answer(
+                out,
+                () -> service.create(
+                        Connection.currentPrincipal(),
+                        new TopicService.NewTopic(
+                                request.getName(),
+                                request.getPartitions(),
+                                request.getReplicas(),
+                                request.getConfigMap()),
+                        request.getSource()),
+                LoadsEndpoint::response);
+    }
+
+    @Override
+    public void validate(ValidateLoadRequest request, StreamObserver<ValidateLoadResponse> out) {
+        CancellableAnswers.answer(
+                out,
+                () -> CompletableFuture.completedFuture(service.validate(
+                        Connection.currentPrincipal(),
+                        request.getEarlierList().stream()
+                                .map(LoadsEndpoint::accepted)
+                                .toList(),
+                        request.getTopicsList().stream()
+                                .map(LoadsEndpoint::planned)
+                                .toList())),
+                results -> ValidateLoadResponse.newBuilder()
+                        .addAllTopics(results.stream().map(LoadsEndpoint::info).toList())
+                        .build());
+    }
+
+    @Override
+    public void update(UpdateLoadingTopicRequest request, StreamObserver<LoadedTopicResponse> out) {
+        CancellableAnswers.answer(
+                out,
+                () -> service.update(
+                        Connection.currentPrincipal(),
+                        Requests.topic(request.getTopic()),
+                        request.getSetMap(),
+                        request.getUnsetList(),
+                        request.getAnnotationsMap()),
+                LoadsEndpoint::response);
+    }
+
+    @Override
+    public void progress(LoadingPartition request, StreamObserver<LoadProgress> out) {
+        CancellableAnswers.answer(
+                out,
+                () -> service.progress(Connection.currentPrincipal(), topic(request), request.getPartition()),
+                LoadsEndpoint::response);
+    }
+
+    @Override
+    public StreamObserver<LoadRecordsRequest> append(StreamObserver<LoadRecordsResponse> out) {
+        Connection connection = Connection.current();
+        return LoadStream.start(
+                (ServerCallStreamObserver<LoadRecordsResponse>) out,
+                List.of(connection.produceBytes(), produceBudget),
+                request -> service.append(
+                        connection.principal(),
+                        topic(request.getPartition()),
+                        request.getPartition().getPartition(),
+                        new LoadService.Records(
+                                request.getExpectedEnd(),
+                                AliasingMarshaller.writable(request.getBatches()),
+                                request.getEndOffset())));
+    }
+
+    @Override
+    public void advanceStart(AdvanceStartRequest request, StreamObserver<LoadProgress> out) {
+        CancellableAnswers.answer(
+                out,
+                () -> service.advanceStart(
+                        Connection.currentPrincipal(),
+                        topic(request.getPartition()),
+                        request.getPartition().getPartition(),
+                        request.getStartOffset()),
+                LoadsEndpoint::response);
+    }
+
+    @Override
+    public void putRows(LoadRowsRequest request, StreamObserver<LoadProgress> out) {
+        CancellableAnswers.answer(
+                out,
+                () -> service.putRows(
+                        Connection.currentPrincipal(),
+                        topic(request.getPartition()),
+                        request.getPartition().getPartition(),
+                        rows(request)),
+                LoadsEndpoint::response);
+    }
+
+    @Override
+    public void putGroupSettings(LoadGroupSettingsRequest request, StreamObserver<LoadGroupSettingsResponse> out) {
+        CancellableAnswers.answer(
+                out,
+                () -> service.putGroupSettings(
+                        Connection.currentPrincipal(), request.getGroup(), request.getSettingsMap()),
+                done -> LoadGroupSettingsResponse.getDefaultInstance());
+    }
+
+    @Override
+    public void open(OpenTopicRequest request, StreamObserver<LoadedTopicResponse> out) {
+        List<LoadService.Queue> queues = queues(request.getQueuesList());
+        CancellableAnswers.answer(
+                out,
+                () -> service.open(Connection.currentPrincipal(), Requests.topic(request.getTopic()), queues),
+                LoadsEndpoint::response);
+    }
+
+    @Override
+    public void discard(DiscardTopicRequest request, StreamObserver<DiscardTopicResponse> out) {
+        CancellableAnswers.answer(
+                out,
+                () -> service.discard(Connection.currentPrincipal(), Requests.topic(request.getTopic())),
+                done -> DiscardTopicResponse.getDefaultInstance());
+    }
+
+    private static LoadService.Planned planned(ValidateLoadRequest.Topic topic) {
+        ValidateLoadRequest.Restored restored = topic.getRestored();
+        return new LoadService.Planned(
+                new TopicService.NewTopic(
+                        topic.getName(), topic.getPartitions(), topic.getReplicas(), topic.getConfigMap()),
+                topic.getExists(),
+                topic.getUnsetList(),
+                topic.getHasRecords(),
+                new LoadService.Restored(
+                        restored.getPartitionBytesList(),
+                        restored.getHasRows(),
+                        queues(restored.getQueuesList()),
+                        restored.getRoutesList().stream()
+                                .map(RouteWire::fromRecord)
+                                .toList(),
+                        restored.getOffsetGroupsList(),
+                        restored.getSettingsGroupsList(),
+                        restored.getDeadLetterTopicsList(),
+                        restored.getReadsBack()));
+    }
+
+    private static LoadService.Accepted accepted(ValidateLoadRequest.Accepted topic) {
+        return new LoadService.Accepted(
+                TopicName.check(topic.getName()),
+                topic.getPartitionsList().stream().map(LoadsEndpoint::accepted).toList(),
+                topic.getRoutesList().stream().map(RouteWire::fromRecord).toList());
+    }
+
+    private static LoadService.Accepted.Partition accepted(ValidateLoadRequest.Accepted.Partition partition) {
+        List<Integer> replicas = partition.getReplicasList();
+        if (replicas.isEmpty()
+                || replicas.stream().filter(id -> id > 0).distinct().count() < replicas.size()) {
+            throw Requests.invalid("replicas", replicas.toString(), "distinct node ids");
+        }
+        return new LoadService.Accepted.Partition(
+                replicas.stream().map(NodeId::new).toList(), partition.getBytes());
+    }
+
+    private static List<LoadService.Queue> queues(List<OpenTopicRequest.Queue> queues) {
+        return queues.stream()
+                .map(queue -> new LoadService.Queue(
+                        queue.getDefinition().asReadOnlyByteBuffer(), queue.getName(), queue.getDeadLetterTopic()))
+                .toList();
+    }
+
+    private static LoadService.Rows rows(LoadRowsRequest request) {
+        Map<TopicId, TopicId> topicIds = new HashMap<>();
+        request.getTopicIdsList().forEach(change -> topicIds.put(id(change.getFrom()), id(change.getTo())));
+        return new LoadService.Rows(
+                request.getEndOffset(),
+                request.getFirstRow(),
+                request.getRows().asReadOnlyByteBuffer(),
+                request.getLast(),
+                topicIds);
+    }
+
+    private static TopicId id(ByteString bytes) {
+        return Requests.topicId(bytes).orElseThrow(() -> Requests.invalid("topic id", "empty", "16 bytes"));
+    }
+
+    private static TopicSpec topic(LoadingPartition partition) {
+        return Requests.topic(partition.getTopic());
+    }
+
+    private static TopicInfo info(LoadService.Validated result) {
+        return result.topic() != null
+                ? Responses.topic(result.topic())
+                : TopicInfo.newBuilder()
+                        .setName(result.name())
+                        .setError(ErrorMapping.toProto(result.error()))
+                        .build();
+    }
+
+    private static LoadedTopicResponse response(TopicDescription topic) {
+        return LoadedTopicResponse.newBuilder().setTopic(Responses.topic(topic)).build();
+    }
+
+    private static LoadProgress response(LoadService.Progress progress) {
+        return LoadProgress.newBuilder()
+                .setStartOffset(progress.startOffset())
+                .setEndOffset(progress.endOffset())
+                .setRows(progress.rows())
+                .setComplete(progress.complete())
+                .build();
+    }
+}

@@ -1,0 +1,119 @@
+package io.gq.broker.schedules;
+
+import io.gq.broker.host.HostedPartition;
+import io.gq.broker.host.HostedPartitions;
+import io.gq.broker.service.DiskRoom;
+import io.gq.broker.service.Router;
+import io.gq.broker.service.TenantStorage;
+import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
+import io.gq.core.TopicName;
+import io.gq.core.service.Principal;
+import io.gq.core.service.ScheduleService;
+import io.gq.core.service.TopicSpec;
+import io.gq.partition.PartitionStateMachine;
+import io.gq.partition.delay.leader.SchedulePage;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/** Routes requests about delayed records and schedules to the partitions that this broker leads. */
+public final class PartitionScheduleService implements ScheduleService {
+
+    private static final int RECORDS_MAX = 1_000;
+
+    private final Router router;
+    private final HostedPartitions hosted;
+    private final DiskRoom room;
+    private final TenantStorage tenants;
+    private final Executor reads;
+
+    /** @param reads may block on the disk */
+    public PartitionScheduleService(
+            Router router, HostedPartitions hosted, DiskRoom room, TenantStorage tenants, Executor reads) {
+        this.router = router;
+        this.hosted = hosted;
+        this.room = room;
+        this.tenants = tenants;
+        this.reads = reads;
+    }
+
+    @Override
+    public CompletableFuture<Page> list(Principal principal, TopicSpec topic, Position after, int recordsMax) {
+        if (recordsMax < 1 || recordsMax > RECORDS_MAX) {
+            throw new BrokerException(
+                    ErrorCode.INVALID_REQUEST, "records_max: " + recordsMax + " (expected: 1 to " + RECORDS_MAX + ")");
+        }
+        if (after.dueMs() < 0 || after.offset() < 0) {
+            throw new BrokerException(
+                    ErrorCode.INVALID_REQUEST, "after: " + after + " (expected: the last record of a page)");
+        }
+        List<HostedPartition> led = router.topic(topic).partitions().stream()
+                .flatMap(partition -> hosted.find(partition.group()).stream())
+                .filter(replica -> replica.leaderTerm() != PartitionStateMachine.NOT_LEADING)
+                .toList();
+        return CompletableFuture.supplyAsync(() -> page(led, new SchedulePage(after, recordsMax)), reads);
+    }
+
+    private static Page page(List<HostedPartition> led, SchedulePage page) {
+        led.forEach(
+                replica -> replica.deliveries().records().list(replica.name().partition(), page));
+        return new Page(
+                led.stream().map(replica -> replica.name().partition()).toList(),
+                led.stream().mapToLong(HostedPartition::delayed).sum(),
+                page.records(),
+                page.hasMore());
+    }
+
+    @Override
+    public CompletableFuture<Void> cancel(Principal principal, TopicSpec topic, int partition, long offset) {
+        return leader(topic, partition).deliveries().cancel(offset);
+    }
+
+    @Override
+    public CompletableFuture<Cancelled> cancelByKey(
+            Principal principal, TopicSpec topic, int partition, ByteBuffer key, long fromOffset) {
+        return leader(topic, partition).deliveries().cancelByKey(key, fromOffset);
+    }
+
+    @Override
+    public CompletableFuture<Void> deliverNow(Principal principal, TopicSpec topic, int partition, long offset) {
+        return writable(topic, partition).deliveries().deliverNow(offset);
+    }
+
+    @Override
+    public CompletableFuture<Saved> put(
+            Principal principal, TopicSpec topic, String name, int partition, ByteBuffer batch) {
+        int target = Router.partition(router.topic(topic), partition).partition();
+        HostedPartition replica = writable(topic, NAMES_PARTITION);
+        tenants.checkRoom(replica.name().topic());
+        return replica.deliveries().put(name, target, batch);
+    }
+
+    @Override
+    public CompletableFuture<Void> delete(Principal principal, TopicSpec topic, String name) {
+        return leader(topic, NAMES_PARTITION).deliveries().delete(name);
+    }
+
+    private HostedPartition leader(TopicSpec topic, int partition) {
+        HostedPartition replica = router.leader(topic, partition);
+        if (TopicName.isInternal(replica.name().topic())) {
+            throw new BrokerException(
+                    ErrorCode.INVALID_TOPIC, "Topic " + replica.name().topic() + " is internal and has no schedules.");
+        }
+        return replica;
+    }
+
+    private HostedPartition writable(TopicSpec topic, int partition) {
+        HostedPartition replica = leader(topic, partition);
+        Optional<String> full = room.refusal(
+                replica.name(),
+                () -> Router.partition(router.topic(topic), partition).replicas());
+        if (full.isPresent()) {
+            throw new BrokerException(ErrorCode.DISK_FULL, full.get());
+        }
+        return replica;
+    }
+}

@@ -1,0 +1,145 @@
+package io.gq.broker.schedules;
+
+import com.google.protobuf.ByteString;
+import io.gq.broker.grpc.CancellableAnswers;
+import io.gq.broker.grpc.Connection;
+import io.gq.core.service.ScheduleService;
+import io.gq.core.service.TopicSpec;
+import io.gq.proto.v1.CancelByKeyRequest;
+import io.gq.proto.v1.CancelByKeyResponse;
+import io.gq.proto.v1.CancelScheduledRequest;
+import io.gq.proto.v1.CancelScheduledResponse;
+import io.gq.proto.v1.DeleteScheduleRequest;
+import io.gq.proto.v1.DeleteScheduleResponse;
+import io.gq.proto.v1.DeliverNowRequest;
+import io.gq.proto.v1.DeliverNowResponse;
+import io.gq.proto.v1.ListScheduledRequest;
+import io.gq.proto.v1.ListScheduledResponse;
+import io.gq.proto.v1.PutScheduleRequest;
+import io.gq.proto.v1.PutScheduleResponse;
+import io.gq.proto.v1.ScheduledPosition;
+import io.gq.proto.v1.ScheduledRecord;
+import io.gq.proto.v1.SchedulesGrpc;
+import io.grpc.stub.StreamObserver;
+import java.nio.ByteBuffer;
+
+/** Translates the gRPC service {@code Schedules} into calls of {@link ScheduleService}. */
+public final class SchedulesEndpoint extends SchedulesGrpc.SchedulesImplBase {
+
+    private final ScheduleService schedules;
+
+    public SchedulesEndpoint(ScheduleService schedules) {
+        this.schedules = schedules;
+    }
+
+    @Override
+    public void list(ListScheduledRequest request, StreamObserver<ListScheduledResponse> out) {
+        ScheduledPosition last = request.getAfter();
+        ScheduleService.Position after = request.hasAfter()
+                ? new ScheduleService.Position(last.getDueMs(), last.getPartition(), last.getOffset())
+                : ScheduleService.Position.START;
+        CancellableAnswers.answer(
+                out,
+                () -> schedules.list(
+                        Connection.currentPrincipal(),
+                        TopicSpec.named(request.getTopic()),
+                        after,
+                        request.getRecordsMax()),
+                page -> ListScheduledResponse.newBuilder()
+                        .addAllPartitions(page.partitions())
+                        .setWaiting(page.waiting())
+                        .setMore(page.more())
+                        .addAllRecords(page.records().stream()
+                                .map(SchedulesEndpoint::record)
+                                .toList())
+                        .build());
+    }
+
+    private static ScheduledRecord record(ScheduleService.Listed listed) {
+        ScheduledRecord.Builder record = ScheduledRecord.newBuilder()
+                .setPartition(listed.position().partition())
+                .setOffset(listed.position().offset())
+                .setDueMs(listed.position().dueMs())
+                .setName(listed.name())
+                .setJobId(listed.jobId())
+                .setJobType(listed.jobType());
+        if (listed.key() != null) {
+            record.setKey(ByteString.copyFrom(listed.key().duplicate()));
+        }
+        if (listed.value() != null) {
+            record.setValue(ByteString.copyFrom(listed.value().duplicate()));
+        }
+        listed.repeat()
+                .ifPresent(repeat ->
+                        record.setCron(repeat.cron()).setZone(repeat.zone()).setEveryMs(repeat.everyMs()));
+        return record.build();
+    }
+
+    @Override
+    public void cancel(CancelScheduledRequest request, StreamObserver<CancelScheduledResponse> out) {
+        CancellableAnswers.answer(
+                out,
+                () -> schedules.cancel(
+                        Connection.currentPrincipal(),
+                        TopicSpec.named(request.getTopic()),
+                        request.getPartition(),
+                        request.getOffset()),
+                done -> CancelScheduledResponse.getDefaultInstance());
+    }
+
+    @Override
+    public void cancelByKey(CancelByKeyRequest request, StreamObserver<CancelByKeyResponse> out) {
+        CancellableAnswers.answer(
+                out,
+                () -> schedules.cancelByKey(
+                        Connection.currentPrincipal(),
+                        TopicSpec.named(request.getTopic()),
+                        request.getPartition(),
+                        request.getKey().asReadOnlyByteBuffer(),
+                        request.getFromOffset()),
+                cancelled -> {
+                    CancelByKeyResponse.Builder response =
+                            CancelByKeyResponse.newBuilder().setCancelled(cancelled.count());
+                    cancelled.nextOffset().ifPresent(response::setNextOffset);
+                    return response.build();
+                });
+    }
+
+    @Override
+    public void deliverNow(DeliverNowRequest request, StreamObserver<DeliverNowResponse> out) {
+        CancellableAnswers.answer(
+                out,
+                () -> schedules.deliverNow(
+                        Connection.currentPrincipal(),
+                        TopicSpec.named(request.getTopic()),
+                        request.getPartition(),
+                        request.getOffset()),
+                done -> DeliverNowResponse.getDefaultInstance());
+    }
+
+    @Override
+    public void put(PutScheduleRequest request, StreamObserver<PutScheduleResponse> out) {
+        CancellableAnswers.answer(
+                out,
+                () -> schedules.put(
+                        Connection.currentPrincipal(),
+                        TopicSpec.named(request.getTopic()),
+                        request.getName(),
+                        request.getPartition(),
+                        ByteBuffer.wrap(request.getBatch().toByteArray())),
+                saved -> PutScheduleResponse.newBuilder()
+                        .setOffset(saved.offset())
+                        .setDueMs(saved.dueMs())
+                        .setReplaced(saved.replaced())
+                        .build());
+    }
+
+    @Override
+    public void delete(DeleteScheduleRequest request, StreamObserver<DeleteScheduleResponse> out) {
+        CancellableAnswers.answer(
+                out,
+                () -> schedules.delete(
+                        Connection.currentPrincipal(), TopicSpec.named(request.getTopic()), request.getName()),
+                done -> DeleteScheduleResponse.getDefaultInstance());
+    }
+}
