@@ -4,10 +4,11 @@ import io.gq.core.Feature;
 import io.gq.core.record.Compression;
 import io.gq.core.replication.SnapshotReader;
 import io.gq.partition.append.AppenderConfig;
-import io.gq.partition.append.CompactionProposer;
 import io.gq.partition.append.PartitionAppender;
+import io.gq.partition.leader.LeaderContext;
 import io.gq.partition.log.CleanerMetrics;
 import io.gq.partition.log.LogCleaner;
+import io.gq.partition.log.leader.CompactionProposer;
 import io.gq.testing.ManualClock;
 import java.io.IOException;
 import java.time.Duration;
@@ -71,7 +72,7 @@ final class CompactedPartition {
     }
 
     CompactionProposer proposer() {
-        return new CompactionProposer(machine(), group, clock, 0);
+        return new CompactionProposer(new LeaderContext(machine(), group, clock), 0);
     }
 
     /** Logs a compaction, and lets Raft forget every entry. */

@@ -2,7 +2,7 @@ package io.gq.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gq.partition.append.CompactionProposer;
+import io.gq.partition.log.leader.CompactionProposer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.OptionalLong;

@@ -8,12 +8,13 @@ import io.gq.core.record.Compression;
 import io.gq.core.replication.ReplicatedGroup;
 import io.gq.core.replication.StateMachine;
 import io.gq.partition.append.AppenderConfig;
-import io.gq.partition.append.CompactionProposer;
 import io.gq.partition.append.PartitionAppender;
-import io.gq.partition.append.RetentionProposer;
+import io.gq.partition.leader.LeaderContext;
 import io.gq.partition.log.CleanerMetrics;
 import io.gq.partition.log.DiskFlusher;
 import io.gq.partition.log.LogCleaner;
+import io.gq.partition.log.leader.CompactionProposer;
+import io.gq.partition.log.leader.RetentionProposer;
 import io.gq.testing.ManualClock;
 import io.gq.testing.PowerLostException;
 import io.gq.testing.Seeds;
@@ -120,9 +121,11 @@ class CompactionSimulationTest {
             if (dice < 45) {
                 var unused = leader.appender.append(KeyedLog.batch(Compression.NONE, records(random)));
             } else if (dice < 51) {
-                var unused = new CompactionProposer(leader.machine, leader.group, clock, 0).compactTo(somewhere);
+                var unused = new CompactionProposer(new LeaderContext(leader.machine, leader.group, clock), 0)
+                        .compactTo(somewhere);
             } else if (dice < 52 && trims) {
-                var unused = new RetentionProposer(leader.machine, leader.group, clock, 0).trimTo(somewhere / 2);
+                var unused = new RetentionProposer(new LeaderContext(leader.machine, leader.group, clock), 0)
+                        .trimTo(somewhere / 2);
             } else {
                 clean(any.machine, random);
             }

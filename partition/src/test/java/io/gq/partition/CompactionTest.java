@@ -8,12 +8,13 @@ import io.gq.core.record.Compression;
 import io.gq.core.record.RecordBatch;
 import io.gq.core.record.RecordBatches;
 import io.gq.core.replication.Entry;
-import io.gq.partition.append.RetentionProposer;
+import io.gq.partition.leader.LeaderContext;
 import io.gq.partition.log.DamagedLogException;
 import io.gq.partition.log.LogCleaner;
 import io.gq.partition.log.LogConfig;
 import io.gq.partition.log.LogScrub;
 import io.gq.partition.log.LogVerdict;
+import io.gq.partition.log.leader.RetentionProposer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -254,7 +255,9 @@ class CompactionTest {
             log.step();
         }
 
-        new RetentionProposer(log.machine(), log.group, log.clock, 0).trimTo(39).join();
+        new RetentionProposer(new LeaderContext(log.machine(), log.group, log.clock), 0)
+                .trimTo(39)
+                .join();
         log.purge();
         log.clean();
         log.clean();

@@ -12,7 +12,8 @@ import io.gq.core.record.BrokerHeaders;
 import io.gq.core.record.Compression;
 import io.gq.core.record.Record;
 import io.gq.partition.append.Appended;
-import io.gq.partition.append.RetentionProposer;
+import io.gq.partition.leader.LeaderContext;
+import io.gq.partition.log.leader.RetentionProposer;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -123,7 +124,7 @@ class DelayIndexTest {
             partition.pass(100);
             partition.pass(100);
             assertThat(partition.table().firstHeldOffset()).hasValue(end);
-            new RetentionProposer(group.machine, group, partition.clock, 0)
+            new RetentionProposer(new LeaderContext(group.machine, group, partition.clock), 0)
                     .trimTo(end)
                     .join();
         }
@@ -140,7 +141,8 @@ class DelayIndexTest {
     @Test
     void shouldNotDeleteADelayedRecordUntilItIsDelivered() {
         partition.send(delayed("later", 500));
-        RetentionProposer retention = new RetentionProposer(group.machine, group, partition.clock, 0);
+        RetentionProposer retention =
+                new RetentionProposer(new LeaderContext(group.machine, group, partition.clock), 0);
 
         assertThat(retention.deleteRecords(1).join().error()).isEqualTo(ErrorCode.RECORDS_IN_USE);
         partition.pass(600);

@@ -18,7 +18,7 @@ import io.gq.core.record.Compression;
 import io.gq.core.record.Record;
 import io.gq.core.record.RecordHeader;
 import io.gq.partition.append.Appended;
-import io.gq.partition.append.IdMaintenance;
+import io.gq.partition.content.leader.IdMaintenance;
 import io.gq.partition.delay.TimedBatch;
 import io.gq.partition.queue.OffsetRange;
 import io.gq.partition.queue.leader.DeadLetter;

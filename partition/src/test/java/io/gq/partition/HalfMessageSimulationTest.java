@@ -14,6 +14,7 @@ import io.gq.core.replication.StateMachine;
 import io.gq.partition.half.HalfState.Phase;
 import io.gq.partition.half.PreparedRow;
 import io.gq.partition.half.leader.HalfMessageLeader;
+import io.gq.partition.leader.LeaderContext;
 import io.gq.partition.log.RetentionPolicy;
 import io.gq.testing.ManualClock;
 import io.gq.testing.Seeds;
@@ -84,7 +85,10 @@ class HalfMessageSimulationTest {
                     replica,
                     new Replica(
                             partition,
-                            new HalfMessageLeader(partition, group, appender(replica), clock, PartitionMetrics.NONE)));
+                            new HalfMessageLeader(
+                                    new LeaderContext(partition, group, clock),
+                                    appender(replica),
+                                    PartitionMetrics.NONE)));
         }
 
         @Override

@@ -13,11 +13,12 @@ import io.gq.core.record.Compression;
 import io.gq.core.record.RecordBatches;
 import io.gq.core.service.HalfMessageService.Filter;
 import io.gq.core.service.HalfMessageService.Page;
-import io.gq.partition.append.RetentionProposer;
 import io.gq.partition.half.HalfChange;
 import io.gq.partition.half.HalfCommand;
 import io.gq.partition.half.HalfMessageTable.Counts;
 import io.gq.partition.half.leader.HalfMessageLeader;
+import io.gq.partition.leader.LeaderContext;
+import io.gq.partition.log.leader.RetentionProposer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -174,7 +175,8 @@ class HalfMessageTest {
     void shouldHoldBackRecordDeletionUntilItIsDecided() {
         partition.send(record("old"));
         long stored = prepare("a");
-        RetentionProposer retention = new RetentionProposer(group.machine, group, partition.clock, 0);
+        RetentionProposer retention =
+                new RetentionProposer(new LeaderContext(group.machine, group, partition.clock), 0);
 
         assertThat(retention.deleteRecords(stored + 1).join().error()).isEqualTo(ErrorCode.RECORDS_IN_USE);
         leader.commit(id("a")).join();
@@ -187,7 +189,7 @@ class HalfMessageTest {
     void shouldRollBackAMessageWhosePayloadWasTrimmedByForce() {
         long stored = prepare("a");
 
-        new RetentionProposer(group.machine, group, partition.clock, 0)
+        new RetentionProposer(new LeaderContext(group.machine, group, partition.clock), 0)
                 .trimTo(stored + 1)
                 .join();
 
@@ -252,7 +254,8 @@ class HalfMessageTest {
     }
 
     private HalfMessageLeader newLeader() {
-        return new HalfMessageLeader(group.machine, group, partition.appender, partition.clock, PartitionMetrics.NONE);
+        return new HalfMessageLeader(
+                new LeaderContext(group.machine, group, partition.clock), partition.appender, PartitionMetrics.NONE);
     }
 
     private void restart() throws IOException {

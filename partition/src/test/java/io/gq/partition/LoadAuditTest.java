@@ -15,6 +15,7 @@ import io.gq.core.queue.Settlement;
 import io.gq.core.record.BrokerHeaders;
 import io.gq.core.record.Compression;
 import io.gq.partition.half.leader.HalfMessageLeader;
+import io.gq.partition.leader.LeaderContext;
 import io.gq.partition.load.LoadState;
 import io.gq.partition.table.Row;
 import java.io.IOException;
@@ -55,7 +56,10 @@ class LoadAuditTest {
         source.send(DelayedPartition.delayed("c", 2_000), DelayedPartition.delayed("d", 2_000));
         source.pass(1);
         source.send(DelayedPartition.delayed("unindexed", 3_000));
-        new HalfMessageLeader(source.group.machine, source.group, source.appender, source.clock, PartitionMetrics.NONE)
+        new HalfMessageLeader(
+                        new LeaderContext(source.group.machine, source.group, source.clock),
+                        source.appender,
+                        PartitionMetrics.NONE)
                 .prepare(
                         new HalfMessageId("shop", "1"),
                         CheckPolicy.DEFAULT,

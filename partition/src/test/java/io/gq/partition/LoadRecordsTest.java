@@ -13,10 +13,11 @@ import io.gq.core.replication.SnapshotReader;
 import io.gq.core.service.LoadService;
 import io.gq.core.time.ClockAgreement;
 import io.gq.partition.append.Appended;
-import io.gq.partition.append.CompactionProposer;
-import io.gq.partition.append.RetentionProposer;
+import io.gq.partition.leader.LeaderContext;
 import io.gq.partition.log.RetentionPolicy;
 import io.gq.partition.log.TimestampOffset;
+import io.gq.partition.log.leader.CompactionProposer;
+import io.gq.partition.log.leader.RetentionProposer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -41,7 +42,7 @@ class LoadRecordsTest {
     void shouldKeepOffsetsAndTimestampsAcrossGapsOfAnySize() throws IOException {
         partition.configure(partition.group.config.withTimestampType(TimestampType.APPEND));
         partition.load(0, FAR + 20, at(FAR, "a=1", "b=2"), at(FAR + 9, "c=3")).join();
-        new RetentionProposer(partition.machine(), partition.group, partition.clock, 0)
+        new RetentionProposer(new LeaderContext(partition.machine(), partition.group, partition.clock), 0)
                 .deleteRecords(FAR)
                 .join();
         partition.machine().checkpoint();
@@ -161,9 +162,10 @@ class LoadRecordsTest {
         partition.load(10, FAR + 3, thinned).join();
         ClockAgreement time = new ClockAgreement(
                 partition.clock, () -> 0, Set::of, node -> Optional.empty(), Duration.ofSeconds(1), Duration.ZERO);
-        RetentionProposer retention = new RetentionProposer(partition.machine(), partition.group, partition.clock, 0);
+        RetentionProposer retention =
+                new RetentionProposer(new LeaderContext(partition.machine(), partition.group, partition.clock), 0);
         CompactionProposer compaction =
-                new CompactionProposer(partition.machine(), partition.group, partition.clock, 0);
+                new CompactionProposer(new LeaderContext(partition.machine(), partition.group, partition.clock), 0);
 
         assertThat(retention.run(time, offset -> {})).isEmpty();
         assertThat(compaction.run(OptionalLong.empty(), offset -> {})).isEmpty();

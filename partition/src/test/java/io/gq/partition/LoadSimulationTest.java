@@ -5,8 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gq.core.replication.ReplicatedGroup;
 import io.gq.core.replication.StateMachine;
 import io.gq.core.service.LoadService;
-import io.gq.partition.append.LoadProposer;
+import io.gq.partition.leader.LeaderContext;
 import io.gq.partition.load.RowTranslation;
+import io.gq.partition.load.leader.LoadProposer;
 import io.gq.partition.queue.Delivery;
 import io.gq.partition.table.Row;
 import io.gq.testing.Seeds;
@@ -59,7 +60,10 @@ class LoadSimulationTest {
             partition(machine).observe(() -> 3);
             loaders.put(
                     replica,
-                    new LoadProposer(partition(machine), group, appender(replica), source.clock, Runnable::run));
+                    new LoadProposer(
+                            new LeaderContext(partition(machine), group, source.clock),
+                            appender(replica),
+                            Runnable::run));
         }
 
         @Override

@@ -14,10 +14,11 @@ import io.gq.core.queue.LetterId;
 import io.gq.core.queue.Settlement;
 import io.gq.core.record.Compression;
 import io.gq.core.service.LoadService;
-import io.gq.partition.append.RetentionProposer;
 import io.gq.partition.half.leader.HalfMessageLeader;
+import io.gq.partition.leader.LeaderContext;
 import io.gq.partition.load.LoadRows;
 import io.gq.partition.load.RowTranslation;
+import io.gq.partition.log.leader.RetentionProposer;
 import io.gq.partition.queue.leader.QueueLeader;
 import io.gq.partition.table.Row;
 import java.io.IOException;
@@ -100,7 +101,10 @@ class LoadTablesTest {
     void shouldKeepHalfMessagesUndecidedAndForgetOpenTransactions() throws IOException {
         DelayedPartition source = new DelayedPartition(3);
         HalfMessageId id = new HalfMessageId("shop", "1");
-        new HalfMessageLeader(source.group.machine, source.group, source.appender, source.clock, PartitionMetrics.NONE)
+        new HalfMessageLeader(
+                        new LeaderContext(source.group.machine, source.group, source.clock),
+                        source.appender,
+                        PartitionMetrics.NONE)
                 .prepare(id, CheckPolicy.DEFAULT, KeyedLog.batch(Compression.NONE, List.of("k=half")))
                 .join();
         source.appender
@@ -112,7 +116,10 @@ class LoadTablesTest {
 
         target.restore(source.group);
         target.open();
-        new HalfMessageLeader(target.machine(), target.group, target.appender, target.clock, PartitionMetrics.NONE)
+        new HalfMessageLeader(
+                        new LeaderContext(target.machine(), target.group, target.clock),
+                        target.appender,
+                        PartitionMetrics.NONE)
                 .commit(id)
                 .join();
 
@@ -137,7 +144,7 @@ class LoadTablesTest {
                         new LoadService.Rows(4, 1, ByteBuffer.allocate(0), true, Map.of()), LoadedPartition.TOPIC),
                 ErrorCode.LOAD_MISMATCH);
         assertFails(target.load(3, 4), ErrorCode.LOAD_MISMATCH);
-        assertThat(new RetentionProposer(target.machine(), target.group, target.clock, 0)
+        assertThat(new RetentionProposer(new LeaderContext(target.machine(), target.group, target.clock), 0)
                         .trimTo(2)
                         .join()
                         .error())

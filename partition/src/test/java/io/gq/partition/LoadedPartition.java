@@ -11,11 +11,12 @@ import io.gq.core.record.RecordBatch;
 import io.gq.core.record.RecordBatches;
 import io.gq.core.service.LoadService;
 import io.gq.partition.append.AppenderConfig;
-import io.gq.partition.append.LoadProposer;
 import io.gq.partition.append.PartitionAppender;
 import io.gq.partition.delay.leader.DelayedDispatcher;
+import io.gq.partition.leader.LeaderContext;
 import io.gq.partition.load.LoadRows;
 import io.gq.partition.load.RowTranslation;
+import io.gq.partition.load.leader.LoadProposer;
 import io.gq.partition.log.Slice;
 import io.gq.partition.queue.leader.QueueLeader;
 import io.gq.partition.table.Encoder;
@@ -56,7 +57,7 @@ final class LoadedPartition {
         machine().observe(() -> Feature.LEVEL_KNOWN);
         group.lead();
         appender = new PartitionAppender(machine(), group, AppenderConfig.DEFAULT, clock, PartitionMetrics.NONE);
-        loads = new LoadProposer(machine(), group, appender, clock, Runnable::run);
+        loads = new LoadProposer(new LeaderContext(machine(), group, clock), appender, Runnable::run);
     }
 
     PartitionStateMachine machine() {

@@ -6,8 +6,9 @@ import io.gq.core.ErrorCode;
 import io.gq.core.Feature;
 import io.gq.core.replication.Outcome;
 import io.gq.core.time.ClockAgreement;
-import io.gq.partition.append.RetentionProposer;
+import io.gq.partition.leader.LeaderContext;
 import io.gq.partition.log.RetentionPolicy;
+import io.gq.partition.log.leader.RetentionProposer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -137,6 +138,6 @@ class OutdatedCleanupTest {
     }
 
     private static RetentionProposer retention(CompactedPartition partition) {
-        return new RetentionProposer(partition.machine(), partition.group, partition.clock, 0);
+        return new RetentionProposer(new LeaderContext(partition.machine(), partition.group, partition.clock), 0);
     }
 }

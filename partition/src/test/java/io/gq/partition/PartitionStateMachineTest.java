@@ -13,9 +13,10 @@ import io.gq.core.replication.Outcome;
 import io.gq.core.replication.SnapshotReader;
 import io.gq.partition.append.AppenderConfig;
 import io.gq.partition.append.PartitionAppender;
-import io.gq.partition.append.RetentionProposer;
+import io.gq.partition.leader.LeaderContext;
 import io.gq.partition.log.DiskFlusher;
 import io.gq.partition.log.LogConfig;
+import io.gq.partition.log.leader.RetentionProposer;
 import io.gq.testing.ManualClock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -128,7 +129,7 @@ class PartitionStateMachineTest {
     @Test
     void shouldComeBackFromItsCheckpoint() throws Exception {
         append(20);
-        new RetentionProposer(source.machine, source, new ManualClock(), 0)
+        new RetentionProposer(new LeaderContext(source.machine, source, new ManualClock()), 0)
                 .trimTo(5)
                 .join();
         assertThat(source.machine.checkpoint()).isEqualTo(new LogPosition(1, 20));
@@ -294,13 +295,13 @@ class PartitionStateMachineTest {
         append(30);
         install(Integer.MAX_VALUE);
         append(20);
-        new RetentionProposer(source.machine, source, new ManualClock(), 0)
+        new RetentionProposer(new LeaderContext(source.machine, source, new ManualClock()), 0)
                 .trimTo(41)
                 .join();
         install(Integer.MAX_VALUE);
         assertEqual();
         assertThat(target.machine.segments().get(0).baseOffset()).isGreaterThanOrEqualTo(30);
-        new RetentionProposer(source.machine, source, new ManualClock(), 0)
+        new RetentionProposer(new LeaderContext(source.machine, source, new ManualClock()), 0)
                 .trimTo(50)
                 .join();
         install(Integer.MAX_VALUE);

@@ -13,8 +13,9 @@ import io.gq.core.replication.SnapshotReader;
 import io.gq.partition.append.Appended;
 import io.gq.partition.append.AppenderConfig;
 import io.gq.partition.append.PartitionAppender;
-import io.gq.partition.append.RetentionProposer;
+import io.gq.partition.leader.LeaderContext;
 import io.gq.partition.log.Slice;
+import io.gq.partition.log.leader.RetentionProposer;
 import io.gq.partition.transaction.CommittedReader;
 import io.gq.partition.transaction.TransactionTag;
 import io.gq.testing.ManualClock;
@@ -178,7 +179,7 @@ class PartitionTransactionTest {
 
     @Test
     void shouldNotDeleteAnOpenTransactionAndForgetAbortedOnesWithTheirRecords() {
-        RetentionProposer retention = new RetentionProposer(group.machine, group, clock, 0);
+        RetentionProposer retention = new RetentionProposer(new LeaderContext(group.machine, group, clock), 0);
         write(A, 1, 0, 2).join();
         assertThat(retention.deleteRecords(1).join().error()).isEqualTo(ErrorCode.RECORDS_IN_USE);
         mark(A, 1, false);
@@ -291,7 +292,7 @@ class PartitionTransactionTest {
                 mark(producer, numbers[producer] - 1, seeds.oneIn(2));
                 visible.add(plain(1));
             } else if (seeds.oneIn(3)) {
-                new RetentionProposer(group.machine, group, clock, 0)
+                new RetentionProposer(new LeaderContext(group.machine, group, clock), 0)
                         .deleteRecords(seeds.between(0, (int) group.machine.lastStableOffset()))
                         .join();
             } else {

@@ -15,11 +15,12 @@ import io.gq.core.time.ClockAgreement;
 import io.gq.partition.append.Appended;
 import io.gq.partition.append.AppenderConfig;
 import io.gq.partition.append.PartitionAppender;
-import io.gq.partition.append.RetentionProposer;
+import io.gq.partition.leader.LeaderContext;
 import io.gq.partition.log.DiskFlusher;
 import io.gq.partition.log.LogConfig;
 import io.gq.partition.log.RetentionPolicy;
 import io.gq.partition.log.Slice;
+import io.gq.partition.log.leader.RetentionProposer;
 import io.gq.testing.ManualClock;
 import io.gq.testing.SimulatedGroup;
 import java.nio.ByteBuffer;
@@ -131,7 +132,9 @@ class PartitionWorkload implements SimulatedGroup.Workload {
         PartitionStateMachine partition = partition(machine);
         PartitionAppender appender = new PartitionAppender(
                 partition, group, new AppenderConfig(400, 150, 8, 3, 250, 4000), clock, PartitionMetrics.NONE);
-        replicas.put(replica, new Replica(partition, appender, new RetentionProposer(partition, group, clock, 0)));
+        replicas.put(
+                replica,
+                new Replica(partition, appender, new RetentionProposer(new LeaderContext(partition, group, clock), 0)));
     }
 
     @Override

@@ -17,8 +17,9 @@ import io.gq.core.queue.QueueDepth;
 import io.gq.core.queue.Settlement;
 import io.gq.core.record.BrokerHeaders;
 import io.gq.core.record.Compression;
-import io.gq.partition.append.RetentionProposer;
 import io.gq.partition.delay.TimedBatch;
+import io.gq.partition.leader.LeaderContext;
+import io.gq.partition.log.leader.RetentionProposer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -205,7 +206,8 @@ class QueueSelectionTest {
         jobs.enqueue(job("a"));
         jobs.enqueue(job("b"));
         jobs.runNext(Settlement.Kind.ACKNOWLEDGE, "");
-        RetentionProposer retention = new RetentionProposer(direct.group.machine, direct.group, direct.clock, 0);
+        RetentionProposer retention =
+                new RetentionProposer(new LeaderContext(direct.group.machine, direct.group, direct.clock), 0);
 
         assertThat(retention.deleteRecords(2).join().error()).isEqualTo(ErrorCode.RECORDS_IN_USE);
         assertThat(direct.group.machine.logStartOffset()).isZero();
@@ -221,7 +223,7 @@ class QueueSelectionTest {
         direct.queue.drop(8).join();
         jobs.enqueue(job("a"));
         jobs.enqueue(job("b"));
-        new RetentionProposer(direct.group.machine, direct.group, direct.clock, 0)
+        new RetentionProposer(new LeaderContext(direct.group.machine, direct.group, direct.clock), 0)
                 .trimTo(1)
                 .join();
         assertThat(direct.group.machine.logStartOffset()).isOne();

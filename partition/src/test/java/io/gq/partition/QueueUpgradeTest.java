@@ -14,7 +14,7 @@ import io.gq.core.queue.Leased;
 import io.gq.core.queue.Settlement;
 import io.gq.core.record.BrokerHeaders;
 import io.gq.core.replication.LogPosition;
-import io.gq.partition.append.IdMaintenance;
+import io.gq.partition.content.leader.IdMaintenance;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -10,9 +10,10 @@ import io.gq.core.time.ClockAgreement;
 import io.gq.partition.append.Appended;
 import io.gq.partition.append.AppenderConfig;
 import io.gq.partition.append.PartitionAppender;
-import io.gq.partition.append.RetentionProposer;
+import io.gq.partition.leader.LeaderContext;
 import io.gq.partition.log.LogConfig;
 import io.gq.partition.log.RetentionPolicy;
+import io.gq.partition.log.leader.RetentionProposer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -53,7 +54,7 @@ class RetentionTest {
     }
 
     private void round() {
-        new RetentionProposer(group.machine, group, clocks.clock(1), 0).run(agreed, pinned -> {});
+        new RetentionProposer(new LeaderContext(group.machine, group, clocks.clock(1)), 0).run(agreed, pinned -> {});
     }
 
     private void pass(Duration time) {
@@ -165,7 +166,8 @@ class RetentionTest {
     @Test
     void shouldDrawOutOnlyTrimsThatLetSegmentsGo() {
         append(10);
-        RetentionProposer retention = new RetentionProposer(group.machine, group, clocks.clock(1), 1000);
+        RetentionProposer retention =
+                new RetentionProposer(new LeaderContext(group.machine, group, clocks.clock(1)), 1000);
         assertThat(retention.trimTo(5).join().reply().getLong(0)).isEqualTo(5);
         assertThat(group.log.get(10).command().remaining()).isLessThan(50);
         assertThat(retention.trimTo(10).join().reply().getLong(0)).isEqualTo(10);

@@ -11,6 +11,7 @@ import io.gq.core.route.Route;
 import io.gq.core.route.RouteDefinition;
 import io.gq.core.route.RouteId;
 import io.gq.core.route.RouteProgress;
+import io.gq.partition.leader.LeaderContext;
 import io.gq.partition.log.Slice;
 import io.gq.partition.route.RouteVersion;
 import io.gq.partition.route.leader.Forward;
@@ -90,7 +91,8 @@ final class RoutedPartitions {
     }
 
     static RouteLedger newLedger(CompactedPartition partition) {
-        return new RouteLedger(partition.machine(), partition.group, partition.appender, partition.clock);
+        return new RouteLedger(
+                new LeaderContext(partition.machine(), partition.group, partition.clock), partition.appender);
     }
 
     static List<Record> records(PartitionView log) {

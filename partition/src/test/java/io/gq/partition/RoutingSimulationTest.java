@@ -12,6 +12,7 @@ import io.gq.core.record.Record;
 import io.gq.core.record.RecordBatchBuilder;
 import io.gq.core.replication.ReplicatedGroup;
 import io.gq.core.replication.StateMachine;
+import io.gq.partition.leader.LeaderContext;
 import io.gq.partition.log.RetentionPolicy;
 import io.gq.partition.route.RouteTable;
 import io.gq.partition.route.leader.Forward;
@@ -116,7 +117,8 @@ class RoutingSimulationTest {
                     replica,
                     new Replica(
                             partition,
-                            new RouteLedger(partition, group, appender(replica), routed.scheduler.clock()),
+                            new RouteLedger(
+                                    new LeaderContext(partition, group, routed.scheduler.clock()), appender(replica)),
                             -1,
                             null));
         }

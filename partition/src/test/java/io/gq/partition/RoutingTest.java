@@ -20,7 +20,8 @@ import io.gq.core.record.RecordBatchBuilder;
 import io.gq.core.record.RecordBatches;
 import io.gq.core.record.RecordHeader;
 import io.gq.core.record.RecordLimits;
-import io.gq.partition.append.RetentionProposer;
+import io.gq.partition.leader.LeaderContext;
+import io.gq.partition.log.leader.RetentionProposer;
 import io.gq.partition.route.RouteCommand;
 import io.gq.partition.route.RouteMark;
 import io.gq.partition.route.RouteTable;
@@ -194,8 +195,8 @@ class RoutingTest {
         routed.network = forward -> failedFuture(new BrokerException(ErrorCode.LEADER_NOT_AVAILABLE, "no leader"));
         routed.append("k=1", "k=2");
         routed.passTime(3);
-        RetentionProposer retention =
-                new RetentionProposer(routed.source.machine(), routed.source.group, routed.source.clock, 0);
+        RetentionProposer retention = new RetentionProposer(
+                new LeaderContext(routed.source.machine(), routed.source.group, routed.source.clock), 0);
 
         assertThat(routed.progress().error()).isEqualTo("no leader");
         assertThat(retention.deleteRecords(2).join().error()).isEqualTo(ErrorCode.RECORDS_IN_USE);

@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gq.core.replication.SnapshotReader;
 import io.gq.partition.append.AppenderConfig;
 import io.gq.partition.append.PartitionAppender;
-import io.gq.partition.append.RetentionProposer;
+import io.gq.partition.leader.LeaderContext;
+import io.gq.partition.log.leader.RetentionProposer;
 import io.gq.testing.ManualClock;
 import java.io.IOException;
 import java.io.InputStream;
@@ -36,7 +37,7 @@ class StoredBytesTest {
         }
         group.machine.appendTimes().note(5, 2000, 0);
         group.machine.appendTimes().note(9, 9000, 0);
-        new RetentionProposer(group.machine, group, new ManualClock(), 0)
+        new RetentionProposer(new LeaderContext(group.machine, group, new ManualClock()), 0)
                 .trimTo(13)
                 .join();
         group.machine.checkpoint();

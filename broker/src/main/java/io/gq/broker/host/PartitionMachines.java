@@ -24,14 +24,15 @@ import io.gq.partition.PartitionStateMachine;
 import io.gq.partition.ReplicaListener;
 import io.gq.partition.TimestampType;
 import io.gq.partition.append.AppenderConfig;
-import io.gq.partition.append.CompactionProposer;
-import io.gq.partition.append.LoadProposer;
 import io.gq.partition.append.PartitionAppender;
-import io.gq.partition.append.RetentionProposer;
 import io.gq.partition.delay.leader.DelayedDispatcher;
 import io.gq.partition.half.leader.HalfMessageLeader;
+import io.gq.partition.leader.LeaderContext;
+import io.gq.partition.load.leader.LoadProposer;
 import io.gq.partition.log.LogConfig;
 import io.gq.partition.log.RetentionPolicy;
+import io.gq.partition.log.leader.CompactionProposer;
+import io.gq.partition.log.leader.RetentionProposer;
 import io.gq.partition.route.leader.RouteLedger;
 import io.gq.raft.PayloadExamination;
 import io.gq.raft.RatisGroup;
@@ -153,18 +154,19 @@ public final class PartitionMachines implements StateMachineFactory, PayloadExam
         machine.onHighWatermark(highWatermark -> waiters.wake());
         PartitionAppender appender =
                 new PartitionAppender(machine, group, settings.appender(), clock, factory.metrics());
+        LeaderContext leader = new LeaderContext(machine, group, clock);
         return new HostedPartition(
                 group.id(),
                 new TopicPartition(assigned.topic().name(), assigned.partition().partition()),
                 group,
                 machine,
                 appender,
-                new RetentionProposer(machine, group, clock, settings.trimBytes()),
-                new CompactionProposer(machine, group, clock, settings.trimBytes()),
+                new RetentionProposer(leader, settings.trimBytes()),
+                new CompactionProposer(leader, settings.trimBytes()),
                 new DelayedDispatcher(machine, group, appender, deliveries, factory.metrics()),
-                new HalfMessageLeader(machine, group, appender, clock, factory.metrics()),
-                new RouteLedger(machine, group, appender, clock),
-                new LoadProposer(machine, group, appender, clock, deliveries.reads()),
+                new HalfMessageLeader(leader, appender, factory.metrics()),
+                new RouteLedger(leader, appender),
+                new LoadProposer(leader, appender, deliveries.reads()),
                 waiters);
     }
 

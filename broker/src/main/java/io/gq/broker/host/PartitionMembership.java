@@ -9,10 +9,10 @@ import io.gq.core.GroupId;
 import io.gq.core.NodeId;
 import io.gq.core.PeerId;
 import io.gq.core.replication.LogPosition;
-import io.gq.partition.CommandCodec;
 import io.gq.partition.LoggedAssignment;
 import io.gq.partition.PartitionCommand;
 import io.gq.partition.PartitionStateMachine;
+import io.gq.partition.leader.LeaderContext;
 import io.gq.proto.v1.ReplicaStatus;
 import io.gq.raft.RatisGroup;
 import io.gq.raft.leader.CopyThrottle;
@@ -135,9 +135,8 @@ final class PartitionMembership {
         if (machine.assignment().epoch() >= assignment.epoch()) {
             return CompletableFuture.completedFuture(null);
         }
-        PartitionCommand command =
-                new PartitionCommand.Assign(Math.max(0, machine.lastTimestampMs()), toLog(assignment));
-        return group.propose(CommandCodec.encode(command), null);
+        return LeaderContext.untimed(machine, group)
+                .submit(timestampMs -> new PartitionCommand.Assign(timestampMs, toLog(assignment)), 0);
     }
 
     private void checkMember(RatisGroup group, NodeId node) {

@@ -27,7 +27,7 @@ import io.gq.core.service.Principal;
 import io.gq.core.service.TopicDescription;
 import io.gq.core.service.TopicService.NewTopic;
 import io.gq.core.service.TopicSpec;
-import io.gq.partition.append.LoadProposer;
+import io.gq.partition.append.LoadChecks;
 import io.gq.partition.load.RowTranslation;
 import io.gq.partition.table.Rows;
 import io.gq.proto.v1.QueueRecord;
@@ -136,7 +136,7 @@ public final class PartitionLoadService implements LoadService {
             if (startOffset <= progress.startOffset()) {
                 return CompletableFuture.completedFuture(progress);
             }
-            LoadProposer.checkTakesRecords(replica.loads().machine());
+            LoadChecks.checkTakesRecords(replica.loads().machine());
             if (startOffset > progress.endOffset()) {
                 throw new BrokerException(
                         ErrorCode.OFFSET_OUT_OF_RANGE,

@@ -28,7 +28,8 @@ import io.gq.core.record.RecordBatchBuilder;
 import io.gq.core.record.RecordBatches;
 import io.gq.core.record.RecordHeader;
 import io.gq.partition.PartitionConfig;
-import io.gq.partition.append.RetentionProposer;
+import io.gq.partition.leader.LeaderContext;
+import io.gq.partition.log.leader.RetentionProposer;
 import io.gq.partition.queue.leader.DeadLetter;
 import io.gq.partition.queue.leader.QueueLeader;
 import io.gq.proto.v1.GroupOffset;
@@ -211,7 +212,9 @@ class DeadLettersTest {
         lead(3);
         kill(List.of("a", "b", "c"), "broken");
 
-        new RetentionProposer(topic.log.machine, topic.log, clock, 0).trimTo(2).join();
+        new RetentionProposer(new LeaderContext(topic.log.machine, topic.log, clock), 0)
+                .trimTo(2)
+                .join();
         tick();
         assertThat(leader.depth().deadLetters()).isOne();
 

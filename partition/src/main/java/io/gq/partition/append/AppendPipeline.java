@@ -94,7 +94,7 @@ final class AppendPipeline {
         synchronized (lock) {
             AppendSession s = session;
             if (s != null && !s.isBroken()) {
-                LoadProposer.checkOpen(machine);
+                LoadChecks.checkOpen(machine);
                 return s.transactions().admit(batch);
             }
         }
@@ -179,7 +179,7 @@ final class AppendPipeline {
     private CompletableFuture<Appended> accept(AppendSession s, WaitingBatch batch, Runnable check) {
         int bytes = batch.sizeInBytes();
         if (!batch.isLoaded()) {
-            LoadProposer.checkOpen(machine);
+            LoadChecks.checkOpen(machine);
         }
         if (batch.header().hasProducerId()) {
             WaitingBatch original = s.duplicateOf(batch);

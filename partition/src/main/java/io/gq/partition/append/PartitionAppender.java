@@ -142,10 +142,10 @@ public final class PartitionAppender implements AutoCloseable {
     }
 
     /** Appends contiguous batches without a producer at the offsets that they carry, which must continue the log. */
-    CompletableFuture<Appended> load(ByteBuffer batches) {
+    public CompletableFuture<Appended> load(ByteBuffer batches) {
         long baseOffset = RecordBatch.at(batches, batches.position()).baseOffset();
         return pipeline.append(WaitingBatch.loaded(batches), () -> {
-            LoadProposer.checkTakesRecords(machine);
+            LoadChecks.checkTakesRecords(machine);
             long endOffset = pipeline.endOffset();
             if (baseOffset != endOffset) {
                 throw new BrokerException(

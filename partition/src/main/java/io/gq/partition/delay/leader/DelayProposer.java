@@ -5,7 +5,6 @@ import io.gq.core.ErrorCode;
 import io.gq.core.record.DecodeGate;
 import io.gq.core.replication.ReplicatedGroup;
 import io.gq.partition.AppendEffect;
-import io.gq.partition.CommandCodec;
 import io.gq.partition.PartitionCommand;
 import io.gq.partition.PartitionMetrics;
 import io.gq.partition.PartitionStateMachine;
@@ -13,8 +12,10 @@ import io.gq.partition.append.Appended;
 import io.gq.partition.append.PartitionAppender;
 import io.gq.partition.delay.DelayChanges;
 import io.gq.partition.delay.DelayEntry;
+import io.gq.partition.leader.LeaderContext;
 import io.gq.partition.level2.BatchDelays;
 import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class DelayProposer {
 
     private final PartitionStateMachine machine;
-    private final ReplicatedGroup group;
+    private final LeaderContext leader;
     private final PartitionAppender appender;
     private final DelayedDispatcher.Outside outside;
     private final PartitionMetrics metrics;
@@ -53,7 +54,9 @@ final class DelayProposer {
             DelayedDispatcher.Outside outside,
             PartitionMetrics metrics) {
         this.machine = machine;
-        this.group = group;
+        // A cancelled job's window starts at the timestamp, so it is taken from the clock that delays follow.
+        this.leader = new LeaderContext(
+                machine, group, () -> Instant.ofEpochMilli(outside.now().get().orElse(0)));
         this.appender = appender;
         this.outside = outside;
         this.metrics = metrics;
@@ -134,8 +137,8 @@ final class DelayProposer {
             OptionalLong offset = search.get();
             return offset.isEmpty()
                     ? CompletableFuture.completedFuture(offset)
-                    : propose(new PartitionCommand.Cancel(
-                                    timestampMs(), offset.getAsLong(), batches.without(offset.getAsLong())))
+                    : leader.propose(timestampMs -> new PartitionCommand.Cancel(
+                                    timestampMs, offset.getAsLong(), batches.without(offset.getAsLong())))
                             .thenApply(done -> offset);
         });
     }
@@ -151,7 +154,7 @@ final class DelayProposer {
     }
 
     private long leaderTerm() {
-        long term = machine.leaderTerm();
+        long term = leader.term();
         if (term == PartitionStateMachine.NOT_LEADING) {
             throw new BrokerException(
                     ErrorCode.NOT_LEADER, "This replica does not lead group " + machine.group() + ".");
@@ -160,19 +163,7 @@ final class DelayProposer {
     }
 
     private CompletableFuture<Void> propose(DelayChanges changes) {
-        return propose(new PartitionCommand.Delay(timestampMs(), changes));
-    }
-
-    private CompletableFuture<Void> propose(PartitionCommand command) {
-        return group.propose(CommandCodec.encode(command), null).thenAccept(outcome -> {
-            if (outcome.error() != null) {
-                throw new BrokerException(outcome.error(), outcome.message());
-            }
-        });
-    }
-
-    /** A cancelled job's window starts at this time, so the last entry's is too old in an idle partition. */
-    private long timestampMs() {
-        return Math.max(machine.lastTimestampMs(), outside.now().get().orElse(0));
+        return leader.propose(timestampMs -> new PartitionCommand.Delay(timestampMs, changes))
+                .thenAccept(reply -> {});
     }
 }

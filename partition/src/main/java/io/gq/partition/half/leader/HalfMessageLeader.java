@@ -8,9 +8,7 @@ import io.gq.core.half.CheckPolicy;
 import io.gq.core.half.HalfMessageId;
 import io.gq.core.record.HalfMessageBatches;
 import io.gq.core.record.RecordBatch;
-import io.gq.core.replication.ReplicatedGroup;
 import io.gq.partition.AppendEffect;
-import io.gq.partition.CommandCodec;
 import io.gq.partition.PartitionCommand;
 import io.gq.partition.PartitionMetrics;
 import io.gq.partition.PartitionStateMachine;
@@ -23,6 +21,7 @@ import io.gq.partition.half.HalfMessageTable;
 import io.gq.partition.half.HalfState;
 import io.gq.partition.half.HalfState.Phase;
 import io.gq.partition.half.PreparedRow;
+import io.gq.partition.leader.LeaderContext;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -59,7 +58,7 @@ public final class HalfMessageLeader {
 
     private final PartitionStateMachine machine;
     private final HalfMessageTable table;
-    private final ReplicatedGroup group;
+    private final LeaderContext leader;
     private final PartitionAppender appender;
     private final InstantSource clock;
     private final PartitionMetrics metrics;
@@ -67,17 +66,12 @@ public final class HalfMessageLeader {
     private final Set<HalfMessageId> inFlight = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean forgetting = new AtomicBoolean();
 
-    public HalfMessageLeader(
-            PartitionStateMachine machine,
-            ReplicatedGroup group,
-            PartitionAppender appender,
-            InstantSource clock,
-            PartitionMetrics metrics) {
-        this.machine = machine;
+    public HalfMessageLeader(LeaderContext leader, PartitionAppender appender, PartitionMetrics metrics) {
+        this.leader = leader;
+        this.machine = leader.machine();
         this.table = machine.halfMessages();
-        this.group = group;
         this.appender = appender;
-        this.clock = clock;
+        this.clock = leader.clock();
         this.metrics = metrics;
         this.undecided = new UndecidedMessages(machine);
     }
@@ -209,7 +203,7 @@ public final class HalfMessageLeader {
      */
     public void forgetDecisions(long nowMs) {
         long beforeMs = nowMs - DECISIONS_KEPT.toMillis();
-        if (machine.leaderTerm() != PartitionStateMachine.NOT_LEADING
+        if (leader.leads()
                 && table.firstDecisionMs() < beforeMs - FORGET_SLACK.toMillis()
                 && forgetting.compareAndSet(false, true)) {
             var unused = propose(new HalfCommand.Forget(beforeMs, FORGET_MAX)).whenComplete((done, failure) -> {
@@ -222,14 +216,8 @@ public final class HalfMessageLeader {
     }
 
     private CompletableFuture<List<PreparedRow>> propose(HalfCommand command) {
-        long timestampMs = Math.max(machine.lastTimestampMs(), clock.millis());
-        return group.propose(CommandCodec.encode(new PartitionCommand.Half(timestampMs, command)), null)
-                .thenApply(outcome -> {
-                    if (outcome.error() != null) {
-                        throw new BrokerException(outcome.error(), outcome.message());
-                    }
-                    return HalfMessageTable.changed(outcome.reply());
-                });
+        return leader.propose(timestampMs -> new PartitionCommand.Half(timestampMs, command))
+                .thenApply(HalfMessageTable::changed);
     }
 
     /** A deposed leader may not know a message that its successor has prepared, so absence needs a read barrier. */
@@ -237,7 +225,7 @@ public final class HalfMessageLeader {
         if (state.decided()) {
             throw decided(id, state);
         }
-        return group.readBarrier(BARRIER_TIMEOUT).thenApply(current -> {
+        return leader.group().readBarrier(BARRIER_TIMEOUT).thenApply(current -> {
             if (table.state(id).phase() != Phase.UNKNOWN) {
                 throw changing(id);
             }

@@ -3,11 +3,10 @@ package io.gq.partition.queue.leader;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.queue.Leased;
-import io.gq.core.replication.ReplicatedGroup;
-import io.gq.partition.CommandCodec;
 import io.gq.partition.PartitionCommand;
 import io.gq.partition.append.AppendCompanion.Attachment;
 import io.gq.partition.append.AppendCompanion.Tail;
+import io.gq.partition.leader.LeaderContext;
 import io.gq.partition.queue.QueueResult;
 import io.gq.partition.queue.QueueStep;
 import java.util.ArrayDeque;
@@ -45,7 +44,7 @@ final class EntryPipeline {
         ANY_ENTRY
     }
 
-    private final ReplicatedGroup group;
+    private final LeaderContext leader;
     private final QueueLeader.Outside outside;
     private final Function<@Nullable Tail, EntryDraft> drafts;
     private final BiConsumer<EntryDraft, QueueResult> onApplied;
@@ -67,12 +66,12 @@ final class EntryPipeline {
 
     /** For each applied entry, {@code onApplied} runs before its tasks' responses complete, and {@code onResponded} after. */
     EntryPipeline(
-            ReplicatedGroup group,
+            LeaderContext leader,
             QueueLeader.Outside outside,
             Function<@Nullable Tail, EntryDraft> drafts,
             BiConsumer<EntryDraft, QueueResult> onApplied,
             Runnable onResponded) {
-        this.group = group;
+        this.leader = leader;
         this.outside = outside;
         this.drafts = drafts;
         this.onApplied = onApplied;
@@ -327,17 +326,11 @@ final class EntryPipeline {
     }
 
     private CompletableFuture<QueueResult> propose(EntryDraft draft) {
-        QueueContext queue = draft.queue;
-        long timestampMs =
-                Math.max(queue.machine().lastTimestampMs(), outside.clock().millis());
-        var command = new PartitionCommand.Queue(timestampMs, draft.command(), queue.level3());
-        return CompletableFuture.completedFuture(command)
-                .thenCompose(ready -> group.propose(CommandCodec.encode(ready), null))
-                .thenApply(outcome -> {
-                    if (outcome.error() != null) {
-                        throw new BrokerException(outcome.error(), outcome.message());
-                    }
-                    QueueResult result = QueueResult.decode(outcome.reply());
+        return CompletableFuture.completedFuture(draft.command())
+                .thenCompose(command -> leader.propose(
+                        timestampMs -> new PartitionCommand.Queue(timestampMs, command, draft.queue.level3())))
+                .thenApply(reply -> {
+                    QueueResult result = QueueResult.decode(reply);
                     onApplied.accept(draft, result);
                     return result;
                 })

@@ -14,6 +14,7 @@ import io.gq.core.service.ByteBudget;
 import io.gq.partition.PartitionStateMachine;
 import io.gq.partition.append.AppendCompanion.Tail;
 import io.gq.partition.append.PartitionAppender;
+import io.gq.partition.leader.LeaderContext;
 import io.gq.partition.queue.Delivery;
 import io.gq.partition.queue.Lease;
 import io.gq.partition.queue.OffsetRange;
@@ -128,7 +129,8 @@ public final class QueueLeader {
         this.throttle = new FixedShare(policy.limits(), partition, partitions);
         this.startMs = machine.queues().read(id, queue -> queue.head().timeMs()).orElse(0L);
         this.startNs = outside.nanoTime().getAsLong();
-        this.pipeline = new EntryPipeline(group, outside, this::newDraft, this::applied, this::wake);
+        this.pipeline = new EntryPipeline(
+                new LeaderContext(machine, group, outside.clock()), outside, this::newDraft, this::applied, this::wake);
         this.letters = new LetterLedger(this::context, pipeline, appender, outside.agreedMs());
         this.tailDelivery = new TailDelivery(pipeline, this::context, this::logTimeMs, () -> {
             if (!listeners.isEmpty()) {

@@ -6,57 +6,45 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.record.RecordBatch;
-import io.gq.core.replication.ReplicatedGroup;
 import io.gq.core.route.RouteId;
 import io.gq.partition.AppendEffect;
-import io.gq.partition.CommandCodec;
 import io.gq.partition.PartitionCommand;
 import io.gq.partition.PartitionStateMachine;
 import io.gq.partition.append.PartitionAppender;
 import io.gq.partition.content.RecordIds;
+import io.gq.partition.leader.LeaderContext;
 import io.gq.partition.route.RouteCommand;
 import io.gq.partition.route.RouteMark;
 import io.gq.partition.route.RouteTable;
-import java.time.InstantSource;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Writes the route table of a partition that this broker leads. Thread-safe. */
 public final class RouteLedger {
-    private final PartitionStateMachine machine;
-    private final ReplicatedGroup group;
+    private final LeaderContext leader;
     private final PartitionAppender appender;
-    private final InstantSource clock;
     private final Set<Stream> inFlight = ConcurrentHashMap.newKeySet();
 
     private record Stream(RouteId route, int sourcePartition) {}
 
-    public RouteLedger(
-            PartitionStateMachine machine, ReplicatedGroup group, PartitionAppender appender, InstantSource clock) {
-        this.machine = machine;
-        this.group = group;
+    public RouteLedger(LeaderContext leader, PartitionAppender appender) {
+        this.leader = leader;
         this.appender = appender;
-        this.clock = clock;
     }
 
     public RouteTable table() {
-        return machine.routes();
+        return machine().routes();
     }
 
     PartitionStateMachine machine() {
-        return machine;
+        return leader.machine();
     }
 
     /** Logs a command. Needs feature level 3. */
     public CompletableFuture<Void> propose(RouteCommand command) {
-        long timestampMs = Math.max(machine.lastTimestampMs(), clock.millis());
-        return group.propose(CommandCodec.encode(new PartitionCommand.Routing(timestampMs, command)), null)
-                .thenAccept(outcome -> {
-                    if (outcome.error() != null) {
-                        throw new BrokerException(outcome.error(), outcome.message());
-                    }
-                });
+        return leader.propose(timestampMs -> new PartitionCommand.Routing(timestampMs, command))
+                .thenAccept(reply -> {});
     }
 
     /**

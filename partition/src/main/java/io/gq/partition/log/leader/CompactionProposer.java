@@ -1,19 +1,18 @@
-package io.gq.partition.append;
+package io.gq.partition.log.leader;
 
 import io.gq.core.replication.Outcome;
-import io.gq.core.replication.ReplicatedGroup;
-import io.gq.partition.CommandCodec;
 import io.gq.partition.CompactionPolicy;
 import io.gq.partition.PartitionCommand;
 import io.gq.partition.PartitionStateMachine;
+import io.gq.partition.leader.LeaderContext;
 import io.gq.partition.log.SegmentInfo;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongConsumer;
+import java.util.function.LongFunction;
 
 /** Decides on the leader when a compacted partition is cleaned, and up to which offset. Thread-safe. */
 public final class CompactionProposer {
@@ -22,19 +21,16 @@ public final class CompactionProposer {
     private static final int FILLER_BYTES = 1 << 10;
 
     private final PartitionStateMachine machine;
-    private final ReplicatedGroup group;
-    private final InstantSource clock;
+    private final LeaderContext leader;
     private final int commandBytes;
     private final AtomicBoolean inFlight = new AtomicBoolean();
     private final Waiting dirty = new Waiting();
     private final Waiting active = new Waiting();
 
     /** @param commandBytes the command is padded to this size, for the reason given at {@link RetentionProposer} */
-    public CompactionProposer(
-            PartitionStateMachine machine, ReplicatedGroup group, InstantSource clock, int commandBytes) {
-        this.machine = machine;
-        this.group = group;
-        this.clock = clock;
+    public CompactionProposer(LeaderContext leader, int commandBytes) {
+        this.leader = leader;
+        this.machine = leader.machine();
         this.commandBytes = commandBytes;
     }
 
@@ -49,7 +45,7 @@ public final class CompactionProposer {
         CompactionPolicy policy = machine.config().compaction();
         if (policy == null
                 || machine.loading()
-                || machine.leaderTerm() == PartitionStateMachine.NOT_LEADING
+                || !leader.leads()
                 || !machine.level3()
                 || machine.cleaning().cleanedTo() < machine.cleanTo()) {
             return Optional.empty();
@@ -78,13 +74,11 @@ public final class CompactionProposer {
     }
 
     private CompletableFuture<Outcome> compactTo(long cleanTo, long metadataVersion) {
-        long timestampMs = Math.max(machine.lastTimestampMs(), clock.millis());
-        PartitionCommand command = new PartitionCommand.Compact(timestampMs, cleanTo, metadataVersion);
-        CompletableFuture<Outcome> logged = group.propose(CommandCodec.encodePadded(command, commandBytes), null);
+        LongFunction<PartitionCommand> command =
+                timestampMs -> new PartitionCommand.Compact(timestampMs, cleanTo, metadataVersion);
+        CompletableFuture<Outcome> logged = leader.submit(command, commandBytes);
         // The command still fits into a file with very few records, which then stays open and cannot be purged.
-        return commandBytes == 0
-                ? logged
-                : logged.thenCompose(outcome -> group.propose(CommandCodec.encodePadded(command, FILLER_BYTES), null));
+        return commandBytes == 0 ? logged : logged.thenCompose(outcome -> leader.submit(command, FILLER_BYTES));
     }
 
     private boolean isDue(CompactionPolicy policy, boolean overdue, long dirtyFrom, long cleanTo) {
@@ -129,9 +123,9 @@ public final class CompactionProposer {
             }
             if (first != offset) {
                 offset = first;
-                sinceMs = clock.millis();
+                sinceMs = leader.clock().millis();
             }
-            return clock.millis() - sinceMs > ageMs || endOfOlder(ageMs, nowMs) > first;
+            return leader.clock().millis() - sinceMs > ageMs || endOfOlder(ageMs, nowMs) > first;
         }
     }
 }

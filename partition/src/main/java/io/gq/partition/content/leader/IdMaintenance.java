@@ -1,4 +1,4 @@
-package io.gq.partition.append;
+package io.gq.partition.content.leader;
 
 import io.gq.core.BrokerException;
 import io.gq.core.record.CorruptBatchException;
@@ -9,12 +9,12 @@ import io.gq.core.record.Record;
 import io.gq.core.record.RecordBatch;
 import io.gq.core.record.RecordBatches;
 import io.gq.core.replication.ReplicatedGroup;
-import io.gq.partition.CommandCodec;
 import io.gq.partition.PartitionCommand;
 import io.gq.partition.PartitionStateMachine;
 import io.gq.partition.content.IdCommand;
 import io.gq.partition.content.IdTable;
 import io.gq.partition.content.RecordIds;
+import io.gq.partition.leader.LeaderContext;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -40,12 +40,12 @@ public final class IdMaintenance {
     private static final int BACKFILL_BYTES = 4 << 20;
 
     private final PartitionStateMachine machine;
-    private final ReplicatedGroup group;
+    private final LeaderContext leader;
     private final AtomicBoolean busy = new AtomicBoolean();
 
     public IdMaintenance(PartitionStateMachine machine, ReplicatedGroup group) {
         this.machine = machine;
-        this.group = group;
+        this.leader = LeaderContext.untimed(machine, group);
     }
 
     /**
@@ -55,9 +55,7 @@ public final class IdMaintenance {
      * @param executor continues after each entry
      */
     public void run(OptionalLong now, Executor executor) {
-        if (machine.leaderTerm() != PartitionStateMachine.NOT_LEADING
-                && machine.level3()
-                && busy.compareAndSet(false, true)) {
+        if (leader.leads() && machine.level3() && busy.compareAndSet(false, true)) {
             step(now, executor);
         }
     }
@@ -67,12 +65,9 @@ public final class IdMaintenance {
         try {
             IdCommand command = next(now);
             if (command != null) {
-                var unused = group.propose(
-                                CommandCodec.encode(
-                                        new PartitionCommand.Ids(Math.max(0, machine.lastTimestampMs()), command)),
-                                null)
-                        .whenComplete((outcome, failure) -> {
-                            if (failure == null && outcome.accepted()) {
+                var unused = leader.propose(timestampMs -> new PartitionCommand.Ids(timestampMs, command))
+                        .whenComplete((reply, failure) -> {
+                            if (failure == null) {
                                 executor.execute(() -> step(now, executor));
                             } else {
                                 busy.set(false);

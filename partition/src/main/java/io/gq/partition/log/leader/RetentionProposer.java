@@ -1,15 +1,13 @@
-package io.gq.partition.append;
+package io.gq.partition.log.leader;
 
 import io.gq.core.replication.Outcome;
-import io.gq.core.replication.ReplicatedGroup;
 import io.gq.core.time.ClockAgreement;
-import io.gq.partition.CommandCodec;
 import io.gq.partition.PartitionCommand;
 import io.gq.partition.PartitionConfig;
 import io.gq.partition.PartitionStateMachine;
+import io.gq.partition.leader.LeaderContext;
 import io.gq.partition.log.RetentionPolicy;
 import io.gq.partition.log.SegmentInfo;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -24,8 +22,7 @@ import java.util.function.LongConsumer;
 public final class RetentionProposer {
 
     private final PartitionStateMachine machine;
-    private final ReplicatedGroup group;
-    private final InstantSource clock;
+    private final LeaderContext leader;
     private final int commandBytes;
     private final AtomicBoolean inFlight = new AtomicBoolean();
 
@@ -34,11 +31,9 @@ public final class RetentionProposer {
      *     a new file, so that the files with the trimmed entries can be purged and their payload can leave the disk however slowly the log
      *     grows
      */
-    public RetentionProposer(
-            PartitionStateMachine machine, ReplicatedGroup group, InstantSource clock, int commandBytes) {
-        this.machine = machine;
-        this.group = group;
-        this.clock = clock;
+    public RetentionProposer(LeaderContext leader, int commandBytes) {
+        this.leader = leader;
+        this.machine = leader.machine();
         this.commandBytes = commandBytes;
     }
 
@@ -64,7 +59,7 @@ public final class RetentionProposer {
             producersBeforeMs =
                     machine.producers().expiryOf(machine.appendTimes().endOfOlder(config.producerExpiryMs(), nowMs));
         }
-        if (machine.leaderTerm() == PartitionStateMachine.NOT_LEADING) {
+        if (!leader.leads()) {
             return Optional.empty();
         }
         OptionalLong start = kept(
@@ -97,9 +92,7 @@ public final class RetentionProposer {
     /** On the leader, logs a trim that deletes nothing, so that replicas reject every later cleanup that was planned under older settings. */
     public void logConfigVersion() {
         long metadataVersion = machine.configVersion();
-        if (machine.leaderTerm() != PartitionStateMachine.NOT_LEADING
-                && !machine.loading()
-                && metadataVersion > machine.loggedConfigVersion()) {
+        if (leader.leads() && !machine.loading() && metadataVersion > machine.loggedConfigVersion()) {
             var unused = trim(0, Long.MIN_VALUE, false, metadataVersion);
         }
     }
@@ -152,13 +145,11 @@ public final class RetentionProposer {
 
     private CompletableFuture<Outcome> trim(
             long startOffset, long producersBeforeMs, boolean guarded, long metadataVersion) {
-        long timestampMs = Math.max(machine.lastTimestampMs(), clock.millis());
+
         boolean segmentsGo = machine.segments().stream().anyMatch(s -> s.endOffset() <= startOffset);
-        return group.propose(
-                CommandCodec.encodePadded(
-                        new PartitionCommand.Trim(
-                                timestampMs, startOffset, producersBeforeMs, guarded, metadataVersion),
-                        segmentsGo ? commandBytes : 0),
-                null);
+        return leader.submit(
+                timestampMs -> new PartitionCommand.Trim(
+                        timestampMs, startOffset, producersBeforeMs, guarded, metadataVersion),
+                segmentsGo ? commandBytes : 0);
     }
 }

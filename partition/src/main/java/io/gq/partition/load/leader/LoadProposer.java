@@ -1,4 +1,4 @@
-package io.gq.partition.append;
+package io.gq.partition.load.leader;
 
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
@@ -7,16 +7,18 @@ import io.gq.core.record.BatchLimit;
 import io.gq.core.record.LoadedBatches;
 import io.gq.core.record.RecordBatch;
 import io.gq.core.record.RecordBatches;
-import io.gq.core.replication.ReplicatedGroup;
 import io.gq.core.service.LoadService;
-import io.gq.partition.CommandCodec;
 import io.gq.partition.PartitionCommand;
 import io.gq.partition.PartitionStateMachine;
+import io.gq.partition.append.Appended;
+import io.gq.partition.append.AppenderConfig;
+import io.gq.partition.append.LoadChecks;
+import io.gq.partition.append.PartitionAppender;
+import io.gq.partition.leader.LeaderContext;
 import io.gq.partition.load.LoadRows;
 import io.gq.partition.load.LoadState;
 import io.gq.partition.load.RowTranslation;
 import java.nio.ByteBuffer;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -30,9 +32,8 @@ public final class LoadProposer {
     private static final int RUN_BYTES = AppenderConfig.DEFAULT.entryBytesMax();
 
     private final PartitionStateMachine machine;
-    private final ReplicatedGroup group;
+    private final LeaderContext leader;
     private final PartitionAppender appender;
-    private final InstantSource clock;
     private final Executor reads;
     private @Nullable Audit audit; // guarded by this
 
@@ -40,16 +41,10 @@ public final class LoadProposer {
     private record Audit(LoadState state, CompletableFuture<Void> result) {}
 
     /** @param reads may wait for the disk */
-    public LoadProposer(
-            PartitionStateMachine machine,
-            ReplicatedGroup group,
-            PartitionAppender appender,
-            InstantSource clock,
-            Executor reads) {
-        this.machine = machine;
-        this.group = group;
+    public LoadProposer(LeaderContext leader, PartitionAppender appender, Executor reads) {
+        this.leader = leader;
+        this.machine = leader.machine();
         this.appender = appender;
-        this.clock = clock;
         this.reads = reads;
     }
 
@@ -104,7 +99,7 @@ public final class LoadProposer {
             return CompletableFuture.completedFuture(null);
         }
         if (!machine.loading()) {
-            throw notLoading();
+            throw LoadChecks.notLoading();
         }
         LoadRows all = RowTranslation.translate(rows, topic);
         if (!all.last()) {
@@ -125,7 +120,7 @@ public final class LoadProposer {
         }
         String mismatch = state.mismatch(completion, machine.appliedOffset());
         if (mismatch != null) {
-            throw machine.leaderTerm() == PartitionStateMachine.NOT_LEADING
+            throw !leader.leads()
                     ? new BrokerException(
                             ErrorCode.NOT_LEADER, "This replica does not lead group " + machine.group() + ".")
                     : new BrokerException(ErrorCode.LOAD_MISMATCH, mismatch);
@@ -148,12 +143,8 @@ public final class LoadProposer {
     }
 
     private CompletableFuture<Void> propose(LoadRows rows) {
-        PartitionCommand command = new PartitionCommand.Load(Math.max(machine.lastTimestampMs(), clock.millis()), rows);
-        return group.propose(CommandCodec.encode(command), null).thenAccept(outcome -> {
-            if (outcome.error() != null) {
-                throw new BrokerException(outcome.error(), outcome.message());
-            }
-        });
+        return leader.propose(timestampMs -> new PartitionCommand.Load(timestampMs, rows))
+                .thenAccept(reply -> {});
     }
 
     public PartitionStateMachine machine() {
@@ -167,34 +158,5 @@ public final class LoadProposer {
                 machine.appliedOffset(),
                 state.rows(),
                 state.complete() || !machine.loading());
-    }
-
-    /** @throws BrokerException unless records may still be loaded or trimmed */
-    public static void checkTakesRecords(PartitionStateMachine machine) {
-        if (!machine.loading() || machine.loadState().complete()) {
-            throw notLoading();
-        }
-        if (machine.loadState().partial()) {
-            throw new BrokerException(
-                    ErrorCode.LOAD_MISMATCH, "The partition has all of its records and is receiving its tables.");
-        }
-    }
-
-    /** @throws BrokerException while the partition accepts only loaded records */
-    static void checkOpen(PartitionStateMachine machine) {
-        if (machine.loading()) {
-            // The topic may be open already, in metadata that this broker has yet to apply.
-            throw machine.loadState().complete()
-                    ? new BrokerException(ErrorCode.NOT_READY, "The topic has been loaded and is about to open.")
-                    : new BrokerException(
-                            ErrorCode.TOPIC_LOADING,
-                            "The topic is read-only while it is restored, imported or mirrored.");
-        }
-    }
-
-    private static BrokerException notLoading() {
-        return new BrokerException(
-                ErrorCode.TOPIC_NOT_LOADING,
-                "The topic is open or is being opened, so nothing more can be loaded into it.");
     }
 }

@@ -1,0 +1,56 @@
+package io.gq.partition.leader;
+
+import io.gq.core.BrokerException;
+import io.gq.core.replication.Outcome;
+import io.gq.core.replication.ReplicatedGroup;
+import io.gq.partition.CommandCodec;
+import io.gq.partition.PartitionCommand;
+import io.gq.partition.PartitionStateMachine;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongFunction;
+
+/**
+ * How a partition's leader logs every command that is not an append. A command is built from its timestamp, which is the clock's time but never
+ * earlier than that of the last applied entry. Thread-safe; never blocks.
+ */
+public record LeaderContext(PartitionStateMachine machine, ReplicatedGroup group, InstantSource clock) {
+
+    /** For commands that must not advance the time of the log. */
+    public static LeaderContext untimed(PartitionStateMachine machine, ReplicatedGroup group) {
+        return new LeaderContext(machine, group, InstantSource.fixed(Instant.EPOCH));
+    }
+
+    /** See {@link PartitionStateMachine#leaderTerm}. */
+    public long term() {
+        return machine.leaderTerm();
+    }
+
+    public boolean leads() {
+        return term() != PartitionStateMachine.NOT_LEADING;
+    }
+
+    /** Completes with the state machine's reply once the command is applied. A rejection fails it with a {@link BrokerException}. */
+    public CompletableFuture<ByteBuffer> propose(LongFunction<PartitionCommand> command) {
+        return submit(command, 0).thenApply(outcome -> {
+            if (outcome.error() != null) {
+                throw new BrokerException(outcome.error(), outcome.message());
+            }
+            return outcome.reply();
+        });
+    }
+
+    /**
+     * Like {@link #propose}, but a rejection is a result.
+     *
+     * @param paddedBytes the size to which a trim or a compaction is padded; 0 for no padding
+     */
+    public CompletableFuture<Outcome> submit(LongFunction<PartitionCommand> command, int paddedBytes) {
+        PartitionCommand stamped = command.apply(Math.max(machine.lastTimestampMs(), clock.millis()));
+        return group.propose(
+                paddedBytes == 0 ? CommandCodec.encode(stamped) : CommandCodec.encodePadded(stamped, paddedBytes),
+                null);
+    }
+}
