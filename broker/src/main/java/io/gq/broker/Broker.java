@@ -283,6 +283,7 @@ public final class Broker implements AutoCloseable {
     private void release() {
         NodeStorage disk = storage;
         Joining cluster = joining;
+        state.led().stop();
         if (disk != null) {
             disk.closeGroups();
         }

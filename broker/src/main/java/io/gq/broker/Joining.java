@@ -199,6 +199,7 @@ final class Joining {
                 state.images(),
                 roster,
                 state.hosted(),
+                state.led(),
                 state.catchUp(),
                 host,
                 proposals,

@@ -33,7 +33,7 @@ final class NodeQueues {
     private final QueueMetrics metrics;
     private final LedQueues queues;
 
-    /** Starts to lead queues; that ends with the runtime's scheduler. */
+    /** Starts to lead queues. */
     NodeQueues(
             BrokerRuntime runtime,
             NodeState state,
@@ -46,31 +46,31 @@ final class NodeQueues {
         this.room = room;
         RuntimeThreads threads = runtime.threads();
         metrics = new QueueMeters(runtime.metrics());
-        queues = new LedQueues(new LedQueues.Environment(
-                state.images(),
-                state.hosted(),
-                state.leaders(),
-                new QueueLeader.Outside(
-                        state.clock(),
-                        runtime.nanoClock(),
-                        runtime.random(),
-                        threads.reads(),
-                        state.member()::steadyMs,
-                        state.pauseGate(),
-                        fetchBudget),
-                new DeadLetters.Environment(
+        queues = new LedQueues(
+                new LedQueues.Environment(
                         state.images(),
-                        runtime.nanoClock(),
-                        threads.letters(),
-                        threads.letterScans(),
-                        metrics::deadLettered),
-                queue -> new ClusterLetterTopic(cluster, queue),
-                new SharedLimits.Environment(
-                        state.images(), state.leaders(), cluster.peers(), runtime.nanoClock(), threads.reads()),
-                runtime.startedNs(),
-                metrics));
+                        state.leaders(),
+                        new QueueLeader.Outside(
+                                state.clock(),
+                                runtime.nanoClock(),
+                                runtime.random(),
+                                threads.reads(),
+                                state.member()::steadyMs,
+                                state.pauseGate(),
+                                fetchBudget),
+                        new DeadLetters.Environment(
+                                state.images(),
+                                runtime.nanoClock(),
+                                threads.letters(),
+                                threads.letterScans(),
+                                metrics::deadLettered),
+                        queue -> new ClusterLetterTopic(cluster, queue),
+                        new SharedLimits.Environment(
+                                state.images(), state.leaders(), cluster.peers(), runtime.nanoClock(), threads.reads()),
+                        runtime.startedNs(),
+                        metrics),
+                state.led());
         QueueMeters.register(runtime.metrics(), queues::depths);
-        queues.start(runtime.scheduler());
     }
 
     LeaderQueueService service(TopicService authorizedTopics) {

@@ -33,7 +33,7 @@ final class NodeRoutes {
     private final RouteSampler sampler;
     private final LedRoutes led;
 
-    /** Starts to run routes; that ends with the runtime's threads. */
+    /** Starts to run routes. */
     NodeRoutes(
             BrokerRuntime runtime,
             NodeState state,
@@ -66,9 +66,9 @@ final class NodeRoutes {
                         new RouteMemory(ROUTED_BYTES_MAX),
                         state.pauseGate(),
                         forwarder,
-                        RuleSet::new));
+                        RuleSet::new),
+                state.led());
         RouteMeters.register(runtime.metrics(), led);
-        led.start();
     }
 
     /** Each call passes the authorizer. */

@@ -160,7 +160,7 @@ final class NodeServices {
         ShardedGroupService groups = groups();
         ProducerIds producerIds = producerIds();
         transactions = new NodeTransactions(runtime, state, router, groups, clients, producerIds);
-        groups.start(transactions.cluster());
+        groups.start(transactions.cluster(), state.led());
         backups = NodeBackups.start(
                 runtime,
                 state,

@@ -5,6 +5,7 @@ import io.gq.broker.host.ClusterClock;
 import io.gq.broker.host.ClusterMember;
 import io.gq.broker.host.HostedPartition;
 import io.gq.broker.host.HostedPartitions;
+import io.gq.broker.host.LedPartitions;
 import io.gq.broker.host.LocalMember;
 import io.gq.broker.metadata.ImageHolder;
 import io.gq.broker.metadata.LeaderTable;
@@ -33,6 +34,7 @@ final class NodeState {
     private final CatchUp catchUp = new CatchUp(this::openReplicas);
     private final ImageHolder images;
     private final NewPartitions newPartitions;
+    private final LedPartitions led;
 
     NodeState(BrokerRuntime runtime) {
         this.runtime = runtime;
@@ -40,6 +42,8 @@ final class NodeState {
         this.images = new ImageHolder(ClusterImage.EMPTY, runtime.threads().metadata());
         this.newPartitions = new NewPartitions(images, runtime.nanoClock());
         images.onImage(image -> newPartitions.update());
+        this.led = new LedPartitions(
+                hosted, images, runtime.scheduler(), runtime.threads().calls(), runtime.nanoClock());
     }
 
     /** What the other brokers say of themselves. */
@@ -55,6 +59,10 @@ final class NodeState {
     /** The replicas open here. */
     HostedPartitions hosted() {
         return hosted;
+    }
+
+    LedPartitions led() {
+        return led;
     }
 
     LocalMember member() {

@@ -22,16 +22,6 @@ record HostedShardReplica(HostedPartition partition) implements ShardReplica {
     }
 
     @Override
-    public long leaderTerm() {
-        return partition.leaderTerm();
-    }
-
-    @Override
-    public Runnable onLeadership(Runnable listener) {
-        return partition.onLeadership(listener);
-    }
-
-    @Override
     public long logStartOffset() {
         return partition.view().logStartOffset();
     }

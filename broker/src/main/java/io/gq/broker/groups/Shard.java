@@ -1,9 +1,6 @@
 package io.gq.broker.groups;
 
 import io.gq.coordinator.GroupCoordinator;
-import io.gq.core.time.Scheduler;
-import io.gq.partition.PartitionStateMachine;
-import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
@@ -25,22 +22,18 @@ final class Shard {
     private final ShardReplica replica;
     private final PartitionLog log;
     private final GroupCoordinator coordinator;
-    private final Scheduler scheduler;
-    private Runnable unsubscribe = () -> {};
     private long term = NONE; // of which it is the leader or about to be; guarded by this
     private boolean leading; // guarded by this
     private boolean stopped; // guarded by this
 
-    Shard(ShardReplica replica, PartitionLog log, GroupCoordinator coordinator, Scheduler scheduler) {
+    Shard(ShardReplica replica, PartitionLog log, GroupCoordinator coordinator) {
         this.replica = replica;
         this.log = log;
         this.coordinator = coordinator;
-        this.scheduler = scheduler;
     }
 
     void start() {
         log.start(coordinator::apply);
-        unsubscribe = replica.onLeadership(() -> scheduler.after(Duration.ZERO, this::tick));
     }
 
     ShardReplica replica() {
@@ -60,17 +53,12 @@ final class Shard {
         return log.over();
     }
 
-    /** Looks who leads, and which consumers have fallen silent. Every few hundred milliseconds, and when it may have changed. */
-    synchronized void tick() {
+    /** Takes over in the term, or removes silent members if it already has. To be called every few hundred milliseconds while the term lasts. */
+    synchronized void lead(long led) {
         if (stopped) {
             return;
         }
-        long led = replica.leaderTerm();
-        if (led == PartitionStateMachine.NOT_LEADING) {
-            if (term != NONE) {
-                follow();
-            }
-        } else if (led != term) {
+        if (led != term) {
             follow();
             term = led;
             CompletableFuture<?> unused =
@@ -92,11 +80,11 @@ final class Shard {
                     replica.name().partition(),
                     led);
         } else {
-            term = NONE; // the next tick tries again
+            term = NONE; // the next call tries again
         }
     }
 
-    private void follow() {
+    synchronized void follow() {
         term = NONE;
         leading = false;
         coordinator.follow();
@@ -104,7 +92,6 @@ final class Shard {
 
     synchronized void stop() {
         stopped = true;
-        unsubscribe.run();
         follow();
         log.stop();
     }

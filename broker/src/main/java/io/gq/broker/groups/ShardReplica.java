@@ -14,12 +14,6 @@ interface ShardReplica {
 
     boolean leadsReady();
 
-    /** The term in which this replica leads and has applied all earlier entries, or {@code NOT_LEADING}. */
-    long leaderTerm();
-
-    /** Calls the listener when the leader term may have changed, until the result is run. */
-    Runnable onLeadership(Runnable listener);
-
     long logStartOffset();
 
     long highWatermark();

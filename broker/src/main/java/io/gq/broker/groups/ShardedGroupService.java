@@ -2,6 +2,7 @@ package io.gq.broker.groups;
 
 import io.gq.broker.host.HostedPartition;
 import io.gq.broker.host.HostedPartitions;
+import io.gq.broker.host.LedPartitions;
 import io.gq.broker.metadata.ImageHolder;
 import io.gq.broker.metadata.LeaderTable;
 import io.gq.broker.service.MetadataChanges;
@@ -45,8 +46,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ShardedGroupService implements GroupService {
 
-    private static final Duration TICK = Duration.ofMillis(200);
-    private static final Duration REVIEW = Duration.ofMinutes(1);
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
 
     private final Environment env;
     private final CoordinatorTopicMaker topic;
@@ -87,45 +87,45 @@ public final class ShardedGroupService implements GroupService {
         this.catalog = new ImageCatalog(env.images().image());
     }
 
-    /** Begins to host shards. Ends with the scheduler. */
-    public void start(TransactionCluster cluster) {
+    /** Starts to host shards. Must be called before the first replica opens. */
+    public void start(TransactionCluster cluster, LedPartitions led) {
         transactionCluster = cluster;
-        env.images().onImage(image -> {
-            look();
-            shards.values().forEach(shard -> shard.coordinator().review());
+        // Followers read the log too, so that they can take over quickly.
+        env.hosted().onAdded(replica -> {
+            if (storesShard(replica)) {
+                env.scheduler().after(Duration.ZERO, () -> host(replica.id()));
+            }
         });
-        env.leaders().onChange(() -> env.scheduler().after(Duration.ZERO, this::look));
-        env.scheduler().every(TICK, this::look);
-        env.scheduler()
-                .every(
-                        REVIEW,
-                        () -> shards.values()
-                                .forEach(shard -> shard.coordinator().review()));
+        env.scheduler().every(CHECK_INTERVAL, () -> shards.keySet().forEach(this::host));
+        led.add(
+                "groups",
+                (replica, term) -> storesShard(replica) ? new ShardDuty(() -> hostedShard(replica), term) : null);
     }
 
-    /** Opens and closes shards as replicas come and go, and lets each look who leads. */
-    private synchronized void look() {
-        shards.entrySet().removeIf(entry -> {
-            Shard shard = entry.getValue();
-            boolean stillOpen = env.hosted()
-                    .find(entry.getKey())
-                    .map(HostedShardReplica::new)
-                    .filter(shard.replica()::equals)
-                    .isPresent();
-            boolean gone = !stillOpen || shard.over();
-            if (gone) {
-                shard.stop();
-            }
-            return gone;
-        });
-        for (PartitionImage partition : partitions()) {
-            env.hosted()
-                    .find(partition.group())
-                    .filter(HostedPartition::serving)
-                    .map(HostedShardReplica::new)
-                    .ifPresent(replica -> shards.computeIfAbsent(partition.group(), group -> open(replica)));
+    private static boolean storesShard(HostedPartition replica) {
+        return replica.name().topic().equals(CoordinatorTopic.NAME);
+    }
+
+    private synchronized @Nullable Shard hostedShard(HostedPartition replica) {
+        host(replica.id());
+        Shard shard = shards.get(replica.id());
+        return shard != null && shard.replica().equals(new HostedShardReplica(replica)) ? shard : null;
+    }
+
+    /** Opens the shard of a replica that serves, and stops one whose replica is gone or that has missed records. */
+    private synchronized void host(GroupId group) {
+        ShardReplica replica = env.hosted()
+                .find(group)
+                .filter(HostedPartition::serving)
+                .map(HostedShardReplica::new)
+                .orElse(null);
+        Shard shard = shards.get(group);
+        if (shard != null && (shard.over() || !shard.replica().equals(replica))) {
+            shards.remove(group).stop();
         }
-        shards.values().forEach(Shard::tick);
+        if (replica != null) {
+            shards.computeIfAbsent(group, id -> open(replica));
+        }
     }
 
     private Shard open(ShardReplica replica) {
@@ -140,8 +140,7 @@ public final class ShardedGroupService implements GroupService {
                         env.scheduler(),
                         env.nanoClock(),
                         env.random(),
-                        env.metrics()),
-                env.scheduler());
+                        env.metrics()));
         shard.start();
         return shard;
     }
@@ -155,11 +154,6 @@ public final class ShardedGroupService implements GroupService {
             catalog = known;
         }
         return known;
-    }
-
-    private List<PartitionImage> partitions() {
-        ClusterImage image = env.images().image();
-        return image.topic(CoordinatorTopic.NAME).map(TopicImage::partitions).orElse(List.of());
     }
 
     private <T> CompletableFuture<T> at(String group, Function<GroupCoordinator, CompletableFuture<T>> call) {

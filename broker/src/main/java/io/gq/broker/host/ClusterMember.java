@@ -91,6 +91,7 @@ public final class ClusterMember {
             ImageHolder images,
             KnownRoster roster,
             HostedPartitions hosted,
+            LedPartitions led,
             CatchUp catchUp,
             NodeHost host,
             ControllerProposals proposals,
@@ -117,7 +118,7 @@ public final class ClusterMember {
     private final ControllerDuties duties;
     private final ClockAgreement time;
     private final RetentionTask retention;
-    private final DeliveryDuty delivery;
+    private final List<Duties<?>> leaderDuties;
     private final NodeReplicas nodeReplicas;
     private final PreferredLeaderMover preferredLeaders;
     private final FullDiskHandover fullDisk;
@@ -244,9 +245,15 @@ public final class ClusterMember {
                 env.config().cluster().heartbeatInterval());
         time = new ClockAgreement(
                 env.clock(), env.nanoClock(), this::otherBrokers, env.peers()::clock, CLOCKS_APART_MAX, CLOCK_SETTLING);
-        delivery = new DeliveryDuty(env.hosted(), time, () -> env.load().get().getDiskFull(), env.scheduler());
+        BooleanSupplier diskFull = () -> env.load().get().getDiskFull();
+        Duties<CleanupDuty> cleanups = env.led().add("cleanup", (replica, term) -> new CleanupDuty(replica, time));
+        leaderDuties = List.of(
+                cleanups,
+                env.led().add("delivery", (replica, term) -> new DeliveryDuty(replica.deliveries(), time, diskFull)),
+                env.led().add("ids", (replica, term) -> new IdDuty(replica, time, env.background())));
         retention = new RetentionTask(
                 env.hosted(),
+                cleanups,
                 time,
                 latest::confirm,
                 partitions::reconfigure,
@@ -262,8 +269,7 @@ public final class ClusterMember {
                         && mesh().alive().contains(node),
                 env.scheduler(),
                 env.nanoClock());
-        fullDisk = new FullDiskHandover(
-                () -> env.load().get().getDiskFull(), this::handOverForRoom, env.scheduler(), env.background());
+        fullDisk = new FullDiskHandover(diskFull, this::handOverForRoom, env.scheduler(), env.background());
         repair = new ReplicaRepair(
                 env.self().node(),
                 env.hosted()::find,
@@ -363,7 +369,6 @@ public final class ClusterMember {
         env.images().onImage(this::onImage);
         duties.start();
         retention.start();
-        delivery.start();
         moves.start();
         preferredLeaders.start();
         fullDisk.start();
@@ -378,7 +383,7 @@ public final class ClusterMember {
         scrubber.stop();
         compaction.stop();
         retention.stop();
-        delivery.stop();
+        leaderDuties.forEach(Duties::stop);
         moves.stop();
         preferredLeaders.stop();
         fullDisk.stop();

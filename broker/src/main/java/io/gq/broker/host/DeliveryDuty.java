@@ -1,73 +1,58 @@
 package io.gq.broker.host;
 
 import io.gq.core.time.ClockAgreement;
-import io.gq.core.time.Scheduler;
-import io.gq.partition.PartitionStateMachine;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
+import io.gq.partition.delay.leader.DelayedDispatcher;
 import java.util.OptionalLong;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
-/** Has delayed records delivered when they are due, in the partitions that this node leads. */
-final class DeliveryDuty {
+/** Starts the delivery of a partition's delayed records when they are due. */
+final class DeliveryDuty implements LeaderDuty {
 
-    /** So much later than due a record may be for it. */
-    private static final Duration INTERVAL = Duration.ofMillis(20);
-    /** As long as nothing waits: an idle broker is to be idle. */
-    private static final Duration IDLE_INTERVAL = Duration.ofMillis(100);
+    /** Records that fall due within this time share an entry. A failed delivery is retried after it. */
+    private static final long ROUND_MS = 20;
 
-    private final HostedPartitions hosted;
+    /** While the brokers have no common time, or the disk is full. */
+    private static final long BLOCKED_MS = 100;
+
+    /** The wall clock can be set, and retention can request a relocation, while records wait. */
+    private static final long WAIT_MS_MAX = 1_000;
+
+    private final DelayedDispatcher deliveries;
     private final ClockAgreement time;
-    private final BooleanSupplier full;
-    private final Scheduler scheduler;
-    private final AtomicBoolean stopped = new AtomicBoolean();
+    private final BooleanSupplier diskFull;
+    private volatile long awaitedMs = Long.MAX_VALUE;
 
-    /** @param full whether this node's disk takes no appends */
-    DeliveryDuty(HostedPartitions hosted, ClockAgreement time, BooleanSupplier full, Scheduler scheduler) {
-        this.hosted = hosted;
+    DeliveryDuty(DelayedDispatcher deliveries, ClockAgreement time, BooleanSupplier diskFull) {
+        this.deliveries = deliveries;
         this.time = time;
-        this.full = full;
-        this.scheduler = scheduler;
+        this.diskFull = diskFull;
     }
 
-    void start() {
-        scheduler.after(INTERVAL, this::tick);
+    @Override
+    public long run(long nowMs) {
+        long dueMs = deliveries.nextDueMs();
+        awaitedMs = dueMs;
+        if (wakesOnCommit()) {
+            return nowMs; // an entry was applied between the two lines above
+        }
+        if (dueMs == Long.MAX_VALUE) {
+            return NEVER;
+        }
+        OptionalLong wall = time.steadyMs();
+        if (wall.isPresent() && dueMs > wall.getAsLong()) {
+            return nowMs + Math.min(WAIT_MS_MAX, dueMs - wall.getAsLong());
+        }
+        if (wall.isEmpty() || diskFull.getAsBoolean()) {
+            return LeaderDuty.nextTick(nowMs, BLOCKED_MS);
+        }
+        if (deliveries.due(wall.getAsLong())) {
+            deliveries.deliverDue();
+        }
+        return nowMs + ROUND_MS;
     }
 
-    void stop() {
-        stopped.set(true);
-    }
-
-    private void tick() {
-        if (stopped.get()) {
-            return;
-        }
-        boolean waits = true;
-        try {
-            waits = deliver();
-        } finally {
-            scheduler.after(waits ? INTERVAL : IDLE_INTERVAL, this::tick);
-        }
-    }
-
-    /** Returns whether a partition that this node leads has delayed records. */
-    private boolean deliver() {
-        OptionalLong now = time.steadyMs();
-        boolean waits = false;
-        List<HostedPartition> due = new ArrayList<>();
-        for (HostedPartition partition : hosted.all()) {
-            if (partition.leaderTerm() != PartitionStateMachine.NOT_LEADING) {
-                waits |= partition.deliveries().waits();
-                if (now.isPresent() && partition.deliveries().due(now.getAsLong())) {
-                    due.add(partition);
-                }
-            }
-        }
-        if (!due.isEmpty() && !full.getAsBoolean()) {
-            due.forEach(partition -> partition.deliveries().deliverDue());
-        }
-        return waits;
+    @Override
+    public boolean wakesOnCommit() {
+        return deliveries.nextDueMs() < awaitedMs;
     }
 }

@@ -10,7 +10,6 @@ import io.gq.core.TopicPartition;
 import io.gq.core.queue.QueuePolicy;
 import io.gq.core.replication.Leadership;
 import io.gq.core.replication.Outcome;
-import io.gq.core.time.ClockAgreement;
 import io.gq.partition.LeadershipListener;
 import io.gq.partition.PartitionConfig;
 import io.gq.partition.PartitionExport;
@@ -58,6 +57,8 @@ public final class HostedPartition implements ScrubTarget, CompactionDuty.Target
     private final LoadProposer loads;
     private final CommitWaiters waiters;
     private final ReplicaTraffic traffic = new ReplicaTraffic();
+    private volatile Runnable changed = () -> {};
+    private volatile Runnable unwatch = () -> {};
     private volatile boolean serving;
     private volatile boolean closed;
     private volatile boolean settingsConfirmed;
@@ -167,20 +168,12 @@ public final class HostedPartition implements ScrubTarget, CompactionDuty.Target
         return highest.get();
     }
 
-    /**
-     * Proposes retention and compaction, and releases files that are no longer needed. Runs on every replica, and may touch the disk.
-     *
-     * @param confirmed whether the controller has just confirmed the settings; otherwise no record is deleted
-     */
-    void keepTidy(ClockAgreement agreed, boolean confirmed, Duration timeout) {
+    void settingsConfirmed(boolean confirmed) {
         settingsConfirmed = confirmed;
-        agreed.nowMs().ifPresent(halfMessages::forgetDecisions);
-        if (confirmed) {
-            retention.run(agreed, deliveries::relocateBelow);
-            compaction.run(agreed.nowMs(), deliveries::relocateBelow);
-        } else {
-            retention.noteTime(agreed);
-        }
+    }
+
+    /** Takes a checkpoint if that lets trimmed segments be deleted. */
+    void checkpointAfterTrim(Duration timeout) {
         long logStart = machine.logStartOffset();
         if (machine.segments().stream().anyMatch(s -> s.endOffset() <= logStart)) {
             group.checkpoint(timeout).join();
@@ -217,6 +210,14 @@ public final class HostedPartition implements ScrubTarget, CompactionDuty.Target
 
     private NotLeaderException gone() {
         return new NotLeaderException("This broker no longer serves " + name + ".", Optional.empty(), 0);
+    }
+
+    RetentionProposer retention() {
+        return retention;
+    }
+
+    CompactionProposer compaction() {
+        return compaction;
     }
 
     IdMaintenance ids() {
@@ -260,21 +261,10 @@ public final class HostedPartition implements ScrubTarget, CompactionDuty.Target
         return machine.leaderTerm();
     }
 
-    /**
-     * The listener runs when {@link #leaderTerm} may have changed; must be quick.
-     *
-     * @return ends the calls
-     */
-    public Runnable onLeadership(Runnable listener) {
-        return machine.onLeadership(new LeadershipListener() {
-            @Override
-            public void leadershipChanged() {
-                listener.run();
-            }
-
-            @Override
-            public void applied() {}
-        });
+    /** Sets the only listener. A change of the settings and the closing of the replica count as changes of leadership. */
+    void watch(LeadershipListener listener) {
+        changed = listener::leadershipChanged;
+        unwatch = machine.onLeadership(listener);
     }
 
     /** Proposes that records below the offset go, whatever their age. */
@@ -292,6 +282,8 @@ public final class HostedPartition implements ScrubTarget, CompactionDuty.Target
         closed = true;
         appender.close();
         waiters.wake();
+        unwatch.run();
+        changed.run();
     }
 
     /** Applies the topic's settings as of a metadata version. Calls must not overlap. */
@@ -301,6 +293,9 @@ public final class HostedPartition implements ScrubTarget, CompactionDuty.Target
         if (!config.retention().equals(before.retention())
                 || !Objects.equals(config.compaction(), before.compaction())) {
             retention.logConfigVersion();
+        }
+        if (!config.equals(before)) {
+            changed.run();
         }
     }
 

@@ -2,13 +2,22 @@ package io.gq.broker.host;
 
 import io.gq.core.GroupId;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 
 /** The replicas open on this node. Safe for use by many threads. */
 public final class HostedPartitions {
 
     private final ConcurrentHashMap<GroupId, HostedPartition> partitions = new ConcurrentHashMap<>();
+    private final List<Consumer<HostedPartition>> listeners = new CopyOnWriteArrayList<>();
+
+    /** Calls a quick listener with each replica that is added from now on. */
+    public void onAdded(Consumer<HostedPartition> listener) {
+        listeners.add(listener);
+    }
 
     public Optional<HostedPartition> find(GroupId group) {
         return Optional.ofNullable(partitions.get(group));
@@ -29,6 +38,7 @@ public final class HostedPartitions {
         if (before != null) {
             before.close();
         }
+        listeners.forEach(listener -> listener.accept(partition));
     }
 
     Optional<HostedPartition> remove(GroupId group) {

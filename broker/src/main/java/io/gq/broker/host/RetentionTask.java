@@ -15,22 +15,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Retention: the leader of a partition proposes to trim what its topic no longer keeps; every replica that has trimmed takes a
- * checkpoint, so that the Raft log lets go of the payload and the files can leave the disk. It also takes one after many records, so that a
- * crash leaves few to be applied anew.
+ * The part of retention that runs on every replica. A replica that has trimmed takes a checkpoint, so that the Raft log releases the payload
+ * and the files can be deleted. It also takes one after many records, so that a crash leaves few to apply again.
  *
- * <p>Each round first confirms the metadata with the controller, because a limit may have been lifted that this broker has not heard of.
+ * <p>Each round confirms the metadata with the controller before it lets a leader's {@link CleanupDuty} delete records, because a limit may have
+ * been lifted without this broker's knowledge.
  */
-public final class RetentionTask {
+final class RetentionTask {
 
     private static final Logger LOG = LoggerFactory.getLogger(RetentionTask.class);
-    private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(2);
     private static final Duration CHECKPOINT_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration CHECKPOINTS = Duration.ofSeconds(10);
     /** So much younger records may seem after a crash where nothing else makes the tables durable. */
     private static final Duration FLUSH_INTERVAL = Duration.ofHours(1);
 
     private final HostedPartitions hosted;
+    private final Duties<CleanupDuty> cleanups;
     private final ClockAgreement agreed;
     private final LongFunction<CompletableFuture<?>> confirmMetadata;
     private final Predicate<HostedPartition> reconfigure;
@@ -40,7 +40,6 @@ public final class RetentionTask {
     private final Duration interval;
     private volatile boolean suspended;
     private Scheduler.Cancellable ticking = () -> {};
-    private Scheduler.Cancellable sweeping = () -> {};
     private Scheduler.Cancellable flushing = () -> {};
     private Scheduler.Cancellable checkpointing = () -> {};
 
@@ -51,8 +50,9 @@ public final class RetentionTask {
      * @param flushTables makes durable what is known of ages
      * @param executor runs rounds, which may touch disks
      */
-    public RetentionTask(
+    RetentionTask(
             HostedPartitions hosted,
+            Duties<CleanupDuty> cleanups,
             ClockAgreement agreed,
             LongFunction<CompletableFuture<?>> confirmMetadata,
             Predicate<HostedPartition> reconfigure,
@@ -61,6 +61,7 @@ public final class RetentionTask {
             Executor executor,
             Duration interval) {
         this.hosted = hosted;
+        this.cleanups = cleanups;
         this.agreed = agreed;
         this.confirmMetadata = confirmMetadata;
         this.reconfigure = reconfigure;
@@ -70,17 +71,14 @@ public final class RetentionTask {
         this.interval = interval;
     }
 
-    public void start() {
+    void start() {
         ticking = every(interval, this::cleanUp);
-        sweeping = every(
-                SWEEP_INTERVAL, all -> all.forEach(partition -> partition.ids().run(agreed.nowMs(), executor)));
         checkpointing = every(CHECKPOINTS, all -> all.forEach(RetentionTask::checkpoint));
         flushing = scheduler.every(FLUSH_INTERVAL, () -> executor.execute(flushTables));
     }
 
-    public void stop() {
+    void stop() {
         ticking.cancel();
-        sweeping.cancel();
         flushing.cancel();
         checkpointing.cancel();
         executor.execute(flushTables); // leaders are handed over meanwhile
@@ -141,7 +139,16 @@ public final class RetentionTask {
 
     private void keep(HostedPartition partition, boolean confirmed) {
         try {
-            partition.keepTidy(agreed, confirmed && reconfigure.test(partition), CHECKPOINT_TIMEOUT);
+            boolean current = confirmed && reconfigure.test(partition);
+            partition.settingsConfirmed(current);
+            partition.retention().noteTime(agreed);
+            if (current) {
+                cleanups.find(partition.id()).ifPresent(duty -> {
+                    duty.confirm();
+                    cleanups.wake(partition.id());
+                });
+            }
+            partition.checkpointAfterTrim(CHECKPOINT_TIMEOUT);
         } catch (RuntimeException e) {
             LOG.warn("retention failed partition={} cause={}", partition.name(), e.toString());
         }

@@ -23,6 +23,7 @@ final class LedQueue {
     private final SharedLimits limits;
     private final AtomicBoolean opening = new AtomicBoolean();
     private volatile PlacedQueue placed;
+    private volatile boolean slow;
     private boolean announced;
 
     LedQueue(
@@ -76,8 +77,8 @@ final class LedQueue {
         return leads() && leader.opened();
     }
 
-    /** Applies new metadata, and opens the queue if necessary. Returns true the first time that it is open. Calls must not overlap. */
-    boolean reconcile(PlacedQueue current, ClusterImage image) {
+    /** Applies new metadata. */
+    void configure(PlacedQueue current, ClusterImage image) {
         limits.configure(current);
         leader.readUncommitted(image.groupSettings(current.queue().shareGroup()).readsUncommitted());
         int partitions = current.topic().partitions().size();
@@ -86,6 +87,10 @@ final class LedQueue {
             leader.policy(current.queue().policy(), partitions);
         }
         placed = current;
+    }
+
+    /** Opens the queue if necessary. Returns true the first time that it is open. */
+    boolean open(ClusterImage image) {
         if (leader.opened()) {
             boolean first = !announced;
             announced = true;
@@ -109,7 +114,22 @@ final class LedQueue {
                 .build();
     }
 
-    void tick() {
+    /** Whether only a new entry can give the queue work. That includes the entry that opens it. */
+    boolean quiet() {
+        return leader.isIdle();
+    }
+
+    boolean idle() {
+        return leader.opened() && quiet();
+    }
+
+    /** Whether the next tick comes soon enough to commit a deferred acknowledgement. */
+    boolean ticksOften() {
+        return !slow;
+    }
+
+    void tick(boolean idle) {
+        slow = idle;
         if (serving()) {
             leader.tick();
             limits.tick();

@@ -1,9 +1,8 @@
 package io.gq.broker.queues;
 
-import io.gq.broker.host.HostedPartition;
-import io.gq.broker.host.HostedPartitions;
+import io.gq.broker.host.Duties;
+import io.gq.broker.host.LedPartitions;
 import io.gq.broker.letters.DeadLetters;
-import io.gq.broker.letters.LetterSource;
 import io.gq.broker.letters.LetterTopic;
 import io.gq.broker.limits.SharedLimits;
 import io.gq.broker.metadata.ImageHolder;
@@ -15,13 +14,10 @@ import io.gq.controller.image.QueueImage;
 import io.gq.controller.image.TopicImage;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.GroupId;
 import io.gq.core.QueueId;
 import io.gq.core.queue.QueueDepth;
-import io.gq.core.queue.QueuePolicy;
-import io.gq.core.time.Scheduler;
-import io.gq.partition.PartitionStateMachine;
 import io.gq.partition.queue.leader.QueueLeader;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -36,16 +32,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Keeps a {@link LedQueue} for each queue in each partition that this broker leads. Thread-safe. */
+/** Finds the queues in the partitions that this broker leads, which their {@link QueueDuty duties} register here. Thread-safe. */
 public final class LedQueues {
-
-    private static final Duration TICK = Duration.ofMillis(100);
-    private static final Duration DROP_INTERVAL = Duration.ofSeconds(10);
 
     /** @param startedNs when this broker started, by the monotonic clock */
     public record Environment(
             ImageHolder images,
-            HostedPartitions hosted,
+
             LeaderTable leaders,
             QueueLeader.Outside outside,
             DeadLetters.Environment letters,
@@ -63,17 +56,19 @@ public final class LedQueues {
     private final Environment env;
     private final Standstills standstills;
     private final Map<QueueId, Partitions> queues = new ConcurrentHashMap<>();
+    private final Duties<QueueDuty> duties;
     private volatile Catalog catalog = new Catalog(ClusterImage.EMPTY, Map.of());
 
-    public LedQueues(Environment env) {
+    /** Must be created before the first replica opens. */
+    public LedQueues(Environment env, LedPartitions led) {
         this.env = env;
         this.standstills = new Standstills(env.leaders(), env.outside().nanoTime(), env.startedNs());
-    }
-
-    /** Runs until the scheduler stops. */
-    public void start(Scheduler scheduler) {
-        scheduler.every(TICK, this::tick);
-        scheduler.every(DROP_INTERVAL, this::dropDeleted);
+        this.duties = led.add("queues", (replica, term) -> new QueueDuty(this, env, replica, term));
+        env.leaders().onChange(this::observeLeaders);
+        env.images().onImage(image -> {
+            observeLeaders();
+            forgetDeleted();
+        });
     }
 
     /** The depths of the partitions that are led here, by queue name and partition. */
@@ -124,95 +119,49 @@ public final class LedQueues {
         return () -> listeners.remove(listener);
     }
 
-    /** Applies the current metadata of one queue without waiting for the next tick, and returns the partitions that serve it. */
-    synchronized List<LedQueue> sync(String name) {
-        Catalog current = catalog();
-        PlacedQueue placed = current.queues().get(name);
-        if (placed == null) {
-            return List.of();
-        }
-        reconcile(placed, current);
-        return serving(placed.queue().id());
+    /** Applies the current metadata of one queue, and completes with the partitions that serve it. */
+    CompletableFuture<List<LedQueue>> sync(String name) {
+        PlacedQueue placed = catalog().queues().get(name);
+        return placed == null
+                ? CompletableFuture.completedFuture(List.of())
+                : duties.refresh(groups(placed))
+                        .thenApply(done -> serving(placed.queue().id()));
     }
 
-    private synchronized void tick() {
-        Catalog current = catalog();
+    void add(LedQueue led) {
+        partitions(led.queue().id()).led().put(led.partition(), led);
+    }
+
+    void opened(LedQueue led) {
+        partitions(led.queue().id()).listeners().forEach(Runnable::run);
+    }
+
+    void remove(LedQueue led) {
+        partitions(led.queue().id()).led().remove(led.partition(), led);
+    }
+
+    long standstillNs(GroupId partition) {
+        return standstills.ofNs(partition);
+    }
+
+    private void observeLeaders() {
+        catalog().queues().values().stream().flatMap(LedQueues::groups).forEach(standstills::observe);
+    }
+
+    /** A queue that a duty has yet to remove is left to the next image. */
+    private void forgetDeleted() {
+        // The ids are read first, so that none is newer than the catalog.
         Set<QueueId> deleted = new HashSet<>(queues.keySet());
-        for (PlacedQueue placed : current.queues().values()) {
-            deleted.remove(placed.queue().id());
-            reconcile(placed, current);
-        }
-        deleted.forEach(id -> queues.remove(id).led().values().forEach(LedQueue::close));
-        if (!deleted.isEmpty()) {
-            dropDeleted(); // the partitions hold back retention until then
-        }
-        for (PlacedQueue placed : current.queues().values()) {
-            placed.topic().partitions().forEach(partition -> standstills.look(partition.group()));
-        }
-        all().forEach(LedQueue::tick);
+        catalog()
+                .queues()
+                .values()
+                .forEach(placed -> deleted.remove(placed.queue().id()));
+        deleted.forEach(
+                id -> queues.computeIfPresent(id, (same, known) -> known.led().isEmpty() ? null : known));
     }
 
-    private void reconcile(PlacedQueue placed, Catalog current) {
-        Partitions partitions = partitions(placed.queue().id());
-        for (PartitionImage partition : placed.topic().partitions()) {
-            HostedPartition replica = env.hosted()
-                    .find(partition.group())
-                    .filter(HostedPartition::serving)
-                    .orElse(null);
-            LedQueue led = partitions.led().get(partition.partition());
-            if (led != null && !(led.replica().equals(replica) && led.leads())) {
-                partitions.led().remove(partition.partition());
-                led.close();
-                led = null;
-            }
-            long term = replica == null ? PartitionStateMachine.NOT_LEADING : replica.leaderTerm();
-            if (led == null && replica != null && term != PartitionStateMachine.NOT_LEADING) {
-                led = lead(placed, replica, term);
-                partitions.led().put(partition.partition(), led);
-            }
-            if (led != null && led.reconcile(placed, current.image())) {
-                partitions.listeners().forEach(Runnable::run);
-            }
-        }
-    }
-
-    private LedQueue lead(PlacedQueue placed, HostedPartition replica, long term) {
-        QueueImage queue = placed.queue();
-        int partition = replica.name().partition();
-        QueueLeader leader =
-                replica.queue(queue.id(), placed.topic().partitions().size(), queue.policy(), env.outside());
-        leader.events(env.metrics().led(queue.name(), partition, standstills.ofNs(replica.id())));
-        LetterSource source =
-                new LetterSource(queue.id(), queue.name(), placed.topic().name(), partition, queue.formerNames());
-        DeadLetters letters = new DeadLetters(
-                env.letters(),
-                source,
-                replica.view(),
-                leader,
-                env.letterTopics().apply(queue));
-        SharedLimits limits = new SharedLimits(env.limits(), replica, term, leader);
-        limits.configure(placed);
-        return new LedQueue(placed, replica, term, leader, letters, limits);
-    }
-
-    /** Removes the state of deleted queues from the partitions. A failed drop is repeated by the next run. */
-    private void dropDeleted() {
-        ClusterImage image = env.images().image();
-        for (HostedPartition replica : env.hosted().all()) {
-            TopicImage topic = image.group(replica.id())
-                    .map(ClusterImage.GroupImage::topic)
-                    .orElse(null);
-            if (topic == null || topic.loading() || replica.leaderTerm() == PartitionStateMachine.NOT_LEADING) {
-                continue;
-            }
-            Set<QueueId> deleted = new HashSet<>(replica.queues());
-            topic.queues().forEach(queue -> deleted.remove(queue.id()));
-            for (QueueId id : deleted) {
-                QueueLeader leader = replica.queue(id, topic.partitions().size(), QueuePolicy.DEFAULT, env.outside());
-                CompletableFuture<?> unused =
-                        leader.drop(image.version()).whenComplete((done, failure) -> leader.close());
-            }
-        }
+    private static Stream<GroupId> groups(PlacedQueue placed) {
+        return placed.topic().partitions().stream().map(PartitionImage::group);
     }
 
     private Catalog catalog() {

@@ -102,7 +102,7 @@ public record LocalQueuePeer(
                 () -> arrived.completeExceptionally(
                         new BrokerException(ErrorCode.NOT_READY, "This broker's cluster metadata is behind.")));
         return arrived.thenRun(timer::cancel)
-                .thenApplyAsync(done -> queues.sync(request.getQueue()), reads)
+                .thenComposeAsync(done -> queues.sync(request.getQueue()), reads)
                 .thenApplyAsync(
                         serving -> SyncQueueResponse.newBuilder()
                                 .addAllPartitions(serving.stream()

@@ -52,9 +52,8 @@ final class SettleCall {
     private CompletableFuture<?> settle(int partition, List<Integer> indexes) {
         CompletableFuture<List<List<OffsetRange>>> call;
         try {
-            call = queues.serving(queue, partition)
-                    .leader()
-                    .settle(indexes.stream().map(settlements::get).toList(), deferrable);
+            LedQueue led = queues.serving(queue, partition);
+            call = led.leader().settle(indexes.stream().map(settlements::get).toList(), deferrable && led.ticksOften());
         } catch (BrokerException e) {
             call = CompletableFuture.failedFuture(e);
         }

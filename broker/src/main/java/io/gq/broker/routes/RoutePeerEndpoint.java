@@ -1,7 +1,5 @@
 package io.gq.broker.routes;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
 import io.gq.broker.grpc.CancellableAnswers;
 import io.gq.broker.metadata.ImageHolder;
 import io.gq.core.BrokerException;
@@ -39,7 +37,7 @@ public final class RoutePeerEndpoint extends RoutePeerGrpc.RoutePeerImplBase {
 
     @Override
     public void progress(RouteProgressRequest request, StreamObserver<RouteProgressResponse> out) {
-        respond(request.getClusterId(), out, () -> completedFuture(led.progress(request)));
+        respond(request.getClusterId(), out, () -> led.progress(request));
     }
 
     @Override

@@ -17,7 +17,6 @@ import java.util.function.LongConsumer;
 final class FakeShardReplica implements ShardReplica {
 
     private final TreeMap<Long, Slice> batches = new TreeMap<>();
-    private Runnable leadershipListener = () -> {};
     private LongConsumer commitListener = offset -> {};
     private long term = PartitionStateMachine.NOT_LEADING;
     private long startOffset;
@@ -27,7 +26,6 @@ final class FakeShardReplica implements ShardReplica {
 
     void changeTerm(long leaderTerm) {
         term = leaderTerm;
-        leadershipListener.run();
     }
 
     void failReads() {
@@ -47,17 +45,6 @@ final class FakeShardReplica implements ShardReplica {
     @Override
     public boolean leadsReady() {
         return term != PartitionStateMachine.NOT_LEADING;
-    }
-
-    @Override
-    public long leaderTerm() {
-        return term;
-    }
-
-    @Override
-    public Runnable onLeadership(Runnable listener) {
-        leadershipListener = listener;
-        return () -> leadershipListener = () -> {};
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.gq.broker.groups;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gq.broker.host.LeaderDuty;
 import io.gq.controller.image.ClusterImage;
 import io.gq.coordinator.GroupCoordinator;
 import io.gq.coordinator.GroupMetrics;
@@ -43,7 +44,8 @@ class ShardTest {
             () -> 0,
             Seeds.of(1).random(),
             GroupMetrics.NONE);
-    private final Shard shard = new Shard(replica, log, coordinator, scheduler);
+    private final Shard shard = new Shard(replica, log, coordinator);
+    private LeaderDuty duty = nowMs -> LeaderDuty.NEVER;
 
     @Test
     void shouldServeOnlyAfterReadingWhatFormerLeadersWrote() {
@@ -173,6 +175,11 @@ class ShardTest {
 
     private void changeTerm(long term) {
         replica.changeTerm(term);
+        duty.close();
+        if (term != PartitionStateMachine.NOT_LEADING) {
+            duty = new ShardDuty(() -> shard, term);
+            duty.run(0);
+        }
         scheduler.runDue();
     }
 

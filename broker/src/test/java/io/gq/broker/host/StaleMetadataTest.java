@@ -41,6 +41,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -247,6 +248,7 @@ class StaleMetadataTest {
 
     private HostedPartition leadWithRetention(String retentionMs) {
         HostedPartitions hosted = new HostedPartitions();
+        LedPartitions led = new LedPartitions(hosted, images, scheduler, Runnable::run, () -> 0);
         PartitionHost host =
                 SoleVoter.host(trio, SELF, SoleVoter.machines(directory, images), images, hosted, scheduler);
         host.open(publishRetention(retentionMs).group(group).orElseThrow(), SELF)
@@ -261,8 +263,11 @@ class StaleMetadataTest {
                 node -> Optional.empty(),
                 Duration.ofSeconds(1),
                 Duration.ZERO);
+        Duties<CleanupDuty> cleanups = led.add("cleanup", (replica, term) -> new CleanupDuty(replica, time));
+        cleanups.refresh(Stream.of(group)).join();
         new RetentionTask(
                         hosted,
+                        cleanups,
                         time,
                         version -> confirmation.get(),
                         host::reconfigure,

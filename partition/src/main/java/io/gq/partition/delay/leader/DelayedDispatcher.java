@@ -74,19 +74,17 @@ public final class DelayedDispatcher {
         relocation = new Relocation(machine);
     }
 
-    /** Whether any record or schedule is waiting. */
-    public boolean waits() {
-        return machine.delays().nextDueMs() != Long.MAX_VALUE;
+    /** The wall time of the next delivery, indexing or relocation; {@code Long.MAX_VALUE} if nothing waits. Takes no lock. */
+    public long nextDueMs() {
+        boolean immediately =
+                relocation.isActive() || (machine.delays().nextUnindexedMs() != Long.MAX_VALUE && machine.level3());
+        return Math.max(
+                pausedUntilMs, immediately ? Long.MIN_VALUE : machine.delays().nextDueMs());
     }
 
     /** Whether {@link #deliverDue} has work on this replica. */
     public boolean due(long nowMs) {
-        return machine.leaderTerm() != PartitionStateMachine.NOT_LEADING
-                && !machine.loading()
-                && pausedUntilMs <= nowMs
-                && (machine.delays().nextDueMs() <= nowMs
-                        || relocation.isActive()
-                        || (machine.delays().nextUnindexedMs() != Long.MAX_VALUE && machine.level3()));
+        return machine.leaderTerm() != PartitionStateMachine.NOT_LEADING && !machine.loading() && nextDueMs() <= nowMs;
     }
 
     /** Starts indexing, delivering and relocating, unless that is already in progress. */

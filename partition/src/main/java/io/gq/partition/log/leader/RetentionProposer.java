@@ -77,7 +77,7 @@ public final class RetentionProposer {
                 .whenComplete((outcome, failure) -> inFlight.set(false)));
     }
 
-    /** Replaces {@link #run} while the settings may be outdated: records keep aging, but none is deleted. */
+    /** Lets the records age without deleting any. For every replica. */
     public void noteTime(ClockAgreement agreed) {
         if (!machine.loading()) {
             agreed.nowMs().ifPresent(nowMs -> noteTime(agreed, nowMs));

@@ -346,6 +346,10 @@ final class EntryPipeline {
         return inDoubt && !busy;
     }
 
+    synchronized boolean isEmpty() {
+        return waiting.isEmpty() && !busy;
+    }
+
     void close() {
         synchronized (this) {
             closed = true;

@@ -319,7 +319,16 @@ public final class QueueLeader {
         }
     }
 
-    /** Starts maintenance that is due. To be called about every 100 ms. */
+    /** Whether no record, task or limit needs a {@link #tick} before the next entry is applied. */
+    public boolean isIdle() {
+        if (policy.limits().any() || oldest != null || !pipeline.isEmpty()) {
+            return false;
+        }
+        QueueDepth depth = depth();
+        return depth.ready() + depth.leased() + depth.waiting() + depth.dying() == 0;
+    }
+
+    /** Starts maintenance that is due. To be called about every 100 ms, or every second while the queue {@link #isIdle is idle}. */
     public void tick() {
         if (throttle instanceof SharedThrottle && pipeline.isInDoubt()) {
             // Only a later entry shows whether the failed one used its permits.

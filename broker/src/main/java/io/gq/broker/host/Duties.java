@@ -1,0 +1,208 @@
+package io.gq.broker.host;
+
+import io.gq.broker.metadata.ImageHolder;
+import io.gq.controller.image.ClusterImage;
+import io.gq.core.BrokerException;
+import io.gq.core.GroupId;
+import io.gq.core.time.Scheduler;
+import io.gq.partition.PartitionStateMachine;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The duties of one kind, one for each led partition. Every event only queues a partition; its turn then compares the duty with the current
+ * replica, term and metadata, so the order of events does not matter. Each kind has threads of its own. Thread-safe.
+ */
+public final class Duties<D extends LeaderDuty> {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Duties.class);
+    private static final int THREADS_MAX = 4;
+    private static final long RETRY_MS = 1_000;
+
+    public interface Factory<D> {
+
+        /** Returns null if the partition never has such a duty. */
+        @Nullable
+        D open(HostedPartition replica, long term);
+    }
+
+    record Environment(
+            HostedPartitions hosted, ImageHolder images, Scheduler scheduler, Executor executor, LongSupplier nowMs) {}
+
+    private record Turn(GroupId group, CompletableFuture<Void> done) {}
+
+    private final String name;
+    private final Factory<D> factory;
+    private final Environment env;
+    private final Map<GroupId, Open> open = new ConcurrentHashMap<>();
+    private final Map<GroupId, Turn> queued = new LinkedHashMap<>(); // guarded by this
+    private final Set<GroupId> running = new HashSet<>(); // guarded by this
+    private int threads; // guarded by this
+    private volatile boolean stopped;
+
+    Duties(String name, Factory<D> factory, Environment env) {
+        this.name = name;
+        this.factory = factory;
+        this.env = env;
+    }
+
+    public Optional<D> find(GroupId group) {
+        return Optional.ofNullable(open.get(group)).map(found -> found.duty);
+    }
+
+    /** Completes once the duties of these partitions have been opened, run or closed according to a state that is no older than the call. */
+    public CompletableFuture<Void> refresh(Stream<GroupId> groups) {
+        return CompletableFuture.allOf(groups.map(this::enqueue).toArray(CompletableFuture[]::new));
+    }
+
+    private CompletableFuture<Void> enqueue(GroupId group) {
+        Turn turn;
+        synchronized (this) {
+            if (stopped && !open.containsKey(group) && !running.contains(group)) {
+                return CompletableFuture.completedFuture(null);
+            }
+            turn = queued.computeIfAbsent(group, id -> new Turn(id, new CompletableFuture<>()));
+            if (threads == THREADS_MAX || running.contains(group)) {
+                return turn.done();
+            }
+            threads++;
+        }
+        env.executor().execute(this::work);
+        return turn.done();
+    }
+
+    void wake(GroupId group) {
+        var unused = enqueue(group);
+    }
+
+    void wakeAll() {
+        for (HostedPartition replica : env.hosted().all()) {
+            if (replica.leaderTerm() != PartitionStateMachine.NOT_LEADING && !open.containsKey(replica.id())) {
+                wake(replica.id());
+            }
+        }
+        open.keySet().forEach(this::wake);
+    }
+
+    void applied(GroupId group) {
+        Open found = open.get(group);
+        if (found != null && found.duty.wakesOnCommit()) {
+            wake(group);
+        }
+    }
+
+    /** Closes the duties without waiting for them, and opens no more. */
+    void stop() {
+        stopped = true;
+        wakeAll();
+    }
+
+    private void work() {
+        for (Turn turn = next(null); turn != null; turn = next(turn)) {
+            GroupId group = turn.group();
+            try {
+                update(group);
+            } catch (BrokerException e) {
+                LOG.warn("leader duty postponed duty={} group={} cause={}", name, group, e.toString());
+                retry(group);
+            } catch (RuntimeException | Error e) {
+                LOG.error("leader duty failed duty={} group={}", name, group, e);
+                retry(group);
+            }
+            turn.done().complete(null);
+        }
+    }
+
+    private synchronized @Nullable Turn next(@Nullable Turn finished) {
+        if (finished != null) {
+            running.remove(finished.group());
+        }
+        for (GroupId group : queued.keySet()) {
+            if (running.add(group)) {
+                return queued.remove(group);
+            }
+        }
+        threads--;
+        return null;
+    }
+
+    private void update(GroupId group) {
+        HostedPartition replica =
+                env.hosted().find(group).filter(HostedPartition::serving).orElse(null);
+        long term = stopped || replica == null ? PartitionStateMachine.NOT_LEADING : replica.leaderTerm();
+        Open current = open.get(group);
+        if (current != null && !(current.replica.equals(replica) && current.term == term)) {
+            open.remove(group);
+            current.timer.cancel();
+            current.duty.close();
+            current = null;
+        }
+        if (current == null && replica != null && term != PartitionStateMachine.NOT_LEADING) {
+            D duty = factory.open(replica, term);
+            if (duty != null) {
+                current = new Open(replica, term, duty);
+                open.put(group, current);
+            }
+        }
+        if (current != null) {
+            current.run();
+        }
+    }
+
+    private void retry(GroupId group) {
+        Scheduler.Cancellable timer = wakeAt(group, env.nowMs().getAsLong() + RETRY_MS);
+        Open current = open.get(group);
+        if (current != null) {
+            current.arm(timer);
+        }
+    }
+
+    private Scheduler.Cancellable wakeAt(GroupId group, long deadlineMs) {
+        if (deadlineMs == LeaderDuty.NEVER || stopped) {
+            return () -> {};
+        }
+        Duration delay = Duration.ofMillis(Math.max(0, deadlineMs - env.nowMs().getAsLong()));
+        return env.scheduler().after(delay, () -> wake(group));
+    }
+
+    /** Changed only in its partition's turn. */
+    private final class Open {
+        private final HostedPartition replica;
+        private final long term;
+        private final D duty;
+        private @Nullable ClusterImage image;
+        private Scheduler.Cancellable timer = () -> {};
+
+        Open(HostedPartition replica, long term, D duty) {
+            this.replica = replica;
+            this.term = term;
+            this.duty = duty;
+        }
+
+        void run() {
+            ClusterImage latest = env.images().image();
+            if (latest != image) {
+                duty.onImage(latest);
+                image = latest;
+            }
+            arm(wakeAt(replica.id(), duty.run(env.nowMs().getAsLong())));
+        }
+
+        void arm(Scheduler.Cancellable next) {
+            timer.cancel();
+            timer = next;
+        }
+    }
+}

@@ -1,0 +1,69 @@
+package io.gq.broker.host;
+
+import io.gq.broker.metadata.ImageHolder;
+import io.gq.core.time.Scheduler;
+import io.gq.partition.LeadershipListener;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+
+/** Opens, wakes and closes the duties of all features as this broker gains and loses the leadership of partitions. Thread-safe. */
+public final class LedPartitions {
+
+    /** Retries failed proposals, and bounds the harm of an event that woke no duty. */
+    static final Duration SWEEP_INTERVAL = Duration.ofSeconds(10);
+
+    private final Duties.Environment env;
+    private final List<Duties<?>> kinds = new CopyOnWriteArrayList<>();
+
+    /**
+     * Must be created before the first replica opens.
+     *
+     * @param executor runs the duties, with as many threads as they need
+     */
+    public LedPartitions(
+            HostedPartitions hosted,
+            ImageHolder images,
+            Scheduler scheduler,
+            Executor executor,
+            LongSupplier nanoClock) {
+        long startedNs = nanoClock.getAsLong();
+        env = new Duties.Environment(
+                hosted, images, scheduler, executor, () -> (nanoClock.getAsLong() - startedNs) / 1_000_000);
+        hosted.onAdded(this::watch);
+        images.onImage(image -> kinds.forEach(Duties::wakeAll));
+        scheduler.every(SWEEP_INTERVAL, () -> kinds.forEach(Duties::wakeAll));
+    }
+
+    /** From now on, keeps a duty of this kind open in each partition that this broker leads. */
+    public <D extends LeaderDuty> Duties<D> add(String name, Duties.Factory<D> factory) {
+        Duties<D> duties = new Duties<>(name, factory, env);
+        kinds.add(duties);
+        duties.wakeAll();
+        return duties;
+    }
+
+    /** Closes all duties, without waiting for them. */
+    public void stop() {
+        kinds.forEach(Duties::stop);
+    }
+
+    private void watch(HostedPartition replica) {
+        replica.watch(new LeadershipListener() {
+            @Override
+            public void leadershipChanged() {
+                kinds.forEach(duties -> duties.wake(replica.id()));
+            }
+
+            @Override
+            public void applied() {
+                // An index, because an iterator would be allocated for every entry.
+                for (int i = 0; i < kinds.size(); i++) {
+                    kinds.get(i).applied(replica.id());
+                }
+            }
+        });
+    }
+}
