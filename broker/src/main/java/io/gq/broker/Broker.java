@@ -10,6 +10,8 @@ import io.gq.broker.host.NodeEvents;
 import io.gq.broker.host.NodeHost;
 import io.gq.broker.host.Readiness;
 import io.gq.broker.metrics.NodeGauges;
+import io.gq.broker.node.BrokerRuntime;
+import io.gq.broker.node.NodeState;
 import io.gq.controller.ControllerProposals;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;

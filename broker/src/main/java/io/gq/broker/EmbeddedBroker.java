@@ -3,6 +3,7 @@ package io.gq.broker;
 import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.config.Listener;
 import io.gq.broker.config.LoggingSetup;
+import io.gq.broker.node.BrokerRuntime;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import java.io.IOException;
@@ -68,7 +69,8 @@ public final class EmbeddedBroker implements AutoCloseable {
         LoggingSetup.apply(config);
         BrokerRuntime real = BrokerRuntime.create(config);
         MovableTime time = new MovableTime(real.clock(), real.nanoClock(), real.scheduler());
-        Broker broker = new Broker(config, UnaryOperator.identity(), real.withTime(time));
+        Broker broker =
+                new Broker(config, UnaryOperator.identity(), real.withTime(time::instant, time::nanoTime, time));
         try {
             broker.start();
             if (!broker.awaitReady(PATIENCE)) {

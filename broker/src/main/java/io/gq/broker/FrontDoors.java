@@ -9,23 +9,18 @@ import io.gq.broker.grpc.BrokerEndpoint;
 import io.gq.broker.grpc.GrpcFrontDoor;
 import io.gq.broker.grpc.LoginEndpoint;
 import io.gq.broker.grpc.QuotaInterceptor;
-import io.gq.broker.half.HalfMessagesEndpoint;
-import io.gq.broker.loads.LoadsEndpoint;
-import io.gq.broker.moves.MovesEndpoint;
+import io.gq.broker.node.BrokerRuntime;
+import io.gq.broker.node.RuntimeThreads;
 import io.gq.broker.peer.ForwardingEndpoint;
 import io.gq.broker.peer.PeerEndpoint;
-import io.gq.broker.queues.QueuesEndpoint;
-import io.gq.broker.routes.RoutesEndpoint;
-import io.gq.broker.scaling.ScalingEndpoint;
-import io.gq.broker.schedules.SchedulesEndpoint;
 import io.gq.broker.security.Logins;
-import io.gq.broker.transactions.TransactionsEndpoint;
 import io.gq.console.HttpListener;
 import io.gq.console.MonitoringPages;
 import io.gq.core.security.Authorizer;
 import io.gq.core.service.Address;
 import io.gq.core.service.FrontDoor;
 import io.gq.core.service.HealthView;
+import io.grpc.BindableService;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -89,6 +84,16 @@ final class FrontDoors {
                 () -> runtime.live().current().fetch(),
                 node.services(),
                 runtime.metrics().frontDoor());
+        List<BindableService> endpoints = new ArrayList<>(List.of(
+                new AdminEndpoint(node.services(), node.operators(), authorizer, threads.calls()),
+                new LoginEndpoint(logins, runtime.scheduler()),
+                new SecurityEndpoint(node.security().admin(), node.quotas().tenants()::usage),
+                new GroupsEndpoint(node.services().groups()),
+                node.maintenance().configEndpoint(),
+                node.maintenance().diagnosticsEndpoint(),
+                forwarding,
+                peers));
+        endpoints.addAll(node.endpoints());
         open(new GrpcFrontDoor(
                 runtime.nanoClock(),
                 runtime.live(),
@@ -102,32 +107,7 @@ final class FrontDoors {
                         runtime.metrics().frontDoor()),
                 runtime.metrics().frontDoor(),
                 clients,
-                List.of(
-                        new AdminEndpoint(node.services(), node.operators(), authorizer, threads.calls()),
-                        new LoginEndpoint(logins, runtime.scheduler()),
-                        new SecurityEndpoint(
-                                node.security().admin(), node.quotas().tenants()::usage),
-                        new MovesEndpoint(
-                                node.services().moves(),
-                                runtime.config().cluster().requestTimeout()),
-                        new GroupsEndpoint(node.services().groups()),
-                        new TransactionsEndpoint(node.services().transactions()),
-                        node.maintenance().configEndpoint(),
-                        node.maintenance().diagnosticsEndpoint(),
-                        new QueuesEndpoint(
-                                node.services().queues(),
-                                node.services().budgets().fetch()),
-                        new ScalingEndpoint(node.services().scaling()),
-                        new HalfMessagesEndpoint(node.services().halfMessages()),
-                        new LoadsEndpoint(
-                                node.loads(), node.services().budgets().produce()),
-                        new SchedulesEndpoint(node.services().schedules()),
-                        node.transactions().endpoint(),
-                        new RoutesEndpoint(node.services().routes()),
-                        node.routes().endpoint(),
-                        node.backups(),
-                        forwarding,
-                        peers),
+                endpoints,
                 Map.of(
                         PeerEndpoint.COPY_SNAPSHOT,
                         threads.calls(),

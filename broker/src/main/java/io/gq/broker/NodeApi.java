@@ -8,6 +8,8 @@ import io.gq.broker.config.ListenerTls;
 import io.gq.broker.data.DiskGuard;
 import io.gq.broker.grpc.TlsContexts;
 import io.gq.broker.metrics.BrokerMetrics;
+import io.gq.broker.node.BrokerRuntime;
+import io.gq.broker.node.NodeState;
 import io.gq.broker.peer.ForwardingClient;
 import io.gq.broker.peer.ForwardingEndpoint;
 import io.gq.broker.peer.PeerClients;

@@ -7,6 +7,8 @@ import io.gq.broker.config.ServerConfig;
 import io.gq.broker.host.ClusterMember;
 import io.gq.broker.host.LocalMember;
 import io.gq.broker.metrics.KafkaMeters;
+import io.gq.broker.node.BrokerRuntime;
+import io.gq.broker.node.RuntimeThreads;
 import io.gq.core.quota.Quotas;
 import io.gq.core.security.SecurityServices;
 import io.gq.core.service.Address;

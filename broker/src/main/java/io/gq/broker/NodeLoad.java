@@ -3,6 +3,8 @@ package io.gq.broker;
 import io.gq.broker.config.ReplicaBudget;
 import io.gq.broker.data.DiskGuard;
 import io.gq.broker.metrics.ByteRate;
+import io.gq.broker.node.BrokerRuntime;
+import io.gq.broker.node.NodeState;
 import io.gq.controller.placement.BrokerLoad;
 import io.gq.core.NodeId;
 import io.gq.proto.v1.BrokerReport;

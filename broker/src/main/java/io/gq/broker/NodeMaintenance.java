@@ -5,6 +5,8 @@ import io.gq.broker.admin.ConfigEndpoint;
 import io.gq.broker.admin.DiagnosticsEndpoint;
 import io.gq.broker.admin.ListenerProbe;
 import io.gq.broker.admin.SelfInspection;
+import io.gq.broker.node.BrokerRuntime;
+import io.gq.broker.node.NodeState;
 import io.gq.broker.peer.ConfigClient;
 import io.gq.broker.peer.PeerClients;
 import io.gq.broker.security.AuthorizedConfig;

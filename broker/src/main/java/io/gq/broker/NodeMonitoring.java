@@ -8,6 +8,8 @@ import io.gq.broker.metrics.BrokerMetrics;
 import io.gq.broker.metrics.CertificateGauges;
 import io.gq.broker.metrics.ReplicationGauges;
 import io.gq.broker.metrics.TopicMeters;
+import io.gq.broker.node.BrokerRuntime;
+import io.gq.broker.node.NodeState;
 import io.gq.broker.tls.Certificates;
 import io.gq.core.TopicPartition;
 import io.gq.core.service.Principal;

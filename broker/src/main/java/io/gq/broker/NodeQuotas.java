@@ -2,6 +2,7 @@ package io.gq.broker;
 
 import io.gq.broker.metadata.ImageHolder;
 import io.gq.broker.metrics.QuotaMeters;
+import io.gq.broker.node.BrokerRuntime;
 import io.gq.broker.scaling.BrokerReports;
 import io.gq.broker.service.TenantStorage;
 import io.gq.controller.image.ClusterImage;

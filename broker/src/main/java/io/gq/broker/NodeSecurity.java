@@ -8,6 +8,7 @@ import io.gq.broker.data.DataDirectory;
 import io.gq.broker.data.ModeMarker;
 import io.gq.broker.metadata.ImageHolder;
 import io.gq.broker.metrics.BrokerMetrics;
+import io.gq.broker.node.BrokerRuntime;
 import io.gq.broker.security.AclAuthorizer;
 import io.gq.broker.security.CertificateNames;
 import io.gq.broker.security.InitialSecurity;

@@ -5,41 +5,38 @@ import io.gq.broker.admin.PartitionRecovery;
 import io.gq.broker.admin.PartitionVerification;
 import io.gq.broker.admin.ReplicaAdmin;
 import io.gq.broker.admin.UpgradeFinalization;
-import io.gq.broker.backup.BackupsEndpoint;
-import io.gq.broker.backup.HostedBackupSource;
+import io.gq.broker.backup.NodeBackups;
 import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.config.LiveConfig;
 import io.gq.broker.groups.ExistingOffsets;
+import io.gq.broker.groups.GroupMeters;
+import io.gq.broker.groups.QueueShareGroups;
+import io.gq.broker.groups.ShardedClassicGroups;
 import io.gq.broker.groups.ShardedGroupService;
-import io.gq.broker.half.AuthorizedHalfMessages;
-import io.gq.broker.half.PartitionHalfMessageService;
+import io.gq.broker.groups.ShardedKafkaGroups;
+import io.gq.broker.half.NodeHalfMessages;
 import io.gq.broker.host.ControllerHost;
 import io.gq.broker.host.KnownRoster;
-import io.gq.broker.letters.ClusterLetterTopic;
-import io.gq.broker.loads.AuthorizedLoads;
-import io.gq.broker.loads.PartitionLoadService;
+import io.gq.broker.loads.NodeLoads;
 import io.gq.broker.metadata.BrokerVersions;
-import io.gq.broker.metadata.LeaderTable;
-import io.gq.broker.metrics.GroupMeters;
-import io.gq.broker.metrics.HalfMessageMeters;
-import io.gq.broker.metrics.MoveMeters;
-import io.gq.broker.metrics.PartitionMeters;
-import io.gq.broker.metrics.TransactionMeters;
-import io.gq.broker.moves.AuthorizedMoves;
-import io.gq.broker.moves.ControllerMoveService;
+import io.gq.broker.moves.NodeMoves;
+import io.gq.broker.node.BrokerRuntime;
+import io.gq.broker.node.FeatureContext;
+import io.gq.broker.node.NodeState;
+import io.gq.broker.node.Wired;
 import io.gq.broker.peer.ControllerClient;
 import io.gq.broker.peer.Mesh;
 import io.gq.broker.peer.PeerClients;
 import io.gq.broker.peer.QueuePeer;
 import io.gq.broker.peer.QueuePeerClient;
 import io.gq.broker.peer.ReplicaClient;
-import io.gq.broker.queues.AuthorizedQueues;
-import io.gq.broker.queues.LeaderQueueService;
-import io.gq.broker.scaling.AuthorizedScaling;
+import io.gq.broker.queues.NodeQueues;
+import io.gq.broker.queues.ShareQueues;
+import io.gq.broker.routes.NodeRoutes;
 import io.gq.broker.scaling.BrokerReports;
-import io.gq.broker.schedules.AuthorizedSchedules;
+import io.gq.broker.scaling.NodeScaling;
 import io.gq.broker.schedules.CronCalendar;
-import io.gq.broker.schedules.PartitionScheduleService;
+import io.gq.broker.schedules.NodeSchedules;
 import io.gq.broker.security.AuthorizingServices;
 import io.gq.broker.security.ImageNames;
 import io.gq.broker.security.Permissions;
@@ -54,9 +51,8 @@ import io.gq.broker.service.PartitionProduceService;
 import io.gq.broker.service.PartitionStorageService;
 import io.gq.broker.service.ProducerIds;
 import io.gq.broker.service.Router;
-import io.gq.broker.transactions.AuthorizedTransactions;
+import io.gq.broker.transactions.NodeTransactions;
 import io.gq.controller.ControllerProposals;
-import io.gq.controller.move.MoveScheduler;
 import io.gq.core.Feature;
 import io.gq.core.security.Authorizer;
 import io.gq.core.security.SecurityServices;
@@ -64,19 +60,14 @@ import io.gq.core.service.ByteBudget;
 import io.gq.core.service.ClusterService;
 import io.gq.core.service.ConfigService;
 import io.gq.core.service.FetchService;
-import io.gq.core.service.HalfMessageService;
-import io.gq.core.service.LoadService;
-import io.gq.core.service.MoveService;
+import io.gq.core.service.GroupProtocols;
 import io.gq.core.service.PartitionBudgets;
-import io.gq.core.service.Principal;
 import io.gq.core.service.ProcessBudgets;
-import io.gq.core.service.ScalingService;
-import io.gq.core.service.ScheduleService;
 import io.gq.core.service.Services;
 import io.gq.core.service.StorageService;
 import io.gq.core.service.TopicService;
-import io.gq.core.service.TransactionService;
-import java.time.Duration;
+import io.grpc.BindableService;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -95,6 +86,7 @@ final class NodeServices {
     private final KnownRoster roster;
 
     private final Router router;
+    private final DiskRoom room;
     private final BrokerVersions versions;
     private final Descriptions descriptions;
     private final ControllerClient controller;
@@ -104,10 +96,8 @@ final class NodeServices {
     private final Services services;
     private final SecurityServices security;
     private final QueuePeer queuePeer;
-    private final LoadService loads;
     private final NodeTransactions transactions;
-    private final NodeRoutes routes;
-    private final BackupsEndpoint backups;
+    private final List<BindableService> endpoints = new ArrayList<>();
 
     /** @param stopping whether this node is in a graceful stop */
     NodeServices(
@@ -131,6 +121,7 @@ final class NodeServices {
         this.stopping = stopping;
         this.roster = roster;
         router = new Router(runtime.node(), state.images(), state.hosted(), state.leaders(), state::heardLately);
+        room = new DiskRoom(runtime.node(), storage.guard()::refusal, state.peers());
         versions = new BrokerVersions(runtime.node(), Broker.VERSION, state.peers(), state::heardLately);
         descriptions = new Descriptions(
                 state.leaders(),
@@ -159,37 +150,28 @@ final class NodeServices {
         ControllerTopicService topics = topics();
         ShardedGroupService groups = groups();
         ProducerIds producerIds = producerIds();
-        transactions = new NodeTransactions(runtime, state, router, groups, clients, producerIds);
-        groups.start(transactions.cluster(), state.led());
-        backups = NodeBackups.start(
-                runtime,
-                state,
-                new HostedBackupSource(
-                        state.images(),
-                        state.hosted(),
-                        groups,
-                        proposals,
-                        changes,
-                        config.cluster().requestTimeout()),
-                authorizer);
-        ProcessBudgets budgets = budgets();
-        NodeQueues queues = queues(clients, topics, budgets);
-        queuePeer = queues.peer(groups);
         ResourceNames names = new ImageNames(state.images()::image);
-        Permissions permissions = new Permissions(authorizer, names);
-        LeaderQueueService queueService = queues.service(AuthorizingServices.topics(authorizer, names, topics));
-        loads = new AuthorizedLoads(permissions, loads(topics));
-        TransactionService transactionService = transactions.service(produce(), proposals);
-        TransactionMeters.register(
-                runtime.metrics(), runtime.clock(), () -> transactionService.list(Principal.ANONYMOUS));
-        routes = new NodeRoutes(
+        TopicService authorizedTopics = AuthorizingServices.topics(authorizer, names, topics);
+        FeatureContext node = new FeatureContext(
                 runtime,
                 state,
                 router,
                 clients,
                 proposals,
-                new DiskRoom(runtime.node(), storage.guard()::refusal, state.peers()),
-                quotas.tenants());
+                changes,
+                room,
+                budgets(),
+                new Permissions(authorizer, names));
+        transactions = new NodeTransactions(node, groups, producerIds);
+        groups.start(transactions.cluster(), state.led());
+        endpoints.add(NodeBackups.wire(node, groups));
+        NodeQueues queues = new NodeQueues(
+                node,
+                new QueuePeerClient(storage::clusterId, clients, node.requestTimeout()),
+                topics,
+                authorizedTopics);
+        queuePeer = queues.peer(groups);
+        endpoints.add(NodeLoads.wire(node, topics, load::roomBytes));
         services = AuthorizingServices.of(
                 authorizer,
                 names,
@@ -199,17 +181,27 @@ final class NodeServices {
                         storageService(),
                         topics,
                         cluster(),
-                        new AuthorizedScaling(authorizer, scaling()),
+                        serve(new NodeScaling(node, roster, brokerReports()).wire(controller, replicas, stopping)),
                         producerIds,
                         groups,
-                        queues.groupProtocols(groups, queueService),
-                        new AuthorizedQueues(permissions, queueService),
-                        new AuthorizedSchedules(permissions, schedules()),
-                        new AuthorizedHalfMessages(permissions, halfMessages(budgets)),
-                        new AuthorizedMoves(authorizer, moves()),
-                        new AuthorizedTransactions(permissions, transactionService),
-                        routes.service(authorizer, changes, AuthorizingServices.topics(authorizer, names, topics)),
-                        budgets));
+                        groupProtocols(groups, queues),
+                        serve(queues.wire()),
+                        serve(NodeSchedules.wire(node)),
+                        serve(NodeHalfMessages.wire(node, stopping)),
+                        serve(NodeMoves.wire(node, controller, replicas, load::diskFull)),
+                        serve(transactions.wire(produce())),
+                        serve(NodeRoutes.wire(node, authorizedTopics)),
+                        node.budgets()));
+    }
+
+    private <S> S serve(Wired<S> feature) {
+        endpoints.addAll(feature.endpoints());
+        return feature.service();
+    }
+
+    /** The gRPC endpoints of the features. */
+    List<BindableService> endpoints() {
+        return List.copyOf(endpoints);
     }
 
     /** What front doors are given: each call asks the authorizer. */
@@ -231,11 +223,6 @@ final class NodeServices {
         return maintenance.configService();
     }
 
-    /** Each call passes the authorizer. */
-    LoadService loads() {
-        return loads;
-    }
-
     NodeQuotas quotas() {
         return quotas;
     }
@@ -251,14 +238,6 @@ final class NodeServices {
 
     NodeTransactions transactions() {
         return transactions;
-    }
-
-    BackupsEndpoint backups() {
-        return backups;
-    }
-
-    NodeRoutes routes() {
-        return routes;
     }
 
     QueuePeer queuePeer() {
@@ -295,7 +274,7 @@ final class NodeServices {
         return new PartitionProduceService(
                 router,
                 quotas.tenants(),
-                new DiskRoom(runtime.node(), storage.guard()::refusal, state.peers()),
+                room,
                 stopping,
                 new PartitionProduceService.Delaying(
                         () -> state.images().has(Feature.DELAYS),
@@ -321,19 +300,6 @@ final class NodeServices {
                 config.dataDir(),
                 storage.guard()::freeBytes,
                 config.cluster().requestTimeout());
-    }
-
-    private LoadService loads(ControllerTopicService topics) {
-        return new PartitionLoadService(new PartitionLoadService.Environment(
-                router,
-                state.images(),
-                proposals,
-                changes,
-                topics,
-                new DiskRoom(runtime.node(), storage.guard()::refusal, state.peers()),
-                quotas.tenants(),
-                load::roomBytes,
-                config.cluster().requestTimeout()));
     }
 
     private ControllerTopicService topics() {
@@ -364,11 +330,6 @@ final class NodeServices {
 
     private BrokerReports brokerReports() {
         return new BrokerReports(replicas, state::heardLately, load::diskFull);
-    }
-
-    private ScalingService scaling() {
-        return new NodeScaling(runtime, state, roster, brokerReports())
-                .start(proposals, controller, replicas, changes, stopping);
     }
 
     private ClusterService.Node node() {
@@ -404,61 +365,12 @@ final class NodeServices {
         return groups;
     }
 
-    private NodeQueues queues(PeerClients clients, TopicService topics, ProcessBudgets budgets) {
-        Duration timeout = config.cluster().requestTimeout();
-        QueuePeerClient peers = new QueuePeerClient(storage::clusterId, clients, timeout);
-        return new NodeQueues(
-                runtime,
-                state,
-                new ClusterLetterTopic.Cluster(
-                        state.images(), state.leaders(), peers, proposals, changes, topics, timeout),
-                new DiskRoom(runtime.node(), storage.guard()::refusal, state.peers()),
-                budgets.fetch());
-    }
-
-    private ScheduleService schedules() {
-        runtime.metrics()
-                .gauges(
-                        "gq_delayed_records",
-                        "Delayed records that are not yet delivered, in partitions led by this broker",
-                        () -> PartitionMeters.delayed(state.hosted()));
-        return new PartitionScheduleService(
-                router,
-                state.hosted(),
-                new DiskRoom(runtime.node(), storage.guard()::refusal, state.peers()),
-                quotas.tenants(),
-                runtime.threads().reads());
-    }
-
-    private HalfMessageService halfMessages(ProcessBudgets budgets) {
-        HalfMessageMeters.register(runtime.metrics(), state.hosted(), state.clock());
-        return new PartitionHalfMessageService(new PartitionHalfMessageService.Environment(
-                router,
-                state.hosted(),
-                state.images(),
-                proposals::configInForce,
-                new DiskRoom(runtime.node(), storage.guard()::refusal, state.peers()),
-                quotas.tenants(),
-                budgets.produce(),
-                stopping,
-                runtime.scheduler(),
-                runtime.threads().reads()));
-    }
-
-    private MoveService moves() {
-        MoveScheduler order = new MoveScheduler(
-                state::heardLately,
-                load::diskFull,
-                group -> state.leaders().leaderOf(group).map(LeaderTable.Leader::node));
-        MoveMeters.register(runtime.metrics(), state.images(), order, state.member());
-        return new ControllerMoveService(
-                proposals,
-                controller,
-                state.images(),
-                state.member()::controllerReplica,
-                order,
-                replicas,
-                runtime.threads().calls());
+    private GroupProtocols groupProtocols(ShardedGroupService groups, NodeQueues queues) {
+        ShareQueues shares = queues.shareQueues();
+        return new GroupProtocols(
+                new ShardedKafkaGroups(state.images(), groups, shares),
+                new ShardedClassicGroups(groups),
+                new QueueShareGroups(groups, shares, queues.shareDelivery()));
     }
 
     private ProducerIds producerIds() {

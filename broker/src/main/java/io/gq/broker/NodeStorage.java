@@ -10,6 +10,8 @@ import io.gq.broker.host.NodeHost;
 import io.gq.broker.host.SyncedStop;
 import io.gq.broker.metrics.PartitionMeters;
 import io.gq.broker.metrics.TableMeters;
+import io.gq.broker.node.BrokerRuntime;
+import io.gq.broker.node.NodeState;
 import io.gq.broker.peer.PeerClients;
 import io.gq.broker.peer.PeerSnapshots;
 import io.gq.broker.peer.ReplicaClient;

@@ -8,6 +8,7 @@ import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.config.ConfigLoader;
 import io.gq.broker.config.TestFlags;
 import io.gq.broker.grpc.TlsContexts;
+import io.gq.broker.node.BrokerRuntime;
 import io.gq.proto.v1.ListUsersRequest;
 import io.gq.proto.v1.MeshMessage;
 import io.gq.proto.v1.PeerGrpc;

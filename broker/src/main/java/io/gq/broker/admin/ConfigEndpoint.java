@@ -1,7 +1,6 @@
 package io.gq.broker.admin;
 
-import io.gq.broker.grpc.CancellableAnswers;
-import io.gq.broker.grpc.Connection;
+import io.gq.broker.grpc.Answers;
 import io.gq.broker.grpc.Requests;
 import io.gq.broker.wire.ErrorMapping;
 import io.gq.core.NodeId;
@@ -32,24 +31,21 @@ public final class ConfigEndpoint extends ConfigGrpc.ConfigImplBase {
 
     @Override
     public void describe(DescribeConfigRequest request, StreamObserver<ConfigResponse> out) {
-        CancellableAnswers.answer(
-                out,
-                () -> forClients.describe(Connection.currentPrincipal(), nodes(request.getNodeIdsList())),
-                ConfigEndpoint::response);
+        Answers.respond(
+                out, caller -> forClients.describe(caller, nodes(request.getNodeIdsList())), ConfigEndpoint::response);
     }
 
     @Override
     public void alter(AlterConfigRequest request, StreamObserver<ConfigResponse> out) {
-        CancellableAnswers.answer(
+        Answers.respond(
                 out,
-                () -> forClients.alter(
-                        Connection.currentPrincipal(), nodes(request.getNodeIdsList()), change(request.getChange())),
+                caller -> forClients.alter(caller, nodes(request.getNodeIdsList()), change(request.getChange())),
                 ConfigEndpoint::response);
     }
 
     @Override
     public void apply(ApplyConfigRequest request, StreamObserver<NodeSettings> out) {
-        CancellableAnswers.answer(
+        Answers.answer(
                 out,
                 () -> forPeers.applyForwarded(
                         request.getClusterId(),

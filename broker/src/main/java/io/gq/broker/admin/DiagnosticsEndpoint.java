@@ -1,6 +1,6 @@
 package io.gq.broker.admin;
 
-import io.gq.broker.grpc.CancellableAnswers;
+import io.gq.broker.grpc.Answers;
 import io.gq.proto.v1.DiagnosticsGrpc;
 import io.gq.proto.v1.InspectBrokerRequest;
 import io.gq.proto.v1.InspectBrokerResponse;
@@ -18,6 +18,6 @@ public final class DiagnosticsEndpoint extends DiagnosticsGrpc.DiagnosticsImplBa
 
     @Override
     public void inspect(InspectBrokerRequest request, StreamObserver<InspectBrokerResponse> out) {
-        CancellableAnswers.answer(out, inspection::inspect, Function.identity());
+        Answers.answer(out, inspection::inspect, Function.identity());
     }
 }

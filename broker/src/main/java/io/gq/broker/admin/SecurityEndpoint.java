@@ -1,7 +1,6 @@
 package io.gq.broker.admin;
 
-import io.gq.broker.grpc.CancellableAnswers;
-import io.gq.broker.grpc.Connection;
+import io.gq.broker.grpc.Answers;
 import io.gq.controller.image.SecurityWire;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
@@ -116,10 +115,10 @@ public final class SecurityEndpoint extends SecurityGrpc.SecurityImplBase {
 
     @Override
     public void createToken(CreateTokenRequest request, StreamObserver<CreateTokenResponse> out) {
-        CancellableAnswers.answer(
+        Answers.respond(
                 out,
-                () -> admin.createToken(
-                        confidential(Connection.currentPrincipal()),
+                caller -> admin.createToken(
+                        confidential(caller),
                         request.getOwner(),
                         request.getDescription(),
                         Duration.ofMillis(request.getLifetimeMs())),
@@ -152,10 +151,10 @@ public final class SecurityEndpoint extends SecurityGrpc.SecurityImplBase {
 
     @Override
     public void deleteAcls(DeleteAclsRequest request, StreamObserver<AclList> out) {
-        CancellableAnswers.answer(
+        Answers.respond(
                 out,
-                () -> admin.deleteAcls(
-                        Connection.currentPrincipal(),
+                caller -> admin.deleteAcls(
+                        caller,
                         request.getFiltersList().stream()
                                 .map(SecurityWire::filter)
                                 .toList()),
@@ -237,14 +236,10 @@ public final class SecurityEndpoint extends SecurityGrpc.SecurityImplBase {
     }
 
     private static <R> void read(StreamObserver<R> out, Function<Principal, R> call) {
-        CancellableAnswers.answer(
-                out,
-                () -> CompletableFuture.completedFuture(call.apply(Connection.currentPrincipal())),
-                Function.identity());
+        Answers.respond(out, caller -> CompletableFuture.completedFuture(call.apply(caller)));
     }
 
     private static void change(StreamObserver<SecurityChanged> out, Function<Principal, CompletableFuture<Void>> call) {
-        CancellableAnswers.answer(
-                out, () -> call.apply(Connection.currentPrincipal()), done -> SecurityChanged.getDefaultInstance());
+        Answers.respond(out, caller -> call.apply(caller), done -> SecurityChanged.getDefaultInstance());
     }
 }

@@ -10,7 +10,7 @@ import java.time.Instant;
 import java.util.List;
 
 /** A backup needs ALTER on the cluster, because it pauses queues and copies credentials, and READ on every topic. */
-public record BackupAccess(Authorizer authorizer, AuditSink audit) {
+record BackupAccess(Authorizer authorizer, AuditSink audit) {
 
     /** Audits only a denial, because a backup makes a call for every few megabytes. */
     public void check(Principal principal) {

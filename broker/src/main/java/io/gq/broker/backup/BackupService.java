@@ -38,7 +38,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Keeps this broker's backup sessions, and serves the calls that backups.proto describes. Thread-safe; no method blocks. */
-public final class BackupService {
+final class BackupService {
 
     private static final Logger LOG = LoggerFactory.getLogger(BackupService.class);
 
@@ -71,7 +71,7 @@ public final class BackupService {
     private final AtomicLong firstCaptureMs = new AtomicLong(Long.MAX_VALUE);
 
     /** Expires sessions until the scheduler stops. */
-    public BackupService(Environment env) {
+    BackupService(Environment env) {
         this.env = env;
         env.scheduler().every(Duration.ofSeconds(1), this::expire);
     }

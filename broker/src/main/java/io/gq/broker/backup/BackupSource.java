@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** What a backup reads on one broker. Every result completes within a timeout. Thread-safe. */
-public interface BackupSource {
+interface BackupSource {
 
     /** A Raft group in the term in which this broker led it when the session began. */
     interface Led {

@@ -1,7 +1,6 @@
 package io.gq.broker.backup;
 
-import io.gq.broker.grpc.CancellableAnswers;
-import io.gq.broker.grpc.Connection;
+import io.gq.broker.grpc.Answers;
 import io.gq.core.NameGlobs;
 import io.gq.core.service.Principal;
 import io.gq.proto.v1.BackupBytes;
@@ -24,17 +23,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** Serves the gRPC service {@code Backups}. */
-public final class BackupsEndpoint extends BackupsGrpc.BackupsImplBase {
+final class BackupsEndpoint extends BackupsGrpc.BackupsImplBase {
 
     private final BackupService service;
 
-    public BackupsEndpoint(BackupService service) {
+    BackupsEndpoint(BackupService service) {
         this.service = service;
     }
 
     @Override
     public void begin(BeginBackupRequest request, StreamObserver<BeginBackupResponse> out) {
-        respond(
+        Answers.respond(
                 out,
                 caller -> service.begin(
                         caller, request.getWithMetadata(), new NameGlobs(request.getExcludedTopicsList())));
@@ -59,27 +58,27 @@ public final class BackupsEndpoint extends BackupsGrpc.BackupsImplBase {
 
     @Override
     public void resume(BackupSessionId request, StreamObserver<ResumeBackupResponse> out) {
-        respond(out, caller -> service.resume(caller, request.getSession()));
+        Answers.respond(out, caller -> service.resume(caller, request.getSession()));
     }
 
     @Override
     public void readMetadata(BackupPageRequest request, StreamObserver<BackupBytes> out) {
-        respond(out, caller -> service.metadata(caller, request));
+        Answers.respond(out, caller -> service.metadata(caller, request));
     }
 
     @Override
     public void readOffsets(BackupPageRequest request, StreamObserver<BackupOffsets> out) {
-        respond(out, caller -> service.offsets(caller, request));
+        Answers.respond(out, caller -> service.offsets(caller, request));
     }
 
     @Override
     public void readRows(BackupRowsRequest request, StreamObserver<BackupRows> out) {
-        respond(out, caller -> service.rows(caller, request));
+        Answers.respond(out, caller -> service.rows(caller, request));
     }
 
     @Override
     public void readRecords(BackupRecordsRequest request, StreamObserver<BackupBytes> out) {
-        respond(out, caller -> service.records(caller, request));
+        Answers.respond(out, caller -> service.records(caller, request));
     }
 
     @Override
@@ -92,11 +91,7 @@ public final class BackupsEndpoint extends BackupsGrpc.BackupsImplBase {
         confirm(out, caller -> service.complete(caller, request.getTimeMs()));
     }
 
-    private static <T> void respond(StreamObserver<T> out, Function<Principal, CompletableFuture<T>> call) {
-        CancellableAnswers.answer(out, () -> call.apply(Connection.currentPrincipal()), Function.identity());
-    }
-
     private static void confirm(StreamObserver<BackupDone> out, Function<Principal, CompletableFuture<?>> call) {
-        respond(out, caller -> call.apply(caller).thenApply(done -> BackupDone.getDefaultInstance()));
+        Answers.respond(out, caller -> call.apply(caller).thenApply(done -> BackupDone.getDefaultInstance()));
     }
 }

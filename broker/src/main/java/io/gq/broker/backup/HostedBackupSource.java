@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** The replicas that this broker leads, as a backup reads them. */
-public record HostedBackupSource(
+record HostedBackupSource(
         ImageHolder images,
         HostedPartitions hosted,
         ShardedGroupService groups,

@@ -1,6 +1,6 @@
 package io.gq.broker.groups;
 
-import io.gq.broker.grpc.CancellableAnswers;
+import io.gq.broker.grpc.Answers;
 import io.gq.broker.grpc.Connection;
 import io.gq.broker.wire.ErrorMapping;
 import io.gq.controller.image.Wire;
@@ -48,7 +48,7 @@ public final class GroupsEndpoint extends GroupsGrpc.GroupsImplBase {
     @Override
     public void heartbeat(GroupHeartbeatRequest request, StreamObserver<GroupHeartbeatResponse> out) {
         Connection connection = Connection.current();
-        CancellableAnswers.answer(
+        Answers.answer(
                 out,
                 () -> groups.heartbeat(
                         connection.principal(),
@@ -95,7 +95,7 @@ public final class GroupsEndpoint extends GroupsGrpc.GroupsImplBase {
     @Override
     public void leave(LeaveGroupRequest request, StreamObserver<LeaveGroupResponse> out) {
         Principal caller = Connection.currentPrincipal();
-        CancellableAnswers.answer(
+        Answers.answer(
                 out,
                 () -> groups.leave(caller, request.getGroup(), request.getMemberId()),
                 left -> LeaveGroupResponse.getDefaultInstance());
@@ -104,7 +104,7 @@ public final class GroupsEndpoint extends GroupsGrpc.GroupsImplBase {
     @Override
     public void commit(CommitGroupOffsetsRequest request, StreamObserver<CommitGroupOffsetsResponse> out) {
         Principal caller = Connection.currentPrincipal();
-        CancellableAnswers.answer(
+        Answers.answer(
                 out,
                 () -> groups.commit(
                         caller,
@@ -138,7 +138,7 @@ public final class GroupsEndpoint extends GroupsGrpc.GroupsImplBase {
     @Override
     public void committed(CommittedGroupOffsetsRequest request, StreamObserver<CommittedGroupOffsetsResponse> out) {
         Principal caller = Connection.currentPrincipal();
-        CancellableAnswers.answer(
+        Answers.answer(
                 out,
                 () -> groups.committed(caller, request.getGroup()),
                 offsets -> CommittedGroupOffsetsResponse.newBuilder()
@@ -160,7 +160,7 @@ public final class GroupsEndpoint extends GroupsGrpc.GroupsImplBase {
     @Override
     public void describe(DescribeGroupRequest request, StreamObserver<DescribeGroupResponse> out) {
         Principal caller = Connection.currentPrincipal();
-        CancellableAnswers.answer(out, () -> groups.describe(caller, request.getGroup()), GroupsEndpoint::description);
+        Answers.answer(out, () -> groups.describe(caller, request.getGroup()), GroupsEndpoint::description);
     }
 
     private static DescribeGroupResponse description(GroupService.Description group) {
@@ -196,7 +196,7 @@ public final class GroupsEndpoint extends GroupsGrpc.GroupsImplBase {
     @Override
     public void list(ListGroupsRequest request, StreamObserver<ListGroupsResponse> out) {
         Principal caller = Connection.currentPrincipal();
-        CancellableAnswers.answer(out, () -> groups.list(caller), listed -> {
+        Answers.answer(out, () -> groups.list(caller), listed -> {
             ListGroupsResponse.Builder response = ListGroupsResponse.newBuilder();
             listed.forEach(group -> response.addGroups(ListedGroup.newBuilder()
                     .setGroup(group.group())
@@ -209,7 +209,7 @@ public final class GroupsEndpoint extends GroupsGrpc.GroupsImplBase {
     @Override
     public void delete(DeleteGroupRequest request, StreamObserver<DeleteGroupResponse> out) {
         Principal caller = Connection.currentPrincipal();
-        CancellableAnswers.answer(
+        Answers.answer(
                 out,
                 () -> groups.delete(caller, request.getGroup()),
                 deleted -> DeleteGroupResponse.getDefaultInstance());

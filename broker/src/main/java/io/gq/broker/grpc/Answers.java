@@ -1,17 +1,75 @@
 package io.gq.broker.grpc;
 
+import io.gq.broker.wire.ErrorMapping;
+import io.gq.core.BrokerException;
+import io.gq.core.service.Principal;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Waits for answers of the services. */
+/** Turns the results of the services into gRPC responses. */
 public final class Answers {
 
     private static final Logger log = LoggerFactory.getLogger(Answers.class);
 
     private Answers() {}
+
+    /** Answers with the result of a call that is made on behalf of the current caller, and cancels it if the caller goes away. */
+    public static <T, R> void respond(
+            StreamObserver<R> out, Function<Principal, CompletableFuture<T>> call, Function<T, R> response) {
+        answer(out, () -> call.apply(Connection.currentPrincipal()), response);
+    }
+
+    public static <T> void respond(StreamObserver<T> out, Function<Principal, CompletableFuture<T>> call) {
+        respond(out, call, Function.identity());
+    }
+
+    /** As {@code respond}, for a call that needs no principal. */
+    public static <T, R> void answer(
+            StreamObserver<R> out, Supplier<CompletableFuture<T>> call, Function<T, R> response) {
+        answer(out, call, response, () -> {});
+    }
+
+    /**
+     * @param response may throw a {@link BrokerException}, which fails the call
+     * @param onCancel also runs if the caller is gone
+     */
+    public static <T, R> void answer(
+            StreamObserver<R> out, Supplier<CompletableFuture<T>> call, Function<T, R> response, Runnable onCancel) {
+        CompletableFuture<T> answer;
+        try {
+            answer = call.get();
+        } catch (RuntimeException e) {
+            answer = CompletableFuture.failedFuture(e);
+        }
+        CompletableFuture<T> asked = answer;
+        ((ServerCallStreamObserver<R>) out).setOnCancelHandler(() -> {
+            onCancel.run();
+            asked.cancel(false);
+        });
+        CompletableFuture<?> unused = asked.whenComplete((value, failure) -> {
+            if (asked.isCancelled()) {
+                return;
+            }
+            if (failure != null) {
+                out.onError(ErrorMapping.toStatus(failure));
+                return;
+            }
+            try {
+                out.onNext(response.apply(value));
+                out.onCompleted();
+            } catch (BrokerException e) {
+                out.onError(ErrorMapping.toStatus(e));
+            }
+        });
+    }
 
     /** Runs the action with the answer or the failure. What the action itself throws is a defect and is logged. */
     public static <T> void whenDone(CompletionStage<T> answer, BiConsumer<T, @Nullable Throwable> action) {

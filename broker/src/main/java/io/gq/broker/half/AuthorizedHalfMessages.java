@@ -20,8 +20,7 @@ import java.util.concurrent.CompletableFuture;
  * producer of the topic could read and decide another application's messages. Listing requires Read on the topic.
  * The topic's owner may also list them without their contents, and roll them back.
  */
-public record AuthorizedHalfMessages(Permissions permissions, HalfMessageService service)
-        implements HalfMessageService {
+record AuthorizedHalfMessages(Permissions permissions, HalfMessageService service) implements HalfMessageService {
 
     @Override
     public CompletableFuture<Long> prepare(Principal principal, Target target, CheckPolicy policy, ByteBuffer batch) {

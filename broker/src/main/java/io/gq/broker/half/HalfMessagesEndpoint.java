@@ -1,8 +1,7 @@
 package io.gq.broker.half;
 
 import com.google.protobuf.UnsafeByteOperations;
-import io.gq.broker.grpc.CancellableAnswers;
-import io.gq.broker.grpc.Connection;
+import io.gq.broker.grpc.Answers;
 import io.gq.core.half.CheckPolicy;
 import io.gq.core.half.HalfMessageId;
 import io.gq.core.service.HalfMessageService;
@@ -26,22 +25,22 @@ import java.time.Duration;
 import java.util.List;
 
 /** Translates the gRPC service {@code HalfMessages} into calls of {@link HalfMessageService}. */
-public final class HalfMessagesEndpoint extends HalfMessagesGrpc.HalfMessagesImplBase {
+final class HalfMessagesEndpoint extends HalfMessagesGrpc.HalfMessagesImplBase {
 
     private static final HalfMessageDone DONE = HalfMessageDone.getDefaultInstance();
 
     private final HalfMessageService service;
 
-    public HalfMessagesEndpoint(HalfMessageService service) {
+    HalfMessagesEndpoint(HalfMessageService service) {
         this.service = service;
     }
 
     @Override
     public void prepare(PrepareHalfMessageRequest request, StreamObserver<HalfMessageOffset> out) {
-        CancellableAnswers.answer(
+        Answers.respond(
                 out,
-                () -> service.prepare(
-                        Connection.currentPrincipal(),
+                caller -> service.prepare(
+                        caller,
                         target(request.getMessage()),
                         new CheckPolicy(
                                 request.getCheckAfterMs(), request.getCheckIntervalMs(), request.getChecksMax()),
@@ -51,39 +50,33 @@ public final class HalfMessagesEndpoint extends HalfMessagesGrpc.HalfMessagesImp
 
     @Override
     public void commit(HalfMessageRef message, StreamObserver<HalfMessageOffset> out) {
-        CancellableAnswers.answer(
-                out,
-                () -> service.commit(Connection.currentPrincipal(), target(message)),
-                HalfMessagesEndpoint::offset);
+        Answers.respond(out, caller -> service.commit(caller, target(message)), HalfMessagesEndpoint::offset);
     }
 
     @Override
     public void rollback(HalfMessageRef message, StreamObserver<HalfMessageDone> out) {
-        CancellableAnswers.answer(
-                out, () -> service.rollback(Connection.currentPrincipal(), target(message)), done -> DONE);
+        Answers.respond(out, caller -> service.rollback(caller, target(message)), done -> DONE);
     }
 
     @Override
     public void postpone(PostponeHalfMessageRequest request, StreamObserver<HalfMessageDone> out) {
-        CancellableAnswers.answer(
+        Answers.respond(
                 out,
-                () -> service.postpone(
-                        Connection.currentPrincipal(), target(request.getMessage()), request.getChecks()),
+                caller -> service.postpone(caller, target(request.getMessage()), request.getChecks()),
                 done -> DONE);
     }
 
     @Override
     public void recheck(HalfMessageRef message, StreamObserver<HalfMessageDone> out) {
-        CancellableAnswers.answer(
-                out, () -> service.recheck(Connection.currentPrincipal(), target(message)), done -> DONE);
+        Answers.respond(out, caller -> service.recheck(caller, target(message)), done -> DONE);
     }
 
     @Override
     public void pollChecks(PollChecksRequest request, StreamObserver<PollChecksResponse> out) {
-        CancellableAnswers.answer(
+        Answers.respond(
                 out,
-                () -> service.pollChecks(
-                        Connection.currentPrincipal(),
+                caller -> service.pollChecks(
+                        caller,
                         TopicSpec.named(request.getTopic()),
                         request.getGroup(),
                         Duration.ofMillis(request.getWaitMs())),
@@ -94,10 +87,10 @@ public final class HalfMessagesEndpoint extends HalfMessagesGrpc.HalfMessagesImp
 
     @Override
     public void list(ListHalfMessagesRequest request, StreamObserver<ListHalfMessagesResponse> out) {
-        CancellableAnswers.answer(
+        Answers.respond(
                 out,
-                () -> service.list(
-                        Connection.currentPrincipal(),
+                caller -> service.list(
+                        caller,
                         TopicSpec.named(request.getTopic()),
                         request.getPartition(),
                         new Filter(request.getGroup(), request.getId(), request.getDeadOnly()),

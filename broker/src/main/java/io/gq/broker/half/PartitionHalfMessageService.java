@@ -32,7 +32,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /** Routes requests about half messages to the partitions that this broker leads. */
-public final class PartitionHalfMessageService implements HalfMessageService {
+final class PartitionHalfMessageService implements HalfMessageService {
 
     private static final Duration WAIT_MAX = Duration.ofMinutes(1);
 
@@ -56,7 +56,7 @@ public final class PartitionHalfMessageService implements HalfMessageService {
 
     private final Environment env;
 
-    public PartitionHalfMessageService(Environment env) {
+    PartitionHalfMessageService(Environment env) {
         this.env = env;
     }
 

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
  * Loading needs Alter on the topic, because it chooses offsets and bypasses the checks of a produce request. Table rows and queue
  * definitions need Alter on the cluster: the broker trusts them, and they can refer to any dead-letter topic.
  */
-public record AuthorizedLoads(Permissions permissions, LoadService service) implements LoadService {
+record AuthorizedLoads(Permissions permissions, LoadService service) implements LoadService {
 
     @Override
     public CompletableFuture<TopicDescription> create(Principal principal, TopicService.NewTopic topic, String source) {

@@ -2,7 +2,7 @@ package io.gq.broker.loads;
 
 import com.google.protobuf.ByteString;
 import io.gq.broker.grpc.AliasingMarshaller;
-import io.gq.broker.grpc.CancellableAnswers;
+import io.gq.broker.grpc.Answers;
 import io.gq.broker.grpc.Connection;
 import io.gq.broker.grpc.Requests;
 import io.gq.broker.grpc.Responses;
@@ -44,13 +44,13 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** Translates the gRPC service {@code Loads} into calls of {@link LoadService}. */
-public final class LoadsEndpoint implements LoadsGrpc.AsyncService, BindableService {
+final class LoadsEndpoint implements LoadsGrpc.AsyncService, BindableService {
 
     private final LoadService service;
     private final ByteBudget produceBudget;
 
     /** @param produceBudget is charged for records until they are committed */
-    public LoadsEndpoint(LoadService service, ByteBudget produceBudget) {
+    LoadsEndpoint(LoadService service, ByteBudget produceBudget) {
         this.service = service;
         this.produceBudget = produceBudget;
     }
@@ -63,10 +63,10 @@ public final class LoadsEndpoint implements LoadsGrpc.AsyncService, BindableServ
 
     @Override
     public void create(CreateLoadingTopicRequest request, StreamObserver<LoadedTopicResponse> out) {
-        CancellableAnswers.answer(
+        Answers.respond(
                 out,
-                () -> service.create(
-                        Connection.currentPrincipal(),
+                caller -> service.create(
+                        caller,
                         new TopicService.NewTopic(
                                 request.getName(),
                                 request.getPartitions(),
@@ -78,10 +78,10 @@ public final class LoadsEndpoint implements LoadsGrpc.AsyncService, BindableServ
 
     @Override
     public void validate(ValidateLoadRequest request, StreamObserver<ValidateLoadResponse> out) {
-        CancellableAnswers.answer(
+        Answers.respond(
                 out,
-                () -> CompletableFuture.completedFuture(service.validate(
-                        Connection.currentPrincipal(),
+                caller -> CompletableFuture.completedFuture(service.validate(
+                        caller,
                         request.getEarlierList().stream()
                                 .map(LoadsEndpoint::accepted)
                                 .toList(),
@@ -95,10 +95,10 @@ public final class LoadsEndpoint implements LoadsGrpc.AsyncService, BindableServ
 
     @Override
     public void update(UpdateLoadingTopicRequest request, StreamObserver<LoadedTopicResponse> out) {
-        CancellableAnswers.answer(
+        Answers.respond(
                 out,
-                () -> service.update(
-                        Connection.currentPrincipal(),
+                caller -> service.update(
+                        caller,
                         Requests.topic(request.getTopic()),
                         request.getSetMap(),
                         request.getUnsetList(),
@@ -108,9 +108,9 @@ public final class LoadsEndpoint implements LoadsGrpc.AsyncService, BindableServ
 
     @Override
     public void progress(LoadingPartition request, StreamObserver<LoadProgress> out) {
-        CancellableAnswers.answer(
+        Answers.respond(
                 out,
-                () -> service.progress(Connection.currentPrincipal(), topic(request), request.getPartition()),
+                caller -> service.progress(caller, topic(request), request.getPartition()),
                 LoadsEndpoint::response);
     }
 
@@ -132,10 +132,10 @@ public final class LoadsEndpoint implements LoadsGrpc.AsyncService, BindableServ
 
     @Override
     public void advanceStart(AdvanceStartRequest request, StreamObserver<LoadProgress> out) {
-        CancellableAnswers.answer(
+        Answers.respond(
                 out,
-                () -> service.advanceStart(
-                        Connection.currentPrincipal(),
+                caller -> service.advanceStart(
+                        caller,
                         topic(request.getPartition()),
                         request.getPartition().getPartition(),
                         request.getStartOffset()),
@@ -144,10 +144,10 @@ public final class LoadsEndpoint implements LoadsGrpc.AsyncService, BindableServ
 
     @Override
     public void putRows(LoadRowsRequest request, StreamObserver<LoadProgress> out) {
-        CancellableAnswers.answer(
+        Answers.respond(
                 out,
-                () -> service.putRows(
-                        Connection.currentPrincipal(),
+                caller -> service.putRows(
+                        caller,
                         topic(request.getPartition()),
                         request.getPartition().getPartition(),
                         rows(request)),
@@ -156,27 +156,26 @@ public final class LoadsEndpoint implements LoadsGrpc.AsyncService, BindableServ
 
     @Override
     public void putGroupSettings(LoadGroupSettingsRequest request, StreamObserver<LoadGroupSettingsResponse> out) {
-        CancellableAnswers.answer(
+        Answers.respond(
                 out,
-                () -> service.putGroupSettings(
-                        Connection.currentPrincipal(), request.getGroup(), request.getSettingsMap()),
+                caller -> service.putGroupSettings(caller, request.getGroup(), request.getSettingsMap()),
                 done -> LoadGroupSettingsResponse.getDefaultInstance());
     }
 
     @Override
     public void open(OpenTopicRequest request, StreamObserver<LoadedTopicResponse> out) {
         List<LoadService.Queue> queues = queues(request.getQueuesList());
-        CancellableAnswers.answer(
+        Answers.respond(
                 out,
-                () -> service.open(Connection.currentPrincipal(), Requests.topic(request.getTopic()), queues),
+                caller -> service.open(caller, Requests.topic(request.getTopic()), queues),
                 LoadsEndpoint::response);
     }
 
     @Override
     public void discard(DiscardTopicRequest request, StreamObserver<DiscardTopicResponse> out) {
-        CancellableAnswers.answer(
+        Answers.respond(
                 out,
-                () -> service.discard(Connection.currentPrincipal(), Requests.topic(request.getTopic())),
+                caller -> service.discard(caller, Requests.topic(request.getTopic())),
                 done -> DiscardTopicResponse.getDefaultInstance());
     }
 

@@ -38,7 +38,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** Loads the partitions that this broker leads, and proposes the creation and opening of their topics to the controller. */
-public final class PartitionLoadService implements LoadService {
+final class PartitionLoadService implements LoadService {
 
     /**
      * @param roomBytes how much each broker can still store
@@ -60,7 +60,7 @@ public final class PartitionLoadService implements LoadService {
 
     private final Environment env;
 
-    public PartitionLoadService(Environment env) {
+    PartitionLoadService(Environment env) {
         this.env = env;
     }
 

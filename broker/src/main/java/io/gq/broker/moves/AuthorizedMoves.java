@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Listing moves requires permission to describe the cluster; changing them requires permission to operate it. */
-public record AuthorizedMoves(Authorizer authorizer, MoveService service) implements MoveService {
+record AuthorizedMoves(Authorizer authorizer, MoveService service) implements MoveService {
 
     @Override
     public CompletableFuture<List<Target>> reassign(Principal principal, List<Target> targets, Duration timeout) {

@@ -42,7 +42,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Records moves in the controller's log, and reports their progress. */
-public final class ControllerMoveService implements MoveService {
+final class ControllerMoveService implements MoveService {
 
     private final ControllerProposals proposals;
     private final ControllerClient controller;
@@ -52,7 +52,7 @@ public final class ControllerMoveService implements MoveService {
     private final ReplicaClient replicas;
     private final Executor executor;
 
-    public ControllerMoveService(
+    ControllerMoveService(
             ControllerProposals proposals,
             ControllerClient controller,
             ImageHolder images,

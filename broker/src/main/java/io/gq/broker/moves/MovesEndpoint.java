@@ -1,7 +1,6 @@
 package io.gq.broker.moves;
 
-import io.gq.broker.grpc.CancellableAnswers;
-import io.gq.broker.grpc.Connection;
+import io.gq.broker.grpc.Answers;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.NodeId;
@@ -21,22 +20,22 @@ import java.time.Duration;
 import java.util.List;
 
 /** Translates the gRPC service {@code Moves} into calls of {@link MoveService}. */
-public final class MovesEndpoint extends MovesGrpc.MovesImplBase {
+final class MovesEndpoint extends MovesGrpc.MovesImplBase {
 
     private final MoveService moves;
     private final Duration timeout;
 
-    public MovesEndpoint(MoveService moves, Duration timeout) {
+    MovesEndpoint(MoveService moves, Duration timeout) {
         this.moves = moves;
         this.timeout = timeout;
     }
 
     @Override
     public void reassign(ReassignRequest request, StreamObserver<ChangedTargets> out) {
-        CancellableAnswers.answer(
+        Answers.respond(
                 out,
-                () -> moves.reassign(
-                        Connection.currentPrincipal(),
+                caller -> moves.reassign(
+                        caller,
                         request.getTargetsList().stream()
                                 .map(MovesEndpoint::fromProto)
                                 .toList(),
@@ -46,10 +45,10 @@ public final class MovesEndpoint extends MovesGrpc.MovesImplBase {
 
     @Override
     public void moveReplica(MoveReplicaRequest request, StreamObserver<ChangedTargets> out) {
-        CancellableAnswers.answer(
+        Answers.respond(
                 out,
-                () -> moves.moveReplica(
-                        Connection.currentPrincipal(),
+                caller -> moves.moveReplica(
+                        caller,
                         request.getTopic(),
                         request.getPartition(),
                         node(request.getFromNode()),
@@ -60,27 +59,25 @@ public final class MovesEndpoint extends MovesGrpc.MovesImplBase {
 
     @Override
     public void setReplicaCount(SetReplicaCountRequest request, StreamObserver<ChangedTargets> out) {
-        CancellableAnswers.answer(
+        Answers.respond(
                 out,
-                () -> moves.setReplicaCount(
-                        Connection.currentPrincipal(), request.getTopic(), request.getReplicas(), timeout),
+                caller -> moves.setReplicaCount(caller, request.getTopic(), request.getReplicas(), timeout),
                 MovesEndpoint::changed);
     }
 
     @Override
     public void cancel(CancelMovesRequest request, StreamObserver<ChangedTargets> out) {
-        CancellableAnswers.answer(
+        Answers.respond(
                 out,
-                () -> moves.cancel(
-                        Connection.currentPrincipal(), request.getTopic(), request.getPartitionsList(), timeout),
+                caller -> moves.cancel(caller, request.getTopic(), request.getPartitionsList(), timeout),
                 MovesEndpoint::changed);
     }
 
     @Override
     public void list(ListMovesRequest request, StreamObserver<ListMovesResponse> out) {
-        CancellableAnswers.answer(
+        Answers.respond(
                 out,
-                () -> moves.list(Connection.currentPrincipal(), timeout),
+                caller -> moves.list(caller, timeout),
                 listed -> ListMovesResponse.newBuilder()
                         .addAllMoves(
                                 listed.stream().map(MovesEndpoint::progress).toList())

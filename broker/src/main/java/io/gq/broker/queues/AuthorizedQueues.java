@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * topic and its dead-letter topic may also see and delete it. An ACL that denies an operation on a share group also denies it on the
  * group's queues, which have other names.
  */
-public record AuthorizedQueues(Permissions permissions, QueueService service) implements QueueService {
+record AuthorizedQueues(Permissions permissions, QueueService service) implements QueueService {
 
     @Override
     public CompletableFuture<Queue> create(Principal principal, NewQueue queue) {

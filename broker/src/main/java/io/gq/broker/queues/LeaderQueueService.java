@@ -31,7 +31,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Serves queues from the partitions that this broker leads. Thread-safe. */
-public final class LeaderQueueService implements QueueService {
+final class LeaderQueueService implements QueueService {
 
     /** @param reads may wait for disks */
     public record Environment(
@@ -48,7 +48,7 @@ public final class LeaderQueueService implements QueueService {
     private final LedQueues queues;
     private final WorkerRegistry workers;
 
-    public LeaderQueueService(Environment env, QueueAdmin admin, LedQueues queues) {
+    LeaderQueueService(Environment env, QueueAdmin admin, LedQueues queues) {
         this.env = env;
         this.admin = admin;
         this.queues = queues;

@@ -33,7 +33,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Finds the queues in the partitions that this broker leads, which their {@link QueueDuty duties} register here. Thread-safe. */
-public final class LedQueues {
+final class LedQueues {
 
     /** @param startedNs when this broker started, by the monotonic clock */
     public record Environment(
@@ -60,7 +60,7 @@ public final class LedQueues {
     private volatile Catalog catalog = new Catalog(ClusterImage.EMPTY, Map.of());
 
     /** Must be created before the first replica opens. */
-    public LedQueues(Environment env, LedPartitions led) {
+    LedQueues(Environment env, LedPartitions led) {
         this.env = env;
         this.standstills = new Standstills(env.leaders(), env.outside().nanoTime(), env.startedNs());
         this.duties = led.add("queues", (replica, term) -> new QueueDuty(this, env, replica, term));

@@ -42,7 +42,7 @@ import java.util.concurrent.Executor;
  * @param groups without authorization, since the caller is a broker
  * @param reads may wait for disks
  */
-public record LocalQueuePeer(
+record LocalQueuePeer(
         ImageHolder images,
         HostedPartitions hosted,
         DiskRoom room,

@@ -32,7 +32,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Creates, alters, deletes and lists queues, as specified by {@link QueueService}. Thread-safe. */
-public final class QueueAdmin {
+final class QueueAdmin {
 
     /** An attempt fails only if a concurrent alter succeeded. */
     private static final int ALTER_ATTEMPTS = 100;
@@ -45,7 +45,7 @@ public final class QueueAdmin {
     private final Duration timeout;
 
     /** @param topics checks that the caller may create the dead-letter topic */
-    public QueueAdmin(
+    QueueAdmin(
             ImageHolder images,
             ControllerProposals proposals,
             MetadataChanges changes,

@@ -3,7 +3,7 @@ package io.gq.broker.queues;
 import io.gq.partition.queue.leader.QueueEvents;
 
 /** What queues count. For any thread. */
-public interface QueueMetrics {
+interface QueueMetrics {
 
     QueueMetrics NONE = new QueueMetrics() {};
 

@@ -20,7 +20,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Waits until the brokers act on a committed change to a queue. Thread-safe. */
-public final class QueueSync {
+final class QueueSync {
 
     /** How long one broker may take, after which it is asked again if it still matters. */
     static final Duration CALL_TIMEOUT = Duration.ofSeconds(2);
@@ -33,7 +33,7 @@ public final class QueueSync {
     private final Predicate<NodeId> alive;
     private final Duration timeout;
 
-    public QueueSync(
+    QueueSync(
             Scheduler scheduler,
             QueuePeerClient peers,
             LeaderTable leaders,

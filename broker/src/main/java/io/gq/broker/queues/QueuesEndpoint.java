@@ -1,7 +1,7 @@
 package io.gq.broker.queues;
 
 import com.google.protobuf.MessageLite;
-import io.gq.broker.grpc.CancellableAnswers;
+import io.gq.broker.grpc.Answers;
 import io.gq.broker.grpc.Connection;
 import io.gq.core.queue.Leased;
 import io.gq.core.queue.LetterScan;
@@ -45,19 +45,19 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /** The gRPC Queues service. */
-public final class QueuesEndpoint extends QueuesGrpc.QueuesImplBase {
+final class QueuesEndpoint extends QueuesGrpc.QueuesImplBase {
 
     private final QueueService queues;
     private final ByteBudget fetchBudget;
 
-    public QueuesEndpoint(QueueService queues, ByteBudget fetchBudget) {
+    QueuesEndpoint(QueueService queues, ByteBudget fetchBudget) {
         this.queues = queues;
         this.fetchBudget = fetchBudget;
     }
 
     @Override
     public void create(CreateQueueRequest request, StreamObserver<CreateQueueResponse> out) {
-        respond(out, caller -> create(caller, request), Function.identity());
+        Answers.respond(out, caller -> create(caller, request), Function.identity());
     }
 
     private CompletableFuture<CreateQueueResponse> create(Principal caller, CreateQueueRequest request) {
@@ -74,7 +74,7 @@ public final class QueuesEndpoint extends QueuesGrpc.QueuesImplBase {
 
     @Override
     public void alter(AlterQueueRequest request, StreamObserver<AlterQueueResponse> out) {
-        respond(
+        Answers.respond(
                 out,
                 caller -> queues.alter(caller, request.getName(), policy -> QueueRequests.altered(policy, request)),
                 queue -> AlterQueueResponse.newBuilder()
@@ -84,7 +84,7 @@ public final class QueuesEndpoint extends QueuesGrpc.QueuesImplBase {
 
     @Override
     public void delete(DeleteQueueRequest request, StreamObserver<DeleteQueueResponse> out) {
-        respond(
+        Answers.respond(
                 out,
                 caller -> queues.delete(caller, request.getName()),
                 deleted -> DeleteQueueResponse.getDefaultInstance());
@@ -92,7 +92,7 @@ public final class QueuesEndpoint extends QueuesGrpc.QueuesImplBase {
 
     @Override
     public void list(ListQueuesRequest request, StreamObserver<ListQueuesResponse> out) {
-        respond(
+        Answers.respond(
                 out,
                 caller -> CompletableFuture.completedFuture(queues.list(caller)),
                 all -> QueueResponses.list(all, request, queues.featureLevel()));
@@ -115,7 +115,7 @@ public final class QueuesEndpoint extends QueuesGrpc.QueuesImplBase {
 
     @Override
     public void settle(SettleRequest request, StreamObserver<SettleResponse> out) {
-        respond(
+        Answers.respond(
                 out,
                 caller -> queues.settle(
                         caller, request.getQueue(), QueueRequests.settlements(request.getSettlementsList())),
@@ -133,7 +133,7 @@ public final class QueuesEndpoint extends QueuesGrpc.QueuesImplBase {
 
     @Override
     public void depth(QueueDepthRequest request, StreamObserver<QueueDepthResponse> out) {
-        respond(out, caller -> queues.depth(caller, request.getQueue()), QueueResponses::depth);
+        Answers.respond(out, caller -> queues.depth(caller, request.getQueue()), QueueResponses::depth);
     }
 
     @Override
@@ -148,7 +148,7 @@ public final class QueuesEndpoint extends QueuesGrpc.QueuesImplBase {
 
     @Override
     public void purge(PurgeQueueRequest request, StreamObserver<PurgeQueueResponse> out) {
-        respond(
+        Answers.respond(
                 out,
                 caller -> queues.purge(caller, request.getQueue(), request.getPartition()),
                 purged -> PurgeQueueResponse.newBuilder().setPurged(purged).build());
@@ -156,7 +156,7 @@ public final class QueuesEndpoint extends QueuesGrpc.QueuesImplBase {
 
     @Override
     public void workers(QueueWorkersRequest request, StreamObserver<QueueWorkersResponse> out) {
-        respond(
+        Answers.respond(
                 out,
                 caller -> queues.workers(
                         caller, request.getQueue(), request.getAfter(), QueueRequests.pageSize(request.getMax())),
@@ -189,7 +189,7 @@ public final class QueuesEndpoint extends QueuesGrpc.QueuesImplBase {
             LetterScan.Action action,
             StreamObserver<ResolveDeadLettersResponse> out) {
         LetterScan scan = QueueRequests.scan(request.getScan(), request.getDryRun() ? LetterScan.Action.COUNT : action);
-        respond(out, caller -> queues.deadLetters(caller, scan), QueueResponses::resolved);
+        Answers.respond(out, caller -> queues.deadLetters(caller, scan), QueueResponses::resolved);
     }
 
     private static long largeBytes(List<? extends MessageLite> items) {
@@ -207,13 +207,6 @@ public final class QueuesEndpoint extends QueuesGrpc.QueuesImplBase {
         Principal caller = Connection.currentPrincipal();
         LargeCharge charge = new LargeCharge(fetchBudget);
         ((ServerCallStreamObserver<R>) out).setOnCloseHandler(charge::close);
-        CancellableAnswers.answer(
-                out, () -> call.apply(caller), result -> response.apply(result, charge), charge::close);
-    }
-
-    private static <T, R> void respond(
-            StreamObserver<R> out, Function<Principal, CompletableFuture<T>> call, Function<T, R> response) {
-        Principal caller = Connection.currentPrincipal();
-        CancellableAnswers.answer(out, () -> call.apply(caller), response);
+        Answers.answer(out, () -> call.apply(caller), result -> response.apply(result, charge), charge::close);
     }
 }

@@ -22,8 +22,7 @@ import java.util.stream.Stream;
  * may alter the source may also see, pause and delete its routes, because they hold back its retention. The owner of any of a route's
  * topics may see and delete it.
  */
-public record AuthorizedRoutes(
-        Authorizer authorizer, AuditSink audit, Supplier<ClusterImage> images, RouteService service)
+record AuthorizedRoutes(Authorizer authorizer, AuditSink audit, Supplier<ClusterImage> images, RouteService service)
         implements RouteService {
 
     @Override

@@ -31,7 +31,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Implements {@link RouteService} with the controller and the leaders of the source partitions. Authorizes only the creation of topics. */
-public final class ClusterRouteService implements RouteService {
+final class ClusterRouteService implements RouteService {
     private final RouteCluster cluster;
     private final ControllerProposals proposals;
     private final MetadataChanges changes;
@@ -40,7 +40,7 @@ public final class ClusterRouteService implements RouteService {
     private final RouteSurvey survey;
 
     /** @param topics checks that the caller may create the dead-letter topic */
-    public ClusterRouteService(
+    ClusterRouteService(
             RouteCluster cluster,
             ControllerProposals proposals,
             MetadataChanges changes,

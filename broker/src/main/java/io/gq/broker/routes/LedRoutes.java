@@ -27,7 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /** The routes in the partitions that this broker leads. Thread-safe. */
-public final class LedRoutes {
+final class LedRoutes {
 
     /** A route in the partitions that this broker leads. */
     public record Report(Route route, List<RouteProgress> partitions, RouteCounters counters) {}
@@ -38,7 +38,7 @@ public final class LedRoutes {
     private final Duties<RouteDuty> duties;
 
     /** Must be created before the first replica opens. */
-    public LedRoutes(RouteCluster cluster, RoutePump.Environment env, LedPartitions led) {
+    LedRoutes(RouteCluster cluster, RoutePump.Environment env, LedPartitions led) {
         this.cluster = cluster;
         this.env = env;
         this.duties = led.add("routes", (replica, term) -> new RouteDuty(this, cluster, replica, term));

@@ -24,7 +24,7 @@ import java.util.function.Predicate;
  * @param alive whether a broker was heard from recently
  * @param timeout for a call to another broker
  */
-public record RouteCluster(
+record RouteCluster(
         NodeId self,
         ImageHolder images,
         LeaderTable leaders,

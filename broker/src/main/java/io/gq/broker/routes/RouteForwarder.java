@@ -30,7 +30,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Carries routed records to the leader of their target partition, and appends those that arrive here. Thread-safe. */
-public record RouteForwarder(RouteCluster cluster, DiskRoom room, TenantStorage tenants) implements Forward.Sender {
+record RouteForwarder(RouteCluster cluster, DiskRoom room, TenantStorage tenants) implements Forward.Sender {
 
     @Override
     public CompletableFuture<Forward.Result> send(Forward forward, int targetPartitions) {

@@ -7,7 +7,7 @@ import io.gq.proto.v1.RoutedSample;
 import java.util.Optional;
 
 /** Converts the progress and samples of routes to and from their protocol messages. */
-public final class RouteMessages {
+final class RouteMessages {
     private RouteMessages() {}
 
     public static RoutePartition toProto(RouteProgress progress) {

@@ -1,6 +1,6 @@
 package io.gq.broker.routes;
 
-import io.gq.broker.grpc.CancellableAnswers;
+import io.gq.broker.grpc.Answers;
 import io.gq.broker.metadata.ImageHolder;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
@@ -17,13 +17,13 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Receives other brokers' calls about routes. */
-public final class RoutePeerEndpoint extends RoutePeerGrpc.RoutePeerImplBase {
+final class RoutePeerEndpoint extends RoutePeerGrpc.RoutePeerImplBase {
     private final ImageHolder images;
     private final RouteForwarder forwarder;
     private final LedRoutes led;
     private final RouteSampler sampler;
 
-    public RoutePeerEndpoint(ImageHolder images, RouteForwarder forwarder, LedRoutes led, RouteSampler sampler) {
+    RoutePeerEndpoint(ImageHolder images, RouteForwarder forwarder, LedRoutes led, RouteSampler sampler) {
         this.images = images;
         this.forwarder = forwarder;
         this.led = led;
@@ -46,7 +46,7 @@ public final class RoutePeerEndpoint extends RoutePeerGrpc.RoutePeerImplBase {
     }
 
     private <T> void respond(String clusterId, StreamObserver<T> out, Supplier<CompletableFuture<T>> call) {
-        CancellableAnswers.answer(
+        Answers.answer(
                 out,
                 () -> {
                     if (!clusterId.equals(images.ready().clusterId())) {

@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param reads runs the evaluation, which blocks on the disk
  */
-public record RouteSampler(RouteCluster cluster, Executor reads) {
+record RouteSampler(RouteCluster cluster, Executor reads) {
     private static final int READ_BYTES = 1 << 20;
     private static final int SHOWN_BYTES = 200;
     private static final Comparator<Sample> OLDEST_FIRST = Comparator.comparingLong(Sample::timestampMs)

@@ -1,6 +1,6 @@
 package io.gq.broker.routes;
 
-import io.gq.broker.grpc.CancellableAnswers;
+import io.gq.broker.grpc.Answers;
 import io.gq.broker.grpc.Connection;
 import io.gq.controller.image.RouteWire;
 import io.gq.core.service.Principal;
@@ -21,19 +21,19 @@ import io.grpc.stub.StreamObserver;
 import java.util.List;
 
 /** Translates the gRPC service {@code Routes} into calls of {@link RouteService}. */
-public final class RoutesEndpoint extends RoutesGrpc.RoutesImplBase {
+final class RoutesEndpoint extends RoutesGrpc.RoutesImplBase {
     private final RouteService routes;
 
-    public RoutesEndpoint(RouteService routes) {
+    RoutesEndpoint(RouteService routes) {
         this.routes = routes;
     }
 
     @Override
     public void create(CreateRouteRequest request, StreamObserver<RouteRecord> out) {
-        CancellableAnswers.answer(
+        Answers.respond(
                 out,
-                () -> routes.create(
-                        Connection.currentPrincipal(),
+                caller -> routes.create(
+                        caller,
                         new RouteService.NewRoute(
                                 request.getName(),
                                 request.getSpec().getSource(),
@@ -45,44 +45,36 @@ public final class RoutesEndpoint extends RoutesGrpc.RoutesImplBase {
 
     @Override
     public void alter(AlterRouteRequest request, StreamObserver<RouteRecord> out) {
-        CancellableAnswers.answer(
+        Answers.respond(
                 out,
-                () -> routes.alter(
-                        Connection.currentPrincipal(),
-                        request.getName(),
-                        RouteWire.definition(request.getSpec()),
-                        request.getValidateOnly()),
+                caller -> routes.alter(
+                        caller, request.getName(), RouteWire.definition(request.getSpec()), request.getValidateOnly()),
                 RouteWire::toRecord);
     }
 
     @Override
     public void setPaused(SetRoutePausedRequest request, StreamObserver<RouteRecord> out) {
-        CancellableAnswers.answer(
-                out,
-                () -> routes.setPaused(Connection.currentPrincipal(), request.getName(), request.getPaused()),
-                RouteWire::toRecord);
+        Answers.respond(
+                out, caller -> routes.setPaused(caller, request.getName(), request.getPaused()), RouteWire::toRecord);
     }
 
     @Override
     public void delete(DeleteRouteRequest request, StreamObserver<DeleteRouteResponse> out) {
-        CancellableAnswers.answer(
+        Answers.respond(
                 out,
-                () -> routes.delete(Connection.currentPrincipal(), request.getName()),
+                caller -> routes.delete(caller, request.getName()),
                 done -> DeleteRouteResponse.getDefaultInstance());
     }
 
     @Override
     public void restore(RouteRecord request, StreamObserver<RouteRecord> out) {
-        CancellableAnswers.answer(
-                out,
-                () -> routes.restore(Connection.currentPrincipal(), RouteWire.fromRecord(request)),
-                RouteWire::toRecord);
+        Answers.respond(out, caller -> routes.restore(caller, RouteWire.fromRecord(request)), RouteWire::toRecord);
     }
 
     @Override
     public void list(ListRoutesRequest request, StreamObserver<ListRoutesResponse> out) {
         Principal principal = Connection.currentPrincipal();
-        CancellableAnswers.answer(
+        Answers.answer(
                 out,
                 () -> request.getName().isEmpty()
                         ? routes.list(principal)
@@ -95,10 +87,10 @@ public final class RoutesEndpoint extends RoutesGrpc.RoutesImplBase {
 
     @Override
     public void preview(PreviewRouteRequest request, StreamObserver<PreviewRouteResponse> out) {
-        CancellableAnswers.answer(
+        Answers.respond(
                 out,
-                () -> routes.preview(
-                        Connection.currentPrincipal(),
+                caller -> routes.preview(
+                        caller,
                         request.getSpec().getSource(),
                         RouteWire.definition(request.getSpec()),
                         request.getRecordsMax()),

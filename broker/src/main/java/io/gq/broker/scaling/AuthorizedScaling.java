@@ -9,7 +9,7 @@ import io.gq.core.service.ScalingService;
 import java.util.concurrent.CompletableFuture;
 
 /** The status requires permission to describe the cluster; everything else requires permission to operate it. */
-public record AuthorizedScaling(Authorizer authorizer, ScalingService service) implements ScalingService {
+record AuthorizedScaling(Authorizer authorizer, ScalingService service) implements ScalingService {
 
     @Override
     public Status status(Principal principal) {

@@ -22,7 +22,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Records operators' requests in the controller's log. {@link ScalingDuty} carries them out. */
-public final class ControllerScalingService implements ScalingService {
+final class ControllerScalingService implements ScalingService {
 
     private final ImageHolder images;
     private final ControllerProposals proposals;
@@ -36,7 +36,7 @@ public final class ControllerScalingService implements ScalingService {
      * @param barrier completes when the image holds every change that was committed before the call
      * @param executor runs the planner
      */
-    public ControllerScalingService(
+    ControllerScalingService(
             ImageHolder images,
             ControllerProposals proposals,
             MetadataChanges changes,

@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Derives the status of drains and rebalancing from an image. */
-public final class DrainProgress {
+final class DrainProgress {
 
     private DrainProgress() {}
 

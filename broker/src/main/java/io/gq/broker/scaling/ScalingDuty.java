@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs the {@link VoterReconciler} and the {@link Rebalancer} while this broker leads the controller group. */
-public final class ScalingDuty {
+final class ScalingDuty {
 
     private static final Logger LOG = LoggerFactory.getLogger(ScalingDuty.class);
     private static final Duration INTERVAL = Duration.ofMillis(250);
@@ -47,7 +47,7 @@ public final class ScalingDuty {
     private final Environment env;
     private @Nullable LeaderTerm leading;
 
-    public ScalingDuty(Environment env) {
+    ScalingDuty(Environment env) {
         this.env = env;
     }
 

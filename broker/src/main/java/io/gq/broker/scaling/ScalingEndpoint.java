@@ -1,7 +1,6 @@
 package io.gq.broker.scaling;
 
-import io.gq.broker.grpc.CancellableAnswers;
-import io.gq.broker.grpc.Connection;
+import io.gq.broker.grpc.Answers;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.NodeId;
@@ -25,63 +24,56 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Translates the gRPC service {@code Scaling} into calls of {@link ScalingService}. */
-public final class ScalingEndpoint extends ScalingGrpc.ScalingImplBase {
+final class ScalingEndpoint extends ScalingGrpc.ScalingImplBase {
 
     private final ScalingService scaling;
 
-    public ScalingEndpoint(ScalingService scaling) {
+    ScalingEndpoint(ScalingService scaling) {
         this.scaling = scaling;
     }
 
     @Override
     public void describe(DescribeScalingRequest request, StreamObserver<DescribeScalingResponse> out) {
-        CancellableAnswers.answer(
-                out,
-                () -> CompletableFuture.completedFuture(scaling.status(Connection.currentPrincipal())),
-                ScalingEndpoint::status);
+        Answers.respond(
+                out, caller -> CompletableFuture.completedFuture(scaling.status(caller)), ScalingEndpoint::status);
     }
 
     @Override
     public void drain(DrainRequest request, StreamObserver<ScalingPlanResponse> out) {
-        CancellableAnswers.answer(
+        Answers.respond(
                 out,
-                () -> scaling.drain(
-                        Connection.currentPrincipal(), node(request.getNodeId()), request.getValidateOnly()),
+                caller -> scaling.drain(caller, node(request.getNodeId()), request.getValidateOnly()),
                 ScalingEndpoint::plan);
     }
 
     @Override
     public void undrain(UndrainRequest request, StreamObserver<UndrainResponse> out) {
-        CancellableAnswers.answer(
+        Answers.respond(
                 out,
-                () -> scaling.undrain(Connection.currentPrincipal(), node(request.getNodeId())),
+                caller -> scaling.undrain(caller, node(request.getNodeId())),
                 done -> UndrainResponse.getDefaultInstance());
     }
 
     @Override
     public void removeBroker(DrainRequest request, StreamObserver<ScalingPlanResponse> out) {
-        CancellableAnswers.answer(
+        Answers.respond(
                 out,
-                () -> scaling.remove(
-                        Connection.currentPrincipal(), node(request.getNodeId()), request.getValidateOnly()),
+                caller -> scaling.remove(caller, node(request.getNodeId()), request.getValidateOnly()),
                 ScalingEndpoint::plan);
     }
 
     @Override
     public void rebalance(RebalanceRequest request, StreamObserver<ScalingPlanResponse> out) {
-        CancellableAnswers.answer(
+        Answers.respond(
                 out,
-                () -> scaling.rebalance(
-                        Connection.currentPrincipal(), request.getReplicasMin(), request.getValidateOnly()),
+                caller -> scaling.rebalance(caller, request.getReplicasMin(), request.getValidateOnly()),
                 ScalingEndpoint::plan);
     }
 
     @Override
     public void cancelRebalance(CancelRebalanceRequest request, StreamObserver<CancelRebalanceResponse> out) {
-        CancellableAnswers.answer(
-                out,
-                () -> scaling.cancelRebalance(Connection.currentPrincipal()),
-                done -> CancelRebalanceResponse.getDefaultInstance());
+        Answers.respond(
+                out, caller -> scaling.cancelRebalance(caller), done -> CancelRebalanceResponse.getDefaultInstance());
     }
 
     private static DescribeScalingResponse status(ScalingService.Status status) {

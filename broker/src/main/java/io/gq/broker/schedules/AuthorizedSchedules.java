@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
  * Listing delayed records and schedules requires permission to fetch; changing them requires permission to produce. The topic's owner
  * may also list them without their contents, and remove them by offset or name. Removing them by key would reveal which keys exist.
  */
-public record AuthorizedSchedules(Permissions permissions, ScheduleService service) implements ScheduleService {
+record AuthorizedSchedules(Permissions permissions, ScheduleService service) implements ScheduleService {
 
     @Override
     public CompletableFuture<Page> list(Principal principal, TopicSpec topic, Position after, int recordsMax) {

@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /** Routes requests about delayed records and schedules to the partitions that this broker leads. */
-public final class PartitionScheduleService implements ScheduleService {
+final class PartitionScheduleService implements ScheduleService {
 
     private static final int RECORDS_MAX = 1_000;
 
@@ -31,7 +31,7 @@ public final class PartitionScheduleService implements ScheduleService {
     private final Executor reads;
 
     /** @param reads may block on the disk */
-    public PartitionScheduleService(
+    PartitionScheduleService(
             Router router, HostedPartitions hosted, DiskRoom room, TenantStorage tenants, Executor reads) {
         this.router = router;
         this.hosted = hosted;

@@ -1,8 +1,7 @@
 package io.gq.broker.schedules;
 
 import com.google.protobuf.ByteString;
-import io.gq.broker.grpc.CancellableAnswers;
-import io.gq.broker.grpc.Connection;
+import io.gq.broker.grpc.Answers;
 import io.gq.core.service.ScheduleService;
 import io.gq.core.service.TopicSpec;
 import io.gq.proto.v1.CancelByKeyRequest;
@@ -24,11 +23,11 @@ import io.grpc.stub.StreamObserver;
 import java.nio.ByteBuffer;
 
 /** Translates the gRPC service {@code Schedules} into calls of {@link ScheduleService}. */
-public final class SchedulesEndpoint extends SchedulesGrpc.SchedulesImplBase {
+final class SchedulesEndpoint extends SchedulesGrpc.SchedulesImplBase {
 
     private final ScheduleService schedules;
 
-    public SchedulesEndpoint(ScheduleService schedules) {
+    SchedulesEndpoint(ScheduleService schedules) {
         this.schedules = schedules;
     }
 
@@ -38,13 +37,9 @@ public final class SchedulesEndpoint extends SchedulesGrpc.SchedulesImplBase {
         ScheduleService.Position after = request.hasAfter()
                 ? new ScheduleService.Position(last.getDueMs(), last.getPartition(), last.getOffset())
                 : ScheduleService.Position.START;
-        CancellableAnswers.answer(
+        Answers.respond(
                 out,
-                () -> schedules.list(
-                        Connection.currentPrincipal(),
-                        TopicSpec.named(request.getTopic()),
-                        after,
-                        request.getRecordsMax()),
+                caller -> schedules.list(caller, TopicSpec.named(request.getTopic()), after, request.getRecordsMax()),
                 page -> ListScheduledResponse.newBuilder()
                         .addAllPartitions(page.partitions())
                         .setWaiting(page.waiting())
@@ -77,22 +72,19 @@ public final class SchedulesEndpoint extends SchedulesGrpc.SchedulesImplBase {
 
     @Override
     public void cancel(CancelScheduledRequest request, StreamObserver<CancelScheduledResponse> out) {
-        CancellableAnswers.answer(
+        Answers.respond(
                 out,
-                () -> schedules.cancel(
-                        Connection.currentPrincipal(),
-                        TopicSpec.named(request.getTopic()),
-                        request.getPartition(),
-                        request.getOffset()),
+                caller -> schedules.cancel(
+                        caller, TopicSpec.named(request.getTopic()), request.getPartition(), request.getOffset()),
                 done -> CancelScheduledResponse.getDefaultInstance());
     }
 
     @Override
     public void cancelByKey(CancelByKeyRequest request, StreamObserver<CancelByKeyResponse> out) {
-        CancellableAnswers.answer(
+        Answers.respond(
                 out,
-                () -> schedules.cancelByKey(
-                        Connection.currentPrincipal(),
+                caller -> schedules.cancelByKey(
+                        caller,
                         TopicSpec.named(request.getTopic()),
                         request.getPartition(),
                         request.getKey().asReadOnlyByteBuffer(),
@@ -107,22 +99,19 @@ public final class SchedulesEndpoint extends SchedulesGrpc.SchedulesImplBase {
 
     @Override
     public void deliverNow(DeliverNowRequest request, StreamObserver<DeliverNowResponse> out) {
-        CancellableAnswers.answer(
+        Answers.respond(
                 out,
-                () -> schedules.deliverNow(
-                        Connection.currentPrincipal(),
-                        TopicSpec.named(request.getTopic()),
-                        request.getPartition(),
-                        request.getOffset()),
+                caller -> schedules.deliverNow(
+                        caller, TopicSpec.named(request.getTopic()), request.getPartition(), request.getOffset()),
                 done -> DeliverNowResponse.getDefaultInstance());
     }
 
     @Override
     public void put(PutScheduleRequest request, StreamObserver<PutScheduleResponse> out) {
-        CancellableAnswers.answer(
+        Answers.respond(
                 out,
-                () -> schedules.put(
-                        Connection.currentPrincipal(),
+                caller -> schedules.put(
+                        caller,
                         TopicSpec.named(request.getTopic()),
                         request.getName(),
                         request.getPartition(),
@@ -136,10 +125,9 @@ public final class SchedulesEndpoint extends SchedulesGrpc.SchedulesImplBase {
 
     @Override
     public void delete(DeleteScheduleRequest request, StreamObserver<DeleteScheduleResponse> out) {
-        CancellableAnswers.answer(
+        Answers.respond(
                 out,
-                () -> schedules.delete(
-                        Connection.currentPrincipal(), TopicSpec.named(request.getTopic()), request.getName()),
+                caller -> schedules.delete(caller, TopicSpec.named(request.getTopic()), request.getName()),
                 done -> DeleteScheduleResponse.getDefaultInstance());
     }
 }

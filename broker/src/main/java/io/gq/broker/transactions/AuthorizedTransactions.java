@@ -27,8 +27,7 @@ import org.jspecify.annotations.Nullable;
  * Checks the permissions for a transactional id, and for the topics and groups of its transaction, by Kafka's rules. A topic's owner may
  * also see and abort the transactions that are open in it.
  */
-public record AuthorizedTransactions(Permissions permissions, TransactionService service)
-        implements TransactionService {
+record AuthorizedTransactions(Permissions permissions, TransactionService service) implements TransactionService {
 
     @Override
     public NodeId coordinator(Principal principal, String transactionalId) {

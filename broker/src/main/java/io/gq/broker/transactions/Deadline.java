@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** Limits the time of a call that waits for a Raft group. */
-public record Deadline(Scheduler scheduler, Duration timeout) {
+record Deadline(Scheduler scheduler, Duration timeout) {
 
     /** Never throws: every failure is a {@link BrokerException} in the result. */
     <T> CompletableFuture<T> run(Supplier<CompletableFuture<T>> call) {

@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Serves the calls of {@code transaction_peer.proto} from this broker's replicas. A method throws if another broker is responsible. */
-public record LocalTransactionPeer(Router router, ShardedGroupService shards, Duration barrierTimeout) {
+record LocalTransactionPeer(Router router, ShardedGroupService shards, Duration barrierTimeout) {
 
     public CompletableFuture<EnlistResponse> enlist(EnlistRequest request) {
         Producer producer = new Producer(

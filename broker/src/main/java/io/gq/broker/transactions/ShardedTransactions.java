@@ -41,7 +41,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Serves transactions from the coordinator shards and partitions that this broker leads. Thread-safe. */
-public final class ShardedTransactions implements TransactionService {
+final class ShardedTransactions implements TransactionService {
 
     private final TransactionRouter peers;
     private final PartitionProduceService produce;
@@ -52,7 +52,7 @@ public final class ShardedTransactions implements TransactionService {
     private final ShardedGroupService shards;
     private final Deadline deadline;
 
-    public ShardedTransactions(
+    ShardedTransactions(
             TransactionRouter peers,
             PartitionProduceService produce,
             TenantStorage tenants,

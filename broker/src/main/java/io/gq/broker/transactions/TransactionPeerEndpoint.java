@@ -18,12 +18,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** Receives other brokers' calls about transactions. */
-public final class TransactionPeerEndpoint extends TransactionPeerGrpc.TransactionPeerImplBase {
+final class TransactionPeerEndpoint extends TransactionPeerGrpc.TransactionPeerImplBase {
 
     private final ImageHolder images;
     private final LocalTransactionPeer local;
 
-    public TransactionPeerEndpoint(ImageHolder images, LocalTransactionPeer local) {
+    TransactionPeerEndpoint(ImageHolder images, LocalTransactionPeer local) {
         this.images = images;
         this.local = local;
     }

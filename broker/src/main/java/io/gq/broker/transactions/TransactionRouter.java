@@ -36,7 +36,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Sends each call about a transaction to the broker that is responsible, which may be this one. Thread-safe. */
-public record TransactionRouter(
+record TransactionRouter(
         NodeId self,
         ImageHolder images,
         LeaderTable leaders,

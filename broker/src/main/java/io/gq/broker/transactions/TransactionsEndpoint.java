@@ -1,7 +1,7 @@
 package io.gq.broker.transactions;
 
 import io.gq.broker.groups.GroupsEndpoint;
-import io.gq.broker.grpc.CancellableAnswers;
+import io.gq.broker.grpc.Answers;
 import io.gq.broker.grpc.Connection;
 import io.gq.broker.grpc.Requests;
 import io.gq.controller.image.Wire;
@@ -41,11 +41,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** The gRPC service Transactions. It uses only the protocol in which every transaction has its own epoch. */
-public final class TransactionsEndpoint extends TransactionsGrpc.TransactionsImplBase {
+final class TransactionsEndpoint extends TransactionsGrpc.TransactionsImplBase {
 
     private final TransactionService transactions;
 
-    public TransactionsEndpoint(TransactionService transactions) {
+    TransactionsEndpoint(TransactionService transactions) {
         this.transactions = transactions;
     }
 
@@ -166,7 +166,7 @@ public final class TransactionsEndpoint extends TransactionsGrpc.TransactionsImp
     private static <T, R> void respond(
             StreamObserver<R> out, Function<Principal, CompletableFuture<T>> call, Function<T, R> response) {
         Principal caller = Connection.currentPrincipal();
-        CancellableAnswers.answer(out, () -> call.apply(caller).copy(), response);
+        Answers.answer(out, () -> call.apply(caller).copy(), response);
     }
 
     private static Producer producer(String transactionalId, TransactionalIdentity identity) {

@@ -3,6 +3,7 @@ package io.gq.broker.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gq.broker.grpc.FrontDoorMetrics;
+import io.gq.broker.queues.QueueMeters;
 import io.gq.core.ErrorCode;
 import io.gq.core.queue.QueueDepth;
 import java.time.Duration;

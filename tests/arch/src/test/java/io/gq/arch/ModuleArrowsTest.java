@@ -51,10 +51,11 @@ class ModuleArrowsTest {
             List.of("host"),
             List.of("service", "verify"),
             List.of("grpc", "letters", "limits"),
+            List.of("metrics"),
+            List.of("node"),
             List.of("half", "loads", "moves", "queues", "routes", "schedules"),
             List.of("groups"),
-            List.of("admin", "backup", "scaling", "transactions"),
-            List.of("metrics"));
+            List.of("admin", "backup", "scaling", "transactions"));
 
     static Stream<String> modules() {
         return MAY_KNOW.keySet().stream().sorted();

@@ -36,9 +36,9 @@ class OutsideWorldTest {
     private static final Set<String> ROOTS = Set.of(
             "io.gq.broker.Main",
             "io.gq.broker.Broker",
-            "io.gq.broker.BrokerRuntime",
+            "io.gq.broker.node.BrokerRuntime",
             "io.gq.broker.DevCommand",
-            "io.gq.broker.RuntimeThreads",
+            "io.gq.broker.node.RuntimeThreads",
             "io.gq.client.GqClient");
 
     private static final DescribedPredicate<JavaClass> NOT_A_ROOT = not(Code.oneOf(ROOTS))

@@ -3,6 +3,7 @@ package io.gq.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gq.broker.config.BrokerConfig;
+import io.gq.broker.node.BrokerRuntime;
 import io.gq.testing.Ports;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,7 +38,7 @@ public final class BrokerInThePast implements AutoCloseable {
         InstantSource past =
                 InstantSource.offset(real.clock(), Duration.between(real.clock().instant(), now));
         time = new MovableTime(past, real.nanoClock(), real.scheduler());
-        broker = new Broker(config, UnaryOperator.identity(), real.withTime(time));
+        broker = new Broker(config, UnaryOperator.identity(), real.withTime(time::instant, time::nanoTime, time));
         try {
             broker.start();
             assertThat(broker.awaitReady(Duration.ofSeconds(60))).as("ready").isTrue();

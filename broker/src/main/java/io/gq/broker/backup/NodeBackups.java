@@ -1,29 +1,37 @@
-package io.gq.broker;
+package io.gq.broker.backup;
 
-import io.gq.broker.backup.BackupAccess;
-import io.gq.broker.backup.BackupService;
-import io.gq.broker.backup.BackupSource;
-import io.gq.broker.backup.BackupsEndpoint;
+import io.gq.broker.groups.ShardedGroupService;
 import io.gq.broker.metrics.BrokerMetrics;
-import io.gq.core.security.Authorizer;
+import io.gq.broker.node.BrokerRuntime;
+import io.gq.broker.node.FeatureContext;
+import io.gq.broker.node.NodeState;
+import io.grpc.BindableService;
 import java.util.List;
 import java.util.Map;
 
 /** Assembles a node's part in backups. */
-final class NodeBackups {
+public final class NodeBackups {
 
     private NodeBackups() {}
 
     /** Starts to expire sessions; that ends with the runtime's scheduler. */
-    static BackupsEndpoint start(BrokerRuntime runtime, NodeState state, BackupSource source, Authorizer authorizer) {
+    public static BindableService wire(FeatureContext node, ShardedGroupService groups) {
+        BrokerRuntime runtime = node.runtime();
+        NodeState state = node.state();
         runtime.metrics()
                 .gauges(
                         "gq_backup_age_seconds",
                         "Age of the newest restore point that a backup has stored; absent until the first backup",
                         () -> age(state));
         return new BackupsEndpoint(new BackupService(new BackupService.Environment(
-                source,
-                new BackupAccess(authorizer, runtime.audit()),
+                new HostedBackupSource(
+                        state.images(),
+                        state.hosted(),
+                        groups,
+                        node.proposals(),
+                        node.changes(),
+                        node.requestTimeout()),
+                new BackupAccess(node.permissions().authorizer(), runtime.audit()),
                 state.pauseGate(),
                 runtime.scheduler(),
                 runtime.threads().calls(),

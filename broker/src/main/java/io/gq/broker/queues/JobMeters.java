@@ -1,5 +1,6 @@
-package io.gq.broker.metrics;
+package io.gq.broker.queues;
 
+import io.gq.broker.metrics.BrokerMetrics;
 import io.gq.partition.queue.leader.QueueEvents;
 import java.util.Map;
 import java.util.function.LongConsumer;

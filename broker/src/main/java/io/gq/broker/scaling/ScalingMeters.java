@@ -1,5 +1,6 @@
-package io.gq.broker.metrics;
+package io.gq.broker.scaling;
 
+import io.gq.broker.metrics.BrokerMetrics;
 import io.gq.broker.metrics.BrokerMetrics.Labelled;
 import io.gq.core.service.ScalingService.Member;
 import io.gq.core.service.ScalingService.State;
@@ -10,7 +11,7 @@ import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
 /** Gauges of drains and rebalancing. Every broker reports all brokers, because one that is being removed may be down. */
-public final class ScalingMeters {
+final class ScalingMeters {
 
     private ScalingMeters() {}
 

@@ -1,15 +1,12 @@
-package io.gq.broker;
+package io.gq.broker.scaling;
 
 import io.gq.broker.host.KnownRoster;
-import io.gq.broker.metrics.ScalingMeters;
+import io.gq.broker.node.BrokerRuntime;
+import io.gq.broker.node.FeatureContext;
+import io.gq.broker.node.NodeState;
+import io.gq.broker.node.Wired;
 import io.gq.broker.peer.ControllerClient;
 import io.gq.broker.peer.ReplicaClient;
-import io.gq.broker.scaling.BrokerReports;
-import io.gq.broker.scaling.ControllerScalingService;
-import io.gq.broker.scaling.DrainProgress;
-import io.gq.broker.scaling.ScalingDuty;
-import io.gq.broker.service.MetadataChanges;
-import io.gq.controller.ControllerProposals;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.service.ScalingService;
@@ -18,21 +15,18 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
 /** Wires the service, the duty and the metrics of drains and rebalancing. */
-record NodeScaling(BrokerRuntime runtime, NodeState state, KnownRoster roster, BrokerReports reports) {
+public record NodeScaling(FeatureContext node, KnownRoster roster, BrokerReports reports) {
 
-    ScalingService start(
-            ControllerProposals proposals,
-            ControllerClient controller,
-            ReplicaClient replicas,
-            MetadataChanges changes,
-            BooleanSupplier stopping) {
+    public Wired<ScalingService> wire(ControllerClient controller, ReplicaClient replicas, BooleanSupplier stopping) {
+        BrokerRuntime runtime = node.runtime();
+        NodeState state = node.state();
         Executor executor = runtime.threads().calls();
         new ScalingDuty(new ScalingDuty.Environment(
                         runtime.live()::current,
                         state.member()::controllerReplica,
                         state.images(),
                         roster,
-                        proposals,
+                        node.proposals(),
                         controller,
                         replicas,
                         reports,
@@ -43,17 +37,26 @@ record NodeScaling(BrokerRuntime runtime, NodeState state, KnownRoster roster, B
                 .start();
         ScalingMeters.register(
                 runtime.metrics(), () -> DrainProgress.of(state.images().image(), roster.voters(), reports));
-        return new ControllerScalingService(
-                state.images(), proposals, changes, reports, this::barrier, roster::voters, executor);
+        ScalingService service = new AuthorizedScaling(
+                node.permissions().authorizer(),
+                new ControllerScalingService(
+                        state.images(),
+                        node.proposals(),
+                        node.changes(),
+                        reports,
+                        this::barrier,
+                        roster::voters,
+                        executor));
+        return Wired.of(service, new ScalingEndpoint(service));
     }
 
     private CompletableFuture<Void> barrier() {
-        return state.member()
+        return node.state()
+                .member()
                 .controllerReplica()
-                .map(replica -> replica.readBarrier(
-                        runtime.config().cluster().requestTimeout().dividedBy(4)))
+                .map(replica -> replica.readBarrier(node.requestTimeout().dividedBy(4)))
                 .orElseGet(() -> CompletableFuture.failedFuture(new BrokerException(
                         ErrorCode.NOT_READY,
-                        "Broker " + runtime.node() + " has not joined the controller group yet.")));
+                        "Broker " + node.runtime().node() + " has not joined the controller group yet.")));
     }
 }

@@ -1,14 +1,14 @@
-package io.gq.broker.metrics;
+package io.gq.broker.routes;
 
+import io.gq.broker.metrics.BrokerMetrics;
 import io.gq.broker.metrics.BrokerMetrics.Labelled;
-import io.gq.broker.routes.LedRoutes;
 import io.gq.core.route.RouteProgress;
 import java.util.List;
 import java.util.Map;
 import java.util.function.ToLongFunction;
 
 /** The metrics of content routes. A route has them on the brokers that lead a partition of its source. */
-public final class RouteMeters {
+final class RouteMeters {
     private RouteMeters() {}
 
     public static void register(BrokerMetrics metrics, LedRoutes routes) {

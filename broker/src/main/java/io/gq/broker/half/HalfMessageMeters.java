@@ -1,7 +1,8 @@
-package io.gq.broker.metrics;
+package io.gq.broker.half;
 
 import io.gq.broker.host.HostedPartition;
 import io.gq.broker.host.HostedPartitions;
+import io.gq.broker.metrics.BrokerMetrics;
 import io.gq.broker.metrics.BrokerMetrics.Labelled;
 import io.gq.partition.PartitionStateMachine;
 import io.gq.partition.half.leader.UndecidedMessages;
@@ -13,7 +14,7 @@ import java.util.function.BinaryOperator;
 import java.util.function.ToDoubleFunction;
 
 /** The gauges of undecided half messages. A topic has them only while it has such messages. */
-public final class HalfMessageMeters {
+final class HalfMessageMeters {
 
     private HalfMessageMeters() {}
 

@@ -1,4 +1,4 @@
-package io.gq.broker;
+package io.gq.broker.node;
 
 import io.gq.broker.host.CatchUp;
 import io.gq.broker.host.ClusterClock;
@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** What a node holds in memory of itself and of the others. Empty at first; its parts fill it as they start, and share it. */
-final class NodeState {
+public final class NodeState {
 
     private final BrokerRuntime runtime;
     private final PeerTable peers = new PeerTable();
@@ -36,7 +36,7 @@ final class NodeState {
     private final NewPartitions newPartitions;
     private final LedPartitions led;
 
-    NodeState(BrokerRuntime runtime) {
+    public NodeState(BrokerRuntime runtime) {
         this.runtime = runtime;
         this.clock = new ClusterClock(member, runtime.clock(), runtime.nanoClock());
         this.images = new ImageHolder(ClusterImage.EMPTY, runtime.threads().metadata());
@@ -47,58 +47,58 @@ final class NodeState {
     }
 
     /** What the other brokers say of themselves. */
-    PeerTable peers() {
+    public PeerTable peers() {
         return peers;
     }
 
     /** Who leads which group. */
-    LeaderTable leaders() {
+    public LeaderTable leaders() {
         return leaders;
     }
 
     /** The replicas open here. */
-    HostedPartitions hosted() {
+    public HostedPartitions hosted() {
         return hosted;
     }
 
-    LedPartitions led() {
+    public LedPartitions led() {
         return led;
     }
 
-    LocalMember member() {
+    public LocalMember member() {
         return member;
     }
 
     /** Paused while a backup captures a restore point. */
-    PauseGate pauseGate() {
+    public PauseGate pauseGate() {
         return pauseGate;
     }
 
-    TenantStorage tenants() {
+    public TenantStorage tenants() {
         return tenants;
     }
 
     /** For times that go into logs. */
-    InstantSource clock() {
+    public InstantSource clock() {
         return clock;
     }
 
     /** Which of the replicas open here know their group's end. */
-    CatchUp catchUp() {
+    public CatchUp catchUp() {
         return catchUp;
     }
 
     /** The cluster's metadata. */
-    ImageHolder images() {
+    public ImageHolder images() {
         return images;
     }
 
-    NewPartitions newPartitions() {
+    public NewPartitions newPartitions() {
         return newPartitions;
     }
 
     /** Whether another broker counts as running; this node always does. */
-    boolean heardLately(NodeId other) {
+    public boolean heardLately(NodeId other) {
         return other.equals(runtime.node())
                 || peers.heardWithin(
                         other,

@@ -1,51 +1,43 @@
-package io.gq.broker;
+package io.gq.broker.queues;
 
-import io.gq.broker.groups.QueueShareGroups;
-import io.gq.broker.groups.ShardedClassicGroups;
-import io.gq.broker.groups.ShardedGroupService;
-import io.gq.broker.groups.ShardedKafkaGroups;
 import io.gq.broker.letters.ClusterLetterTopic;
 import io.gq.broker.letters.DeadLetters;
 import io.gq.broker.limits.SharedLimits;
-import io.gq.broker.metrics.QueueMeters;
+import io.gq.broker.node.BrokerRuntime;
+import io.gq.broker.node.FeatureContext;
+import io.gq.broker.node.NodeState;
+import io.gq.broker.node.RuntimeThreads;
+import io.gq.broker.node.Wired;
 import io.gq.broker.peer.QueuePeer;
-import io.gq.broker.queues.LeaderQueueService;
-import io.gq.broker.queues.LedQueues;
-import io.gq.broker.queues.LocalQueuePeer;
-import io.gq.broker.queues.QueueAdmin;
-import io.gq.broker.queues.QueueMetrics;
-import io.gq.broker.queues.QueueSync;
-import io.gq.broker.queues.ShareQueues;
-import io.gq.broker.service.DiskRoom;
-import io.gq.core.service.ByteBudget;
-import io.gq.core.service.GroupProtocols;
+import io.gq.broker.peer.QueuePeerClient;
 import io.gq.core.service.GroupService;
+import io.gq.core.service.QueueService;
 import io.gq.core.service.TopicService;
 import io.gq.partition.queue.leader.QueueLeader;
 
 /** Assembles a node's queue services. */
-final class NodeQueues {
+public final class NodeQueues {
 
-    private final BrokerRuntime runtime;
-    private final NodeState state;
+    private final FeatureContext node;
     private final ClusterLetterTopic.Cluster cluster;
-    private final DiskRoom room;
-    private final QueueMetrics metrics;
     private final LedQueues queues;
+    private final LeaderQueueService service;
 
     /** Starts to lead queues. */
-    NodeQueues(
-            BrokerRuntime runtime,
-            NodeState state,
-            ClusterLetterTopic.Cluster cluster,
-            DiskRoom room,
-            ByteBudget fetchBudget) {
-        this.runtime = runtime;
-        this.state = state;
-        this.cluster = cluster;
-        this.room = room;
+    public NodeQueues(FeatureContext node, QueuePeerClient peers, TopicService topics, TopicService authorizedTopics) {
+        this.node = node;
+        BrokerRuntime runtime = node.runtime();
+        NodeState state = node.state();
+        cluster = new ClusterLetterTopic.Cluster(
+                state.images(),
+                state.leaders(),
+                peers,
+                node.proposals(),
+                node.changes(),
+                topics,
+                node.requestTimeout());
         RuntimeThreads threads = runtime.threads();
-        metrics = new QueueMeters(runtime.metrics());
+        QueueMetrics metrics = new QueueMeters(runtime.metrics());
         queues = new LedQueues(
                 new LedQueues.Environment(
                         state.images(),
@@ -57,7 +49,7 @@ final class NodeQueues {
                                 threads.reads(),
                                 state.member()::steadyMs,
                                 state.pauseGate(),
-                                fetchBudget),
+                                node.budgets().fetch()),
                         new DeadLetters.Environment(
                                 state.images(),
                                 runtime.nanoClock(),
@@ -71,15 +63,12 @@ final class NodeQueues {
                         metrics),
                 state.led());
         QueueMeters.register(runtime.metrics(), queues::depths);
-    }
-
-    LeaderQueueService service(TopicService authorizedTopics) {
         QueueSync sync = new QueueSync(
                 runtime.scheduler(), cluster.peers(), state.leaders(), state::heardLately, cluster.timeout());
-        return new LeaderQueueService(
+        service = new LeaderQueueService(
                 new LeaderQueueService.Environment(
                         state.images(),
-                        room,
+                        node.room(),
                         state.tenants(),
                         runtime.scheduler(),
                         runtime.nanoClock(),
@@ -95,19 +84,27 @@ final class NodeQueues {
                 queues);
     }
 
-    GroupProtocols groupProtocols(ShardedGroupService groups, LeaderQueueService service) {
-        ShareQueues shares = new ShareQueues(cluster, runtime.random(), service.admin());
-        return new GroupProtocols(
-                new ShardedKafkaGroups(state.images(), groups, shares),
-                new ShardedClassicGroups(groups),
-                new QueueShareGroups(groups, shares, service.shareDelivery()));
+    public Wired<QueueService> wire() {
+        QueueService authorized = new AuthorizedQueues(node.permissions(), service);
+        return Wired.of(
+                authorized, new QueuesEndpoint(authorized, node.budgets().fetch()));
     }
 
-    QueuePeer peer(GroupService groups) {
+    public ShareQueues shareQueues() {
+        return new ShareQueues(cluster, node.runtime().random(), service.admin());
+    }
+
+    public ShareDelivery shareDelivery() {
+        return service.shareDelivery();
+    }
+
+    public QueuePeer peer(GroupService groups) {
+        BrokerRuntime runtime = node.runtime();
+        NodeState state = node.state();
         return new LocalQueuePeer(
                 state.images(),
                 state.hosted(),
-                room,
+                node.room(),
                 state.tenants(),
                 queues,
                 groups,

@@ -1,5 +1,6 @@
-package io.gq.broker.metrics;
+package io.gq.broker.transactions;
 
+import io.gq.broker.metrics.BrokerMetrics;
 import io.gq.core.BrokerException;
 import io.gq.core.service.TransactionService.Description;
 import io.gq.core.service.TransactionService.State;
@@ -11,7 +12,7 @@ import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
 /** The transactions in progress, which hold back read-committed consumers and queues. */
-public final class TransactionMeters {
+final class TransactionMeters {
 
     private TransactionMeters() {}
 

@@ -1,4 +1,4 @@
-package io.gq.broker;
+package io.gq.broker.node;
 
 import io.gq.broker.audit.AuditFile;
 import io.gq.broker.audit.AuditLog;
@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * @param nanoClock monotonic, nanoseconds
  * @param startedNs when this node did, by it
  */
-record BrokerRuntime(
+public record BrokerRuntime(
         BrokerConfig config,
         LiveConfig live,
         InstantSource clock,
@@ -41,7 +41,7 @@ record BrokerRuntime(
         AuditLog audit) {
 
     /** The real ones. */
-    static BrokerRuntime create(BrokerConfig config) {
+    public static BrokerRuntime create(BrokerConfig config) {
         selectNativeDirectory(config.dataDir());
         RuntimeThreads threads = new RuntimeThreads(
                 Runtime.getRuntime().availableProcessors(),
@@ -83,23 +83,23 @@ record BrokerRuntime(
     }
 
     /** The same, but for what time it is and when something is due. */
-    BrokerRuntime withTime(MovableTime time) {
+    public BrokerRuntime withTime(InstantSource clock, LongSupplier nanoClock, Scheduler scheduler) {
         return new BrokerRuntime(
                 config,
                 live,
-                time::instant,
-                time::nanoTime,
-                time.nanoTime(),
+                clock,
+                nanoClock,
+                nanoClock.getAsLong(),
                 random,
                 ids,
                 threads,
-                time,
+                scheduler,
                 metrics,
                 certificates,
                 audit);
     }
 
-    NodeId node() {
+    public NodeId node() {
         return config.nodeId();
     }
 }

@@ -1,6 +1,6 @@
-package io.gq.broker.metrics;
+package io.gq.broker.groups;
 
-import io.gq.broker.groups.GroupLag;
+import io.gq.broker.metrics.BrokerMetrics;
 import io.gq.coordinator.GroupMetrics;
 import java.util.List;
 import java.util.Map;

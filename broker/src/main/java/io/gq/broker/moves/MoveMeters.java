@@ -1,8 +1,9 @@
-package io.gq.broker.metrics;
+package io.gq.broker.moves;
 
 import io.gq.broker.host.ClusterMember;
 import io.gq.broker.host.LocalMember;
 import io.gq.broker.metadata.ImageHolder;
+import io.gq.broker.metrics.BrokerMetrics;
 import io.gq.controller.image.ClusterImage;
 import io.gq.controller.move.MoveScheduler;
 import io.gq.core.service.MoveService;
@@ -13,7 +14,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** The metrics of replica moves. */
-public final class MoveMeters {
+final class MoveMeters {
 
     private MoveMeters() {}
 

@@ -1,7 +1,7 @@
-package io.gq.broker.metrics;
+package io.gq.broker.queues;
 
+import io.gq.broker.metrics.BrokerMetrics;
 import io.gq.broker.metrics.BrokerMetrics.Labelled;
-import io.gq.broker.queues.QueueMetrics;
 import io.gq.core.queue.QueueDepth;
 import io.gq.partition.queue.leader.QueueEvents;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package io.gq.broker;
+package io.gq.broker.node;
 
 import io.gq.core.time.Scheduler;
 import io.gq.raft.transport.IoThreads;
@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Every thread of a node that is ours is made here, named for what it does. */
-final class RuntimeThreads implements AutoCloseable {
+public final class RuntimeThreads implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(RuntimeThreads.class);
     private static final long CLOSE_WAIT_S = 5;
@@ -54,7 +54,7 @@ final class RuntimeThreads implements AutoCloseable {
      * @param callThreads that run calls from the network, which do not block
      * @param diskThreads that delete and sync files where nobody waits
      */
-    RuntimeThreads(int cores, int callThreads, int diskThreads) {
+    public RuntimeThreads(int cores, int callThreads, int diskThreads) {
         timer = scheduled(2, named("gq-timer"));
         mesh = scheduled(1, prompt("gq-mesh"));
         elections = Executors.newSingleThreadExecutor(prompt("gq-elections"));
@@ -96,7 +96,7 @@ final class RuntimeThreads implements AutoCloseable {
 
     /** Threads that have little to do and must do it in time; whether the priority counts is up to the system and the launcher. */
     @SuppressWarnings("ThreadPriorityCheck") // a help, nothing relies on it
-    static ThreadFactory prompt(String name) {
+    public static ThreadFactory prompt(String name) {
         ThreadFactory factory = named(name);
         return task -> {
             Thread thread = factory.newThread(task);
@@ -116,7 +116,7 @@ final class RuntimeThreads implements AutoCloseable {
         };
     }
 
-    static ThreadFactory named(String name) {
+    public static ThreadFactory named(String name) {
         AtomicInteger number = new AtomicInteger();
         return task -> {
             Thread thread = new Thread(task, name + "-" + number.incrementAndGet());
@@ -127,57 +127,57 @@ final class RuntimeThreads implements AutoCloseable {
     }
 
     /** Runs the liveness mesh, one task at a time. */
-    ExecutorService mesh() {
+    public ExecutorService mesh() {
         return mesh;
     }
 
     /** Decides on elections, one task at a time. */
-    ExecutorService elections() {
+    public ExecutorService elections() {
         return elections;
     }
 
     /** Runs image listeners, one at a time. */
-    ExecutorService metadata() {
+    public ExecutorService metadata() {
         return metadata;
     }
 
     /** Opens, closes and repairs partitions, a few at a time; a task may wait on disks. */
-    ExecutorService hosting() {
+    public ExecutorService hosting() {
         return hosting;
     }
 
     /** Deletes partitions. Each has to wait up to a second for the threads of its Raft group: new partitions must not wait for that. */
-    ExecutorService deleting() {
+    public ExecutorService deleting() {
         return deleting;
     }
 
     /** Reads for long polls that a commit has woken. */
-    ExecutorService reads() {
+    public ExecutorService reads() {
         return reads;
     }
 
     /** Runs the handlers of the REST API, which may read the disk but wait for nothing else. */
-    ExecutorService api() {
+    public ExecutorService api() {
         return api;
     }
 
     /** Copies and expires dead letters; a task waits for disks and other brokers. */
-    ExecutorService letters() {
+    public ExecutorService letters() {
         return letters;
     }
 
     /** Reads and sorts the records that routes copy; a task may wait on disks. */
-    ExecutorService routes() {
+    public ExecutorService routes() {
         return routes;
     }
 
     /** Lists, redrives and discards dead letters, and runs the dry runs of routes, without queueing behind {@link #letters}. */
-    ExecutorService letterScans() {
+    public ExecutorService letterScans() {
         return letterScans;
     }
 
     /** Calls between brokers and other short work that may wait; grows with need. */
-    ExecutorService calls() {
+    public ExecutorService calls() {
         return calls;
     }
 
@@ -185,46 +185,46 @@ final class RuntimeThreads implements AutoCloseable {
      * Starts elections, which wait for the disk. The threads that Ratis makes for an election take the priority of the one that started it:
      * on a busy machine those of the groups that have a leader would come first.
      */
-    ExecutorService candidates() {
+    public ExecutorService candidates() {
         return candidates;
     }
 
     /** Runs calls from the network; what may wait moves on from here. */
-    ExecutorService serving() {
+    public ExecutorService serving() {
         return serving;
     }
 
     /** Deletes and syncs files where nobody waits for it. */
-    ExecutorService disk() {
+    public ExecutorService disk() {
         return disk;
     }
 
     /** Reads whole partitions again, one at a time. */
-    ExecutorService scrubbing() {
+    public ExecutorService scrubbing() {
         return scrubbing;
     }
 
     /** Hashes passwords one at a time, and rejects tasks when too many wait. */
-    ExecutorService passwords() {
+    public ExecutorService passwords() {
         return passwords;
     }
 
     /** Writes the audit log, one task at a time. */
-    ExecutorService audit() {
+    public ExecutorService audit() {
         return audit;
     }
 
     /** Moves what Raft servers say to each other. */
-    IoThreads raftIo() {
+    public IoThreads raftIo() {
         return raftIo;
     }
 
-    Scheduler scheduler() {
+    public Scheduler scheduler() {
         return scheduler(timer);
     }
 
     /** Its tasks run on the mesh's thread. */
-    Scheduler meshScheduler() {
+    public Scheduler meshScheduler() {
         return scheduler(mesh);
     }
 

@@ -1,0 +1,39 @@
+package io.gq.broker.moves;
+
+import io.gq.broker.metadata.LeaderTable;
+import io.gq.broker.node.FeatureContext;
+import io.gq.broker.node.NodeState;
+import io.gq.broker.node.Wired;
+import io.gq.broker.peer.ControllerClient;
+import io.gq.broker.peer.ReplicaClient;
+import io.gq.controller.move.MoveScheduler;
+import io.gq.core.NodeId;
+import io.gq.core.service.MoveService;
+import java.util.function.Predicate;
+
+/** Wires replica moves. */
+public final class NodeMoves {
+
+    private NodeMoves() {}
+
+    public static Wired<MoveService> wire(
+            FeatureContext node, ControllerClient controller, ReplicaClient replicas, Predicate<NodeId> diskFull) {
+        NodeState state = node.state();
+        MoveScheduler order = new MoveScheduler(
+                state::heardLately,
+                diskFull,
+                group -> state.leaders().leaderOf(group).map(LeaderTable.Leader::node));
+        MoveMeters.register(node.runtime().metrics(), state.images(), order, state.member());
+        MoveService service = new AuthorizedMoves(
+                node.permissions().authorizer(),
+                new ControllerMoveService(
+                        node.proposals(),
+                        controller,
+                        state.images(),
+                        state.member()::controllerReplica,
+                        order,
+                        replicas,
+                        node.runtime().threads().calls()));
+        return Wired.of(service, new MovesEndpoint(service, node.requestTimeout()));
+    }
+}
