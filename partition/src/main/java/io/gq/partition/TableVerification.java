@@ -6,7 +6,6 @@ import io.gq.core.replication.Entry;
 import io.gq.partition.producer.ProducerState;
 import io.gq.partition.producer.StoredProducers;
 import io.gq.partition.table.FrozenRows;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
@@ -44,11 +43,11 @@ public final class TableVerification {
     }
 
     /** Returns the command to propose. The token travels as a time before 1970, by which no producer has expired. */
-    public ByteBuffer marker(long token) {
+    public PartitionCommand marker(long token) {
         if (token < 0) {
             throw new BrokerException(ErrorCode.INVALID_REQUEST, "token: " + token + " (expected: >= 0)");
         }
-        return CommandCodec.encode(new PartitionCommand.Trim(applied.lastTimestampMs(), 0, ~token));
+        return new PartitionCommand.Trim(applied.lastTimestampMs(), 0, ~token);
     }
 
     /** Called after each entry, before the next is applied. */

@@ -194,7 +194,7 @@ class StoredTablesTest {
         TableVerification.Digest before = verification.digest(1, Duration.ZERO);
         for (long token : List.of(2L, 3L)) {
             verification.expect(token);
-            var unused = group.propose(verification.marker(token), null);
+            var unused = group.propose(CommandCodec.encode(verification.marker(token)), null);
             group.applyNext();
         }
         append(group, 100);

@@ -19,6 +19,7 @@ import io.gq.partition.append.PartitionAppender;
 import io.gq.partition.content.leader.IdMaintenance;
 import io.gq.partition.delay.leader.DelayedDispatcher;
 import io.gq.partition.half.leader.HalfMessageLeader;
+import io.gq.partition.leader.LeaderContext;
 import io.gq.partition.load.leader.LoadProposer;
 import io.gq.partition.log.LogCleaner;
 import io.gq.partition.log.LogScrub;
@@ -265,6 +266,12 @@ public final class HostedPartition implements ScrubTarget, CompactionDuty.Target
     void watch(LeadershipListener listener) {
         changed = listener::leadershipChanged;
         unwatch = machine.onLeadership(listener);
+    }
+
+    /** Proposes the entry at which the replicas that expect the token digest their tables. */
+    CompletableFuture<Outcome> markTables(long token) {
+        return LeaderContext.untimed(machine, group)
+                .submit(timeMs -> machine.tableVerification().marker(token), 0);
     }
 
     /** Proposes that records below the offset go, whatever their age. */

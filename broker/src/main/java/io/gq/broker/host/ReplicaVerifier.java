@@ -44,7 +44,7 @@ final class ReplicaVerifier {
         TableVerification tables = partition.view().tableVerification();
         long token = request.getToken();
         if (request.getPropose()) {
-            return partition.group().propose(tables.marker(token), null).thenAccept(outcome -> {});
+            return partition.markTables(token).thenAccept(outcome -> {});
         }
         tables.expect(token);
         scheduler.after(Duration.ofMillis(request.getTimeoutMs()), () -> executor.execute(() -> tables.release(token)));
