@@ -23,7 +23,7 @@ import io.gq.core.ErrorCode;
 import io.gq.core.io.GatedFiles;
 import io.gq.core.io.NioStorageFiles;
 import io.gq.core.io.SyncGate;
-import io.gq.partition.delay.leader.DelayedDispatcher;
+import io.gq.partition.leader.delay.DelayedDispatcher;
 import io.gq.partition.table.TableMemory;
 import java.io.IOException;
 import java.util.List;

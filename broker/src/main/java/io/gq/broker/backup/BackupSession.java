@@ -5,7 +5,7 @@ import io.gq.controller.image.Wire;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.service.GroupService;
-import io.gq.partition.PartitionExport;
+import io.gq.partition.machine.PartitionExport;
 import io.gq.proto.v1.BackupOffsets;
 import io.gq.proto.v1.CapturedPartitionInfo;
 import io.gq.proto.v1.GroupOffsets;

@@ -3,7 +3,7 @@ package io.gq.broker.backup;
 import io.gq.controller.image.ClusterImage;
 import io.gq.core.GroupId;
 import io.gq.core.service.GroupService;
-import io.gq.partition.PartitionExport;
+import io.gq.partition.machine.PartitionExport;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

@@ -14,7 +14,7 @@ import io.gq.core.ErrorCode;
 import io.gq.core.GroupId;
 import io.gq.core.replication.Leadership;
 import io.gq.core.service.GroupService;
-import io.gq.partition.PartitionExport;
+import io.gq.partition.machine.PartitionExport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.gq.broker.half;
 import io.gq.broker.host.HostedPartition;
 import io.gq.core.service.HalfMessageService.Undecided;
 import io.gq.core.time.Scheduler;
-import io.gq.partition.half.leader.HalfMessageLeader;
+import io.gq.partition.leader.half.HalfMessageLeader;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,7 +1,7 @@
 package io.gq.broker.host;
 
 import io.gq.core.time.ClockAgreement;
-import io.gq.partition.delay.leader.DelayedDispatcher;
+import io.gq.partition.leader.delay.DelayedDispatcher;
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 

@@ -5,7 +5,7 @@ import io.gq.controller.image.ClusterImage;
 import io.gq.core.BrokerException;
 import io.gq.core.GroupId;
 import io.gq.core.time.Scheduler;
-import io.gq.partition.PartitionStateMachine;
+import io.gq.partition.machine.PartitionStateMachine;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

@@ -2,7 +2,7 @@ package io.gq.broker.host;
 
 import io.gq.broker.metadata.ImageHolder;
 import io.gq.core.time.Scheduler;
-import io.gq.partition.LeadershipListener;
+import io.gq.partition.machine.LeadershipListener;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

@@ -3,7 +3,7 @@ package io.gq.broker.host;
 import io.gq.core.GroupId;
 import io.gq.core.NodeId;
 import io.gq.core.replication.Leadership;
-import io.gq.partition.ReplicaListener;
+import io.gq.partition.machine.ReplicaListener;
 import io.gq.raft.GroupFailure;
 import io.gq.raft.GroupListener;
 import java.util.concurrent.Executor;

@@ -9,7 +9,7 @@ import io.gq.controller.image.TopicImage;
 import io.gq.controller.topic.TopicConfig.Durability;
 import io.gq.core.GroupId;
 import io.gq.core.NodeId;
-import io.gq.partition.PartitionStateMachine;
+import io.gq.partition.machine.PartitionStateMachine;
 import io.gq.raft.Presence;
 import io.gq.raft.RaftHost;
 import io.gq.raft.RatisGroup;

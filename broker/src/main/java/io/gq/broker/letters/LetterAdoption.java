@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.gq.core.TopicId;
 import io.gq.core.queue.LetterId;
 import io.gq.core.service.QueueService;
-import io.gq.partition.queue.leader.LetterLedger;
+import io.gq.partition.leader.queue.LetterLedger;
 import io.gq.proto.v1.ReadLettersResponse;
 import java.util.LinkedHashMap;
 import java.util.List;

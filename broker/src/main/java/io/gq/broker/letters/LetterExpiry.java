@@ -4,7 +4,7 @@ import io.gq.core.Feature;
 import io.gq.core.Features;
 import io.gq.core.queue.LetterId;
 import io.gq.core.service.QueueService;
-import io.gq.partition.queue.leader.LetterLedger;
+import io.gq.partition.leader.queue.LetterLedger;
 import java.util.List;
 
 /** Removes letters from the ledger once retention has removed their content, and detaches those of a topic that does not exist. */

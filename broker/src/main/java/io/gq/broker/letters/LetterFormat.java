@@ -20,7 +20,7 @@ import io.gq.core.record.RecordBatches;
 import io.gq.core.record.RecordHeader;
 import io.gq.core.record.RecordHeaders;
 import io.gq.core.record.RecordLimits;
-import io.gq.partition.queue.leader.DeadLetter;
+import io.gq.partition.leader.queue.DeadLetter;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.List;

@@ -9,7 +9,7 @@ import io.gq.core.record.DecodeGate;
 import io.gq.core.record.Record;
 import io.gq.core.record.RecordBatchBuilder;
 import io.gq.core.service.QueueService;
-import io.gq.partition.queue.leader.LetterLedger;
+import io.gq.partition.leader.queue.LetterLedger;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;

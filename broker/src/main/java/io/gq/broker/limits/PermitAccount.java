@@ -1,6 +1,6 @@
 package io.gq.broker.limits;
 
-import io.gq.partition.queue.leader.SharedThrottle;
+import io.gq.partition.leader.queue.SharedThrottle;
 import io.gq.proto.v1.AcquirePermitsRequest;
 import io.gq.proto.v1.AcquirePermitsResponse;
 import java.util.concurrent.CompletableFuture;

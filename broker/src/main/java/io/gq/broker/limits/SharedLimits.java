@@ -9,7 +9,7 @@ import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.Feature;
 import io.gq.core.QueueLimits;
-import io.gq.partition.queue.leader.QueueLeader;
+import io.gq.partition.leader.queue.QueueLeader;
 import io.gq.proto.v1.AcquirePermitsRequest;
 import io.gq.proto.v1.AcquirePermitsResponse;
 import java.time.Duration;

@@ -12,7 +12,7 @@ import io.gq.core.NodeId;
 import io.gq.core.PeerId;
 import io.gq.core.replication.LogPosition;
 import io.gq.core.replication.SnapshotReader;
-import io.gq.partition.delay.leader.Firings;
+import io.gq.partition.leader.delay.Firings;
 import io.gq.proto.v1.AcceptFeatureLevelRequest;
 import io.gq.proto.v1.AcceptFeatureLevelResponse;
 import io.gq.proto.v1.AcquirePermitsRequest;

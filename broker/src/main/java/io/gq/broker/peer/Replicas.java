@@ -6,7 +6,7 @@ import io.gq.core.NodeId;
 import io.gq.core.PeerId;
 import io.gq.core.replication.LogPosition;
 import io.gq.core.replication.SnapshotReader;
-import io.gq.partition.delay.leader.Firings;
+import io.gq.partition.leader.delay.Firings;
 import io.gq.proto.v1.MarkTablesRequest;
 import io.gq.proto.v1.ReplicaStatus;
 import io.gq.proto.v1.ReplicaVerification;
@@ -50,7 +50,7 @@ public interface Replicas {
      */
     CompletableFuture<ReplicaVerification> verify(GroupId group, VerifyReplicaRequest request);
 
-    /** Prepares the comparison of tables; see {@link io.gq.partition.TableVerification}. */
+    /** Prepares the comparison of tables; see {@link io.gq.partition.machine.TableVerification}. */
     CompletableFuture<Void> markTables(GroupId group, MarkTablesRequest request);
 
     /**

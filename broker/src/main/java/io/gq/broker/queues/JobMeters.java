@@ -1,7 +1,7 @@
 package io.gq.broker.queues;
 
 import io.gq.broker.metrics.BrokerMetrics;
-import io.gq.partition.queue.leader.QueueEvents;
+import io.gq.partition.leader.queue.QueueEvents;
 import java.util.Map;
 import java.util.function.LongConsumer;
 

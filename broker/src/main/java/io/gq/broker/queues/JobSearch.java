@@ -7,7 +7,7 @@ import io.gq.core.queue.Job;
 import io.gq.core.service.QueueService;
 import io.gq.core.service.QueueService.JobPage;
 import io.gq.core.service.QueueService.JobQuery;
-import io.gq.partition.queue.leader.JobLookup;
+import io.gq.partition.leader.queue.JobLookup;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -8,7 +8,7 @@ import io.gq.controller.image.ClusterImage.PlacedQueue;
 import io.gq.controller.image.QueueImage;
 import io.gq.controller.image.TopicImage;
 import io.gq.core.queue.QueueDepth;
-import io.gq.partition.queue.leader.QueueLeader;
+import io.gq.partition.leader.queue.QueueLeader;
 import io.gq.proto.v1.QueueProgress;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;

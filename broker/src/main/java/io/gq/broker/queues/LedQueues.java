@@ -17,7 +17,7 @@ import io.gq.core.ErrorCode;
 import io.gq.core.GroupId;
 import io.gq.core.QueueId;
 import io.gq.core.queue.QueueDepth;
-import io.gq.partition.queue.leader.QueueLeader;
+import io.gq.partition.leader.queue.QueueLeader;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

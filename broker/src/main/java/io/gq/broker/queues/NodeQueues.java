@@ -13,7 +13,7 @@ import io.gq.broker.peer.QueuePeerClient;
 import io.gq.core.service.GroupService;
 import io.gq.core.service.QueueService;
 import io.gq.core.service.TopicService;
-import io.gq.partition.queue.leader.QueueLeader;
+import io.gq.partition.leader.queue.QueueLeader;
 
 /** Assembles a node's queue services. */
 public final class NodeQueues {

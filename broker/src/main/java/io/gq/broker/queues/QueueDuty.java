@@ -11,7 +11,7 @@ import io.gq.controller.image.QueueImage;
 import io.gq.controller.image.TopicImage;
 import io.gq.core.QueueId;
 import io.gq.core.queue.QueuePolicy;
-import io.gq.partition.queue.leader.QueueLeader;
+import io.gq.partition.leader.queue.QueueLeader;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.gq.broker.queues;
 import io.gq.broker.metrics.BrokerMetrics;
 import io.gq.broker.metrics.BrokerMetrics.Labelled;
 import io.gq.core.queue.QueueDepth;
-import io.gq.partition.queue.leader.QueueEvents;
+import io.gq.partition.leader.queue.QueueEvents;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.gq.broker.queues;
 
-import io.gq.partition.queue.leader.QueueEvents;
+import io.gq.partition.leader.queue.QueueEvents;
 
 /** What queues count. For any thread. */
 interface QueueMetrics {

@@ -5,7 +5,7 @@ import io.gq.controller.image.QueueImage;
 import io.gq.core.BrokerException;
 import io.gq.core.LeaseLostException;
 import io.gq.core.queue.Settlement;
-import io.gq.partition.queue.OffsetRange;
+import io.gq.partition.state.queue.OffsetRange;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;

@@ -8,8 +8,8 @@ import io.gq.broker.peer.RoutePeerClient;
 import io.gq.broker.routes.rules.RuleSet;
 import io.gq.core.service.RouteService;
 import io.gq.core.service.TopicService;
-import io.gq.partition.route.leader.RouteMemory;
-import io.gq.partition.route.leader.RoutePump;
+import io.gq.partition.leader.route.RouteMemory;
+import io.gq.partition.leader.route.RoutePump;
 
 /** Assembles a node's content routing. */
 public final class NodeRoutes {

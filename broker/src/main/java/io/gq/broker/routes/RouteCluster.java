@@ -13,7 +13,7 @@ import io.gq.core.ErrorCode;
 import io.gq.core.NodeId;
 import io.gq.core.record.BatchLimit;
 import io.gq.core.time.Scheduler;
-import io.gq.partition.route.RouteVersion;
+import io.gq.partition.state.route.RouteVersion;
 import java.time.Duration;
 import java.util.function.Function;
 import java.util.function.Predicate;

@@ -8,7 +8,7 @@ import io.gq.core.ErrorCode;
 import io.gq.core.GroupId;
 import io.gq.core.NodeId;
 import io.gq.core.backup.PauseGate;
-import io.gq.partition.delay.leader.Firings;
+import io.gq.partition.leader.delay.Firings;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

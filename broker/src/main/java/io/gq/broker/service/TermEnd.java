@@ -2,7 +2,7 @@ package io.gq.broker.service;
 
 import io.gq.core.record.RecordBatch;
 import io.gq.core.record.RecordBatches;
-import io.gq.partition.PartitionView;
+import io.gq.partition.machine.PartitionView;
 import java.nio.ByteBuffer;
 
 /** Finds where a Raft term ends in a partition, from the terms in its batches. */

@@ -6,7 +6,7 @@ import io.gq.broker.service.Router;
 import io.gq.coordinator.Ids;
 import io.gq.core.service.TopicSpec;
 import io.gq.core.service.TransactionService.Producer;
-import io.gq.partition.transaction.OpenTransaction;
+import io.gq.partition.state.transaction.OpenTransaction;
 import io.gq.proto.v1.ConfirmRequest;
 import io.gq.proto.v1.ConfirmResponse;
 import io.gq.proto.v1.EnlistRequest;

@@ -3,7 +3,7 @@ package io.gq.broker.transactions;
 import io.gq.broker.host.HostedPartition;
 import io.gq.broker.host.HostedPartitions;
 import io.gq.core.time.Scheduler;
-import io.gq.partition.transaction.OpenTransaction;
+import io.gq.partition.state.transaction.OpenTransaction;
 import io.gq.proto.v1.StagedOffsets;
 import java.time.Duration;
 import java.util.HashSet;

@@ -26,7 +26,7 @@ import io.gq.core.service.ProduceService;
 import io.gq.core.service.ProducerIdService.ProducerIdentity;
 import io.gq.core.service.TopicSpec;
 import io.gq.core.service.TransactionService;
-import io.gq.partition.transaction.OpenTransaction;
+import io.gq.partition.state.transaction.OpenTransaction;
 import io.gq.proto.v1.TransactionParticipants;
 import java.nio.ByteBuffer;
 import java.time.Duration;

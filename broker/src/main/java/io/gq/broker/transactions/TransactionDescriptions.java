@@ -8,7 +8,7 @@ import io.gq.core.service.TransactionService.Description;
 import io.gq.core.service.TransactionService.PartitionProducer;
 import io.gq.core.service.TransactionService.Producer;
 import io.gq.core.service.TransactionService.State;
-import io.gq.partition.transaction.OpenTransaction;
+import io.gq.partition.state.transaction.OpenTransaction;
 import io.gq.proto.v1.TransactionRecord;
 import java.time.Duration;
 import java.util.ArrayList;

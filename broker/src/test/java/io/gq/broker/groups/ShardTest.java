@@ -12,7 +12,7 @@ import io.gq.core.ErrorCode;
 import io.gq.core.Feature;
 import io.gq.core.TopicId;
 import io.gq.core.service.GroupService;
-import io.gq.partition.PartitionStateMachine;
+import io.gq.partition.machine.PartitionStateMachine;
 import io.gq.proto.v1.CommitOffsets;
 import io.gq.proto.v1.CoordinatorCommand;
 import io.gq.testing.ManualScheduler;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gq.core.QueueLimits;
 import io.gq.core.Rate;
-import io.gq.partition.queue.leader.SharedThrottle.Load;
+import io.gq.partition.leader.queue.SharedThrottle.Load;
 import io.gq.proto.v1.AcquirePermitsRequest;
 import io.gq.proto.v1.AcquirePermitsResponse;
 import java.io.IOException;

@@ -12,7 +12,7 @@ import io.gq.core.queue.QueuePolicy;
 import io.gq.core.record.BrokerHeaders;
 import io.gq.core.record.RecordHeader;
 import io.gq.core.service.QueueService.Lease;
-import io.gq.partition.queue.leader.QueueLeader;
+import io.gq.partition.leader.queue.QueueLeader;
 import io.gq.testing.ManualScheduler;
 import java.time.Duration;
 import java.util.ArrayList;

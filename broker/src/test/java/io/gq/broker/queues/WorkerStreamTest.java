@@ -12,7 +12,7 @@ import io.gq.core.queue.QueuePolicy;
 import io.gq.core.queue.Settlement;
 import io.gq.core.service.QueueService;
 import io.gq.core.service.WorkStream;
-import io.gq.partition.queue.leader.QueueLeader;
+import io.gq.partition.leader.queue.QueueLeader;
 import io.gq.testing.ManualScheduler;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-/** What the leaders of all features of a partition share. */
+/** What a partition's leader decides and proposes, with a package per feature. This package holds what they share. */
 @NullMarked
 package io.gq.partition.leader;
 

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import io.gq.core.replication.ReplicatedGroup;
-import io.gq.partition.CommandCodec;
-import io.gq.partition.LeadershipListener;
-import io.gq.partition.PartitionStateMachine;
+import io.gq.partition.machine.LeadershipListener;
+import io.gq.partition.machine.PartitionStateMachine;
+import io.gq.partition.machine.command.CommandCodec;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 

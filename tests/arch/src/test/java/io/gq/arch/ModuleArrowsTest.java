@@ -4,6 +4,7 @@ import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Arrows between modules, and between the packages of the broker, point down and never sideways. */
+/** Arrows between modules, and between the packages of a module, point down and never sideways. */
 class ModuleArrowsTest {
 
     private static final Map<String, List<String>> MAY_KNOW = Map.ofEntries(
@@ -104,7 +105,29 @@ class ModuleArrowsTest {
     }
 
     @Test
-    void shouldHaveNoCycleInPartitionIncludingItsRootPackage() {
+    void shouldKnowOnlyLayersBelowInPartition() {
+        layeredArchitecture()
+                .consideringOnlyDependenciesInLayers()
+                .layer("storage")
+                .definedBy("io.gq.partition.log..", "io.gq.partition.table..")
+                .layer("state")
+                .definedBy("io.gq.partition.state..")
+                .layer("machine")
+                .definedBy("io.gq.partition.machine..")
+                .layer("leader")
+                .definedBy("io.gq.partition.leader..")
+                .whereLayer("storage")
+                .mayNotAccessAnyLayer()
+                .whereLayer("state")
+                .mayOnlyAccessLayers("storage")
+                .whereLayer("machine")
+                .mayOnlyAccessLayers("storage", "state")
+                .ensureAllClassesAreContainedInArchitecture()
+                .check(Code.MAIN.that(resideInAPackage("io.gq.partition..")));
+    }
+
+    @Test
+    void shouldHaveNoCycleInPartition() {
         slices().matching("io.gq.(**)")
                 .should()
                 .beFreeOfCycles()

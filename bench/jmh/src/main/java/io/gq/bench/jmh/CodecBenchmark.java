@@ -1,8 +1,8 @@
 package io.gq.bench.jmh;
 
-import io.gq.partition.BatchDescriptor;
-import io.gq.partition.CommandCodec;
-import io.gq.partition.PartitionCommand;
+import io.gq.partition.machine.command.BatchDescriptor;
+import io.gq.partition.machine.command.CommandCodec;
+import io.gq.partition.machine.command.PartitionCommand;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.concurrent.TimeUnit;

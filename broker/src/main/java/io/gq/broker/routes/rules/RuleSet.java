@@ -4,7 +4,7 @@ import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.record.Record;
 import io.gq.core.route.RouteDefinition;
-import io.gq.partition.route.leader.RouteMatcher;
+import io.gq.partition.leader.route.RouteMatcher;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.gq.core.record.Record;
 import io.gq.core.record.RecordHeader;
 import io.gq.core.route.RouteDefinition;
-import io.gq.partition.route.leader.RouteMatcher;
+import io.gq.partition.leader.route.RouteMatcher;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.stream.Stream;

@@ -22,7 +22,7 @@ import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.RawClient;
 import io.gq.it.cluster.SharedCluster;
 import io.gq.it.cluster.Topics;
-import io.gq.partition.queue.QueueTable;
+import io.gq.partition.state.queue.QueueTable;
 import io.gq.partition.table.MemoryRows;
 import io.gq.proto.v1.BackupSessionId;
 import io.gq.proto.v1.BackupsGrpc;

@@ -9,7 +9,7 @@ import io.gq.core.BrokerException;
 import io.gq.core.record.Record;
 import io.gq.core.route.RouteDefinition;
 import io.gq.fuzz.Bounded;
-import io.gq.partition.route.leader.RouteMatcher;
+import io.gq.partition.leader.route.RouteMatcher;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,0 @@
-/** What a partition's leader does with delayed records and schedules: index, deliver, cancel and relocate them. */
-@NullMarked
-package io.gq.partition.delay.leader;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The replicated state of delayed records and schedules. Deterministic: it changes only when entries are applied. */
-@NullMarked
-package io.gq.partition.delay;
-
-import org.jspecify.annotations.NullMarked;

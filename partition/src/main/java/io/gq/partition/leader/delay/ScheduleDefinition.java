@@ -1,0 +1,81 @@
+package io.gq.partition.leader.delay;
+
+import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
+import io.gq.core.record.BrokerHeaders;
+import io.gq.core.record.Compression;
+import io.gq.core.record.DelayedRecords;
+import io.gq.core.record.DelayedRecords.Delayed;
+import io.gq.core.record.RecordBatch;
+import io.gq.core.record.RecordBatches;
+import io.gq.core.record.Repeat;
+import io.gq.partition.state.delay.DelayEntry;
+import io.gq.partition.state.delay.TimedBatch;
+import io.gq.partition.table.Encoder;
+import java.nio.ByteBuffer;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** A validated request to create or replace a named schedule. */
+record ScheduleDefinition(DelayEntry.Named named, Delayed first) {
+
+    private static final int NAME_MAX = 200;
+
+    /** @throws BrokerException INVALID_REQUEST or MESSAGE_TOO_LARGE; NOT_READY if the brokers agree on no time */
+    static ScheduleDefinition of(String name, int partition, ByteBuffer batch, DelayedDispatcher.Outside outside) {
+        checkName(name);
+        RecordBatches.checkProduced(batch, Repeat.BYTES_MAX);
+        RecordBatch header = RecordBatch.at(batch, batch.position());
+        if (header.recordsCount() != 1 || header.compression() != Compression.NONE) {
+            throw new BrokerException(ErrorCode.INVALID_REQUEST, "A schedule must be one uncompressed record.");
+        }
+        Delayed first = TimedBatch.of(batch, outside.now().get(), outside.calendar())
+                .map(timed ->
+                        DelayedRecords.in(RecordBatch.at(timed.batches(), 0)).get(0))
+                .filter(delayed -> delayed.repeat().isPresent())
+                .orElseThrow(() -> new BrokerException(
+                        ErrorCode.INVALID_REQUEST, "A schedule needs a cron expression or an interval."));
+        Repeat repeat = first.repeat().orElseThrow();
+        BrokerHeaders options =
+                BrokerHeaders.of(header.records().iterator().next().headers());
+        UUID timing = UUID.nameUUIDFromBytes(new Encoder()
+                .text(repeat.cron())
+                .text(repeat.everyMs() == 0 ? repeat.zone() : "")
+                .i64(repeat.everyMs())
+                .i64(options.deliverAtMs().orElse(-1))
+                .i64(options.deliverAfterMs().orElse(-1))
+                .toArray());
+        return new ScheduleDefinition(new DelayEntry.Named(name, partition, timing, 0, 0), first);
+    }
+
+    static void checkName(String name) {
+        if (name.isBlank() || name.length() > NAME_MAX || name.chars().anyMatch(Character::isISOControl)) {
+            throw new BrokerException(
+                    ErrorCode.INVALID_REQUEST,
+                    "A schedule's name must have 1 to " + NAME_MAX + " printable characters.");
+        }
+    }
+
+    /** Returns the schedule's entry. A replacement keeps the id, and also the next firing if the timing is the same. */
+    DelayEntry entry(@Nullable DelayEntry replaced) {
+        DelayEntry entry = new DelayEntry(
+                replaced == null ? DelayEntry.UNASSIGNED : replaced.id(),
+                first.dueMs(),
+                DelayDraft.bytesOf(first.record()),
+                Compression.NONE,
+                true,
+                null,
+                named);
+        DelayEntry.Named before = replaced == null ? null : replaced.named();
+        if (replaced == null || before == null || !before.timing().equals(named.timing())) {
+            return entry;
+        }
+        if (before.sequence() != 0 && before.partition() != named.partition()) {
+            // Only the old partition knows whether that firing has arrived.
+            throw new BrokerException(
+                    ErrorCode.NOT_READY,
+                    "The schedule is firing into partition " + before.partition() + "; try again.");
+        }
+        return entry.rescheduled(replaced.dueMs(), named.firing(before.sequence(), before.firingMs()));
+    }
+}

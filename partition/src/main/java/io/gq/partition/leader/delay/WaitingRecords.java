@@ -1,0 +1,225 @@
+package io.gq.partition.leader.delay;
+
+import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
+import io.gq.core.record.BrokerHeaders;
+import io.gq.core.record.DecodeGate;
+import io.gq.core.record.DelayedRecords.Delayed;
+import io.gq.core.record.Record;
+import io.gq.core.record.RecordBatch;
+import io.gq.core.record.RecordHeaders;
+import io.gq.core.service.ScheduleService;
+import io.gq.core.service.ScheduleService.Listed;
+import io.gq.partition.machine.PartitionView;
+import io.gq.partition.state.delay.DelayEntry;
+import io.gq.partition.state.delay.DelayTable;
+import io.gq.partition.state.delay.DelayedBatch;
+import io.gq.partition.state.level2.BatchDelays;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.LongPredicate;
+import java.util.function.Predicate;
+
+/** Looks up waiting records at either feature level, whether or not they are indexed yet. Reads the disk. */
+public record WaitingRecords(PartitionView log, DelayTable table) {
+
+    private static final int BATCHES_PAGE = 1_000;
+    private static final int VALUE_BYTES_LISTED = 1_000;
+    private static final int RANGE_BYTES_MAX = 4 << 20;
+
+    /** Returns the delayed record, but not a schedule, that was acknowledged at this offset. */
+    public Optional<Delayed> find(long offset) {
+        Predicate<Delayed> once = delayed -> delayed.repeat().isEmpty();
+        if (table.version() == 0 && !table.waiting(offset)) {
+            Optional<Delayed> found = table.migrating() ? findLevel2(offset) : Optional.empty();
+            if (table.version() == 0) { // nothing was indexed meanwhile
+                return found.filter(once);
+            }
+        }
+        return range(offset, offset + 1, 1, once).stream().findFirst();
+    }
+
+    /** Level 2 has no index by offset, so this reads the batch's due times from the log. */
+    private Optional<Delayed> findLevel2(long offset) {
+        if (offset < log.logStartOffset() || offset >= log.highWatermark()) {
+            return Optional.empty();
+        }
+        RecordBatch batch = RecordBatch.at(log.read(offset, 1).batches(), 0);
+        return batch.delayed()
+                ? DecodeGate.call(() -> new BatchDelays(table, new PayloadReader(log))
+                        .find(offset)
+                        .map(WaitingRecords::detached))
+                : Optional.empty();
+    }
+
+    /** Returns the record at an offset of a wrapped batch, even if it no longer waits; empty if there is none that can be decoded. */
+    public Optional<Record> stored(long offset) {
+        return DecodeGate.call(() -> new PayloadReader(log).stored(offset).map(PayloadReader::detached));
+    }
+
+    /** Returns delayed records, but no schedules, in offset order. Large records shorten the list; it is empty only if there are none. */
+    public List<Delayed> fromOffset(long offset, int max) {
+        return range(offset, Long.MAX_VALUE, max, delayed -> delayed.repeat().isEmpty());
+    }
+
+    /** Returns the first matching records and schedules whose offsets are in the range. */
+    List<Delayed> range(long from, long to, int max, Predicate<Delayed> filter) {
+        // Records move only from batches to the index, so reading in that order misses none.
+        Lowest found = new Lowest(to, max);
+        Predicate<Delayed> collect = delayed -> {
+            long offset = delayed.record().offset();
+            if (offset >= from && offset < found.end && filter.test(delayed)) {
+                found.add(delayed);
+            }
+            return offset + 1 < found.end;
+        };
+        if (from >= 0 && max > 0) {
+            int page = (int) Math.min(BATCHES_PAGE, to - from);
+            reading(reader -> {
+                visitBatches(reader, from, page, offset -> offset < found.end, collect);
+                visitIndex(reader, from, to, page, collect);
+            });
+        }
+        return List.copyOf(found.records.values());
+    }
+
+    /** Keeps the records with the lowest offsets, up to a count and a size. */
+    private static final class Lowest {
+        private final NavigableMap<Long, Delayed> records = new TreeMap<>();
+        private final int max;
+        /** No record at or after this offset is wanted any more. */
+        private long end;
+
+        private long bytes;
+
+        Lowest(long end, int max) {
+            this.end = end;
+            this.max = max;
+        }
+
+        void add(Delayed delayed) {
+            if (records.put(delayed.record().offset(), detached(delayed)) == null) {
+                bytes += DelayDraft.bytesOf(delayed.record());
+            }
+            while (records.size() > max || (bytes > RANGE_BYTES_MAX && records.size() > 1)) {
+                Record evicted = records.pollLastEntry().getValue().record();
+                bytes -= DelayDraft.bytesOf(evicted);
+                end = evicted.offset();
+            }
+            if (records.size() == max) {
+                end = records.lastKey();
+            }
+        }
+    }
+
+    private static Delayed detached(Delayed delayed) {
+        return new Delayed(delayed.dueMs(), PayloadReader.detached(delayed.record()), delayed.repeat());
+    }
+
+    private void visitBatches(
+            PayloadReader reader, long from, int page, LongPredicate wanted, Predicate<Delayed> visitor) {
+        for (long next = from; ; ) {
+            List<DelayedBatch> batches = table.batchesByOffset(next, page + 1);
+            for (DelayedBatch batch : batches) {
+                if (!wanted.test(batch.offset())) {
+                    return;
+                }
+                reader.visit(batch, table, visitor);
+                next = batch.offset() + 1;
+            }
+            if (batches.size() <= page) {
+                return;
+            }
+        }
+    }
+
+    private void visitIndex(PayloadReader reader, long from, long to, int page, Predicate<Delayed> visitor) {
+        for (List<DelayEntry> entries = byId(from, page);
+                !entries.isEmpty();
+                entries = byId(entries.get(entries.size() - 1).id() + 1, page)) {
+            for (DelayEntry entry : entries) {
+                if (entry.id() >= to || !visitor.test(reader.read(entry))) {
+                    return;
+                }
+            }
+        }
+    }
+
+    private List<DelayEntry> byId(long from, int max) {
+        return table.read(index -> index.byId(from, max));
+    }
+
+    /** Offers this partition's records and schedules to a page, which keeps those that are due first. */
+    public void list(int partition, SchedulePage page) {
+        reading(reader -> {
+            listBatches(reader, partition, page, false);
+            listBatches(reader, partition, page, true);
+            for (DelayEntry entry :
+                    table.read(index -> index.byDue(page.fromMs(), page.fromOffset(partition), page.max() + 1))) {
+                var position = new ScheduleService.Position(entry.dueMs(), partition, entry.id());
+                page.offer(
+                        position,
+                        () -> listed(
+                                position,
+                                reader.read(entry),
+                                entry.named() == null ? "" : entry.named().name()));
+            }
+        });
+    }
+
+    private void listBatches(PayloadReader reader, int partition, SchedulePage page, boolean uniform) {
+        List<DelayedBatch> batches = byDue(uniform, uniform ? page.fromMs() : 0, 0);
+        while (!batches.isEmpty()) {
+            for (DelayedBatch batch : batches) {
+                if (page.endsBefore(new ScheduleService.Position(batch.dueMs(), partition, batch.offset()))) {
+                    return;
+                }
+                if (uniform
+                        && batch.dueMs() == page.fromMs()
+                        && batch.offset() + batch.records() <= page.fromOffset(partition)) {
+                    continue;
+                }
+                reader.visit(batch, table, delayed -> {
+                    var position = new ScheduleService.Position(
+                            delayed.dueMs(), partition, delayed.record().offset());
+                    page.offer(position, () -> listed(position, delayed, ""));
+                    return true;
+                });
+            }
+            DelayedBatch last = batches.get(batches.size() - 1);
+            batches = byDue(uniform, last.dueMs(), last.offset() + 1);
+        }
+    }
+
+    private List<DelayedBatch> byDue(boolean uniform, long dueMs, long offset) {
+        return uniform
+                ? table.uniformByDue(dueMs, offset, BATCHES_PAGE)
+                : table.batchesByDue(dueMs, offset, BATCHES_PAGE);
+    }
+
+    private void reading(Consumer<PayloadReader> read) {
+        try {
+            DecodeGate.run(() -> read.accept(new PayloadReader(log)));
+        } catch (BrokerException e) {
+            throw e.code() == ErrorCode.OFFSET_OUT_OF_RANGE
+                    ? new BrokerException(
+                            ErrorCode.NOT_READY, "A delayed record moved while it was read; try again.", e)
+                    : e;
+        }
+    }
+
+    private static Listed listed(ScheduleService.Position position, Delayed delayed, String name) {
+        Record record = delayed.record();
+        return new Listed(
+                position,
+                PayloadReader.copy(record.key(), Integer.MAX_VALUE),
+                PayloadReader.copy(record.value(), VALUE_BYTES_LISTED),
+                delayed.repeat(),
+                name,
+                RecordHeaders.lastText(record.headers(), BrokerHeaders.ID),
+                RecordHeaders.lastText(record.headers(), BrokerHeaders.JOB_TYPE));
+    }
+}

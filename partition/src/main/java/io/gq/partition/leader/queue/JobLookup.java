@@ -1,0 +1,308 @@
+package io.gq.partition.leader.queue;
+
+import io.gq.core.queue.Attempt;
+import io.gq.core.queue.Job;
+import io.gq.core.record.DelayedRecords;
+import io.gq.core.record.Record;
+import io.gq.partition.leader.delay.WaitingRecords;
+import io.gq.partition.machine.PartitionStateMachine;
+import io.gq.partition.state.content.Content;
+import io.gq.partition.state.content.KnownIds;
+import io.gq.partition.state.content.RecordIds;
+import io.gq.partition.state.queue.Delivery;
+import io.gq.partition.state.queue.Delivery.State;
+import io.gq.partition.state.queue.Lease;
+import io.gq.partition.state.queue.Mark;
+import io.gq.partition.state.queue.QueueView;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Finds a queue's jobs in one partition, by id or by state. For one thread; may read the disk. */
+public final class JobLookup {
+
+    private static final int KEYS_MAX = 1_000;
+
+    /** Rows read per turn of the table's lock. */
+    private static final int PAGE = 200;
+
+    /** A topic without deduplication rarely holds jobs, so only the start of its backlog is searched for ids. */
+    private static final int PLAIN_BACKLOG_MAX = 10_000;
+
+    private final QueueContext queue;
+    private final PartitionStateMachine machine;
+    private final WaitingRecords delayed;
+    private final BatchCache log;
+    private final long nowMs;
+    private final long wallMs;
+
+    /** What the tables hold about one job, read at one moment. */
+    private record Found(
+            long offset,
+            Job.State state,
+            Delivery delivery,
+            @Nullable Lease lease,
+            List<Attempt> history) {
+
+        static Found withoutRow(long offset, Job.State state) {
+            return new Found(offset, state, Delivery.of(State.READY, Mark.NONE), null, List.of());
+        }
+    }
+
+    JobLookup(QueueContext queue, long nowMs, long wallMs) {
+        this.queue = queue;
+        this.machine = queue.machine();
+        this.delayed = new WaitingRecords(machine, machine.delays());
+        this.log = new BatchCache(machine);
+        this.nowMs = nowMs;
+        this.wallMs = wallMs;
+    }
+
+    /** @param key null for the jobs of every key that have the id, at most 1,000 */
+    public List<Job> find(String id, @Nullable String key, boolean payload) {
+        return log.decoding(() -> findById(id, key, payload));
+    }
+
+    private List<Job> findById(String id, @Nullable String key, boolean payload) {
+        while (true) {
+            List<KnownIds.Holder> holders = holders(id, key);
+            Map<String, Job> byKey = new LinkedHashMap<>();
+            for (KnownIds.Holder holder : holders) {
+                Job job = at(holder, payload);
+                if (job != null
+                        && job.id().equals(id)
+                        && (key == null || job.key().equals(Mark.shortened(key)))) {
+                    byKey.merge(job.key(), job, (one, other) -> one.offset() > other.offset() ? one : other);
+                }
+            }
+            // A job moves to a new offset when its delay ends or it is redriven.
+            if (holders(id, key).containsAll(holders)) {
+                return List.copyOf(byKey.values());
+            }
+        }
+    }
+
+    private List<KnownIds.Holder> holders(String id, @Nullable String key) {
+        Content ofId = Content.ofId(StandardCharsets.UTF_8.encode(id));
+        if (key == null) {
+            return machine.readTables(() -> machine.contents().holders(ofId, KEYS_MAX));
+        }
+        var identity = new RecordIds.Id(0, ofId.withKey(StandardCharsets.UTF_8.encode(key)), ofId, RecordIds.Mode.NEW);
+        return machine.readTables(
+                () -> Stream.ofNullable(machine.contents().holder(identity)).toList());
+    }
+
+    private @Nullable Job at(KnownIds.Holder holder, boolean payload) {
+        long offset = holder.offset();
+        Found found = queue.read(view -> {
+                    Delivery delivery = view.delivery(offset, State.ALL);
+                    if (delivery != null) {
+                        return found(view, offset, delivery);
+                    }
+                    boolean inWindow = !machine.upgraded()
+                            || holder.timeMs() >= wallMs - machine.config().deduplicationMs();
+                    Job.State state = offset >= view.head().next()
+                            ? Job.State.PENDING
+                            : inWindow ? view.level2Outcome(offset) : null;
+                    return state == null ? null : Found.withoutRow(offset, state);
+                })
+                .orElse(null);
+        if (found != null && found.delivery().mark().isJob()) {
+            return job(found, payload ? log.record(offset) : null, 0, payload);
+        }
+        Record record = log.record(offset);
+        if (record != null) {
+            return found == null || isSkipped(offset) ? null : job(found, record, 0, payload);
+        }
+        Optional<DelayedRecords.Delayed> waiting = delayed.find(offset);
+        if (waiting.isPresent()) {
+            return scheduled(waiting.get(), payload);
+        }
+        return found == null ? null : cancelledAtLevel2(offset, payload);
+    }
+
+    /** Level 2 keeps no row for a job that was cancelled during its delay. */
+    private @Nullable Job cancelledAtLevel2(long offset, boolean payload) {
+        ByteBuffer batch = log.batch(offset);
+        if (batch == null || !BatchCache.header(batch).delayed()) {
+            return null;
+        }
+        return delayed.stored(offset)
+                .map(record -> job(Found.withoutRow(offset, Job.State.CANCELLED), record, 0, payload))
+                .orElse(null);
+    }
+
+    /**
+     * Returns jobs in offset order; fewer than {@code max} only if there are no more.
+     *
+     * @param state null for all
+     */
+    public List<Job> list(Job.@Nullable State state, long fromOffset, int max) {
+        return log.decoding(() -> listByState(state, fromOffset, max));
+    }
+
+    private List<Job> listByState(Job.@Nullable State state, long fromOffset, int max) {
+        long backlog = queue.read(view -> view.head().next()).orElse(Long.MAX_VALUE);
+        NavigableMap<Long, Job> jobs = new TreeMap<>();
+        if (state == null || state == Job.State.SCHEDULED) {
+            listDelayed(fromOffset, max).forEach(job -> jobs.put(job.offset(), job));
+        }
+        listRows(state, fromOffset, max).forEach(job -> jobs.put(job.offset(), job));
+        if ((state == null || state == Job.State.PENDING)
+                && jobs.headMap(backlog).size() < max) {
+            listBacklog(Math.max(fromOffset, backlog), max).forEach(job -> jobs.putIfAbsent(job.offset(), job));
+        }
+        return jobs.values().stream().limit(max).toList();
+    }
+
+    private List<Job> listRows(Job.@Nullable State state, long fromOffset, int max) {
+        List<State> states = State.ALL.stream()
+                .filter(one -> state == null || one.ofJob() == state)
+                .toList();
+        List<Job> jobs = new ArrayList<>();
+        long next = fromOffset;
+        while (jobs.size() < max) {
+            long from = next;
+            List<Found> page = queue.read(view ->
+                            view.deliveries(states, from, Long.MAX_VALUE, Math.min(max, PAGE)).entrySet().stream()
+                                    .map(row -> found(view, row.getKey(), row.getValue()))
+                                    .toList())
+                    .orElse(List.of());
+            if (page.isEmpty()) {
+                break;
+            }
+            for (Found found : page) {
+                Job job = job(found, found.delivery().mark().isJob() ? null : log.record(found.offset()), 0, false);
+                if (job != null && !wasRedriven(job)) {
+                    jobs.add(job);
+                }
+                next = found.offset() + 1;
+            }
+        }
+        return jobs;
+    }
+
+    /** A redrive at level 2 leaves the dead row behind, and moves the id to a later record. */
+    private boolean wasRedriven(Job job) {
+        return job.state() == Job.State.DEAD
+                && job.letter() == null
+                && holders(job.id(), job.key()).stream().anyMatch(holder -> holder.offset() > job.offset());
+    }
+
+    private List<Job> listBacklog(long from, int max) {
+        List<Job> jobs = new ArrayList<>();
+        long span = Math.min(
+                machine.lastStableOffset() - from,
+                machine.config().deduplicationMs() > 0 ? Long.MAX_VALUE : PLAIN_BACKLOG_MAX);
+        for (long next = nextRecord(from, from + span);
+                next - from < span && jobs.size() < max;
+                next = nextRecord(next + 1, from + span)) {
+            long offset = next;
+            if (!isSkipped(offset)
+                    && queue.read(view -> view.delivery(offset, State.ENDED)).isEmpty()) {
+                add(job(Found.withoutRow(offset, Job.State.PENDING), log.record(offset), 0, false), jobs);
+            }
+        }
+        return jobs;
+    }
+
+    /** Passes a gap in one step per batch, since it may span billions of offsets. Returns at least {@code end} if no record is below it. */
+    private long nextRecord(long from, long end) {
+        long offset = from;
+        while (offset < end) {
+            ByteBuffer bytes = log.batch(offset);
+            if (bytes == null) {
+                return end;
+            }
+            offset = log.nextRecord(BatchCache.header(bytes), offset);
+            if (offset < BatchCache.header(bytes).nextOffset()) {
+                break;
+            }
+        }
+        return offset;
+    }
+
+    private List<Job> listDelayed(long fromOffset, int max) {
+        List<Job> jobs = new ArrayList<>();
+        long next = fromOffset;
+        while (jobs.size() < max) {
+            List<DelayedRecords.Delayed> page = delayed.fromOffset(next, Math.min(max, PAGE));
+            if (page.isEmpty()) {
+                break;
+            }
+            for (DelayedRecords.Delayed waiting : page) {
+                next = waiting.record().offset() + 1;
+                if (waiting.repeat().isEmpty()
+                        && !machine.contents().repeats(waiting.record().offset())) {
+                    add(scheduled(waiting, false), jobs);
+                }
+            }
+        }
+        return jobs;
+    }
+
+    private boolean isSkipped(long offset) {
+        return machine.contents().nextDelivered(queue.id(), offset) != offset;
+    }
+
+    private static void add(@Nullable Job job, List<Job> jobs) {
+        if (job != null) {
+            jobs.add(job);
+        }
+    }
+
+    private static Found found(QueueView view, long offset, Delivery delivery) {
+        return new Found(
+                offset, delivery.state().ofJob(), delivery, view.lease(offset), view.history(offset, delivery));
+    }
+
+    private @Nullable Job scheduled(DelayedRecords.Delayed waiting, boolean payload) {
+        return job(
+                Found.withoutRow(waiting.record().offset(), Job.State.SCHEDULED),
+                waiting.record(),
+                waiting.dueMs(),
+                payload);
+    }
+
+    /** Returns null if neither the row nor the record has an id. */
+    private @Nullable Job job(Found found, @Nullable Record record, long dueMs, boolean payload) {
+        Delivery delivery = found.delivery();
+        Mark mark = record == null ? delivery.mark() : Mark.ofJob(record);
+        if (!mark.isJob()) {
+            return null;
+        }
+        Lease lease = found.lease();
+        boolean oneMore = found.state() == Job.State.IN_FLIGHT || found.state() == Job.State.COMPLETED;
+        return new Job(
+                mark.id(),
+                mark.keyText(),
+                mark.type(),
+                mark.priority(),
+                queue.partition(),
+                found.offset(),
+                found.state(),
+                delivery.attempts() + (oneMore ? 1 : 0),
+                lease == null ? "" : lease.worker(),
+                dueMs,
+                delivery.state() == State.WAITING ? wallMs + delivery.timeMs() - nowMs : 0,
+                found.history(),
+                lease == null ? "" : lease.progress(),
+                delivery.letter(),
+                payload && record != null ? copy(record.value()) : null);
+    }
+
+    /** A slice would keep the whole decompressed batch in memory. */
+    private static @Nullable ByteBuffer copy(@Nullable ByteBuffer value) {
+        return value == null
+                ? null
+                : ByteBuffer.allocate(value.remaining()).put(value.duplicate()).flip();
+    }
+}

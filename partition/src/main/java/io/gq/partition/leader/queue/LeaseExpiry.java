@@ -1,0 +1,91 @@
+package io.gq.partition.leader.queue;
+
+import io.gq.partition.state.queue.Delivery;
+import io.gq.partition.state.queue.Lease;
+import io.gq.partition.state.queue.OffsetRange;
+import io.gq.partition.state.queue.QueueStep;
+import io.gq.partition.state.queue.QueueView;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Decides what an expired lease means. The worker may have crashed on one of its records, but the others must not pay for that. So they all
+ * become suspects, which workers process one at a time, and only a suspect, or a record that the worker held alone, loses an attempt.
+ * Used by one thread at a time.
+ */
+final class LeaseExpiry {
+
+    private static final String CAUSE = "the lease expired";
+
+    /** A worker that held more is assumed to have been killed the first time, so that its records are redelivered at full speed. */
+    private static final int BULK_RECORDS = 32;
+
+    /** Bounds the rows that one entry writes. */
+    private static final int RECORDS_MAX = 10_000;
+
+    private static final List<Delivery.State> LEASED = List.of(Delivery.State.LEASED);
+
+    /** The leases that a worker held beside one that expired. They expire one by one, so the last would seem to have been held alone. */
+    private Set<Holder> accompanied = Set.of();
+
+    private record Holder(String worker, long token) {
+        static Holder of(Lease lease) {
+            return new Holder(lease.worker(), lease.token());
+        }
+    }
+
+    static boolean isDue(QueueView queue, long nowMs) {
+        return queue.leases().stream().anyMatch(lease -> lease.untilMs() <= nowMs);
+    }
+
+    static Map<String, Long> heldByWorker(QueueView queue) {
+        return queue.leases().stream()
+                .collect(Collectors.groupingBy(Lease::worker, Collectors.summingLong(Lease::size)));
+    }
+
+    void expire(EntryDraft draft) {
+        List<Lease> expired = draft.view().leases().stream()
+                .filter(lease -> lease.untilMs() <= draft.nowMs)
+                .toList();
+        if (expired.isEmpty()) {
+            return;
+        }
+        Map<String, Long> held = heldByWorker(draft.view());
+        Set<String> holdingSeveral = expired.stream()
+                .map(Lease::worker)
+                .filter(worker -> held.get(worker) > 1)
+                .collect(Collectors.toSet());
+        accompanied = draft.view().leases().stream()
+                .map(Holder::of)
+                .filter(holder -> holdingSeveral.contains(holder.worker()) || accompanied.contains(holder))
+                .collect(Collectors.toSet());
+        long records = 0;
+        for (Lease lease : expired) {
+            if (records >= RECORDS_MAX || !draft.hasCapacity()) {
+                return;
+            }
+            draft.add(step(lease, held.get(lease.worker()), draft));
+            records += lease.size();
+        }
+    }
+
+    private QueueStep step(Lease lease, long held, EntryDraft draft) {
+        boolean started = lease.kind() == Lease.Kind.SUSPECT_STARTED;
+        boolean alone = !accompanied.contains(Holder.of(lease));
+        if (lease.size() == 1 && (started || (alone && !lease.holdsSuspects()))) {
+            Delivery delivery = Objects.requireNonNull(draft.view().delivery(lease.from(), LEASED));
+            QueueStep failure = draft.failure(lease.from(), delivery, QueueStep.EXPIRED, Duration.ZERO, CAUSE);
+            // The worker may have crashed on another partition's record, which must not kill this one.
+            if (started || draft.queue.partitions() == 1 || failure.kind() != QueueStep.Kind.BURY) {
+                return failure;
+            }
+        }
+        int suspicion = held > BULK_RECORDS && draft.queue.level3() ? 1 : Delivery.SUSPECT;
+        return new QueueStep.Release(
+                new OffsetRange(lease.from(), lease.to()), QueueStep.EXPIRED, draft.nowMs, suspicion);
+    }
+}

@@ -1,0 +1,526 @@
+package io.gq.partition.leader.queue;
+
+import io.gq.core.BrokerException;
+import io.gq.core.QueueId;
+import io.gq.core.backup.PauseGate;
+import io.gq.core.queue.LeaseRequest;
+import io.gq.core.queue.Leased;
+import io.gq.core.queue.QueueDepth;
+import io.gq.core.queue.QueuePolicy;
+import io.gq.core.queue.Settlement;
+import io.gq.core.record.RecordBatch;
+import io.gq.core.replication.ReplicatedGroup;
+import io.gq.core.service.ByteBudget;
+import io.gq.partition.leader.LeaderContext;
+import io.gq.partition.leader.append.AppendCompanion.Tail;
+import io.gq.partition.leader.append.PartitionAppender;
+import io.gq.partition.leader.queue.EntryPipeline.Need;
+import io.gq.partition.machine.PartitionStateMachine;
+import io.gq.partition.state.queue.Delivery;
+import io.gq.partition.state.queue.Lease;
+import io.gq.partition.state.queue.OffsetRange;
+import io.gq.partition.state.queue.QueueHead;
+import io.gq.partition.state.queue.QueueResult;
+import io.gq.partition.state.queue.QueueStep;
+import io.gq.partition.state.queue.QueueView;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/** Serves one queue in a partition that this replica leads. Created anew for each term. Thread-safe. */
+public final class QueueLeader {
+
+    /** Leases are kept on the heap, so workers wait while the partition has leased this many records. */
+    private static final int LEASED_MAX = 100_000;
+
+    private static final long AGE_CHECK_MS = 1_000;
+
+    private final QueueId id;
+    private final int partition;
+    private final PartitionStateMachine machine;
+    private final Outside outside;
+    private final long startMs;
+    private final long startNs;
+    private final EntryPipeline pipeline;
+    private final TailDelivery tailDelivery;
+    private final LetterLedger letters;
+    private final BacklogSize backlogSize;
+    private final LargeBatchGate largeBatches;
+    private final VerifiedBatches verified = new VerifiedBatches();
+    private final RouteTurns turns = new RouteTurns();
+    private final DeliveryStats stats = new DeliveryStats();
+    private final LeaseExpiry expiry = new LeaseExpiry();
+    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+    private final AtomicInteger woken = new AtomicInteger();
+    private final AtomicBoolean maintaining = new AtomicBoolean();
+    private final Runnable unwatch;
+
+    private volatile QueuePolicy policy;
+    private volatile boolean uncommitted;
+    private volatile int partitions;
+    private volatile Throttle throttle;
+    private volatile QueueEvents events = QueueEvents.NONE;
+    private volatile long agesCheckedMs;
+    private volatile @Nullable Oldest oldest;
+
+    /** The first record that is not settled. */
+    private record Oldest(long offset, long timestampMs) {}
+
+    /**
+     * Clocks, randomness and threads.
+     *
+     * @param clock stamps entries
+     * @param nanoTime drives the log time, on which leases and backoffs run
+     * @param reads may wait for the disk
+     * @param agreedMs the wall time by which ages are counted; empty while the brokers' clocks disagree
+     * @param pauseGate holds back entries while a backup captures a restore point
+     * @param fetchBudget bounds the large batches that are leased and not yet sent
+     */
+    public record Outside(
+            InstantSource clock,
+            LongSupplier nanoTime,
+            RandomGenerator random,
+            Executor reads,
+            Supplier<OptionalLong> agreedMs,
+            PauseGate pauseGate,
+            ByteBudget fetchBudget) {
+
+        /** For a queue that no backup pauses and no budget limits. */
+        public Outside(
+                InstantSource clock,
+                LongSupplier nanoTime,
+                RandomGenerator random,
+                Executor reads,
+                Supplier<OptionalLong> agreedMs) {
+            this(clock, nanoTime, random, reads, agreedMs, new PauseGate(), new ByteBudget(Long.MAX_VALUE));
+        }
+    }
+
+    public QueueLeader(
+            QueueId id,
+            int partition,
+            int partitions,
+            PartitionStateMachine machine,
+            ReplicatedGroup group,
+            PartitionAppender appender,
+            QueuePolicy policy,
+            Outside outside) {
+        this.id = id;
+        this.partition = partition;
+        this.partitions = partitions;
+        this.machine = machine;
+        this.policy = policy;
+        this.outside = outside;
+        this.backlogSize = new BacklogSize(machine);
+        this.largeBatches = new LargeBatchGate(outside.fetchBudget(), outside.reads(), this::wake);
+        this.throttle = new FixedShare(policy.limits(), partition, partitions);
+        this.startMs = machine.queues().read(id, queue -> queue.head().timeMs()).orElse(0L);
+        this.startNs = outside.nanoTime().getAsLong();
+        this.pipeline = new EntryPipeline(
+                new LeaderContext(machine, group, outside.clock()), outside, this::newDraft, this::applied, this::wake);
+        this.letters = new LetterLedger(this::context, pipeline, appender, outside.agreedMs());
+        this.tailDelivery = new TailDelivery(pipeline, this::context, this::logTimeMs, () -> {
+            if (!listeners.isEmpty()) {
+                wake();
+            }
+        });
+        this.unwatch = appender.accompany(tailDelivery);
+    }
+
+    /** Applies a changed policy. If it changes the order of records, delivery pauses until they are reindexed. */
+    public void policy(QueuePolicy changed, int partitionCount) {
+        if (throttle instanceof FixedShare
+                && (!changed.limits().equals(policy.limits()) || partitionCount != partitions)) {
+            throttle = new FixedShare(changed.limits(), partition, partitionCount);
+        }
+        partitions = partitionCount;
+        policy = changed;
+    }
+
+    /** Chooses whether the records of open and aborted transactions are delivered from now on. By default, they are not. */
+    public void readUncommitted(boolean enabled) {
+        uncommitted = enabled;
+    }
+
+    /** Where the log ends for this queue. */
+    public long endOffset() {
+        return context().endOffset();
+    }
+
+    public Duration leaseDuration() {
+        return policy.lease();
+    }
+
+    public void events(QueueEvents listener) {
+        events = listener;
+    }
+
+    /** Replaces this partition's fixed share of the queue's limits. */
+    public void throttle(Throttle shared) {
+        throttle = shared;
+    }
+
+    /** Reverts to this partition's fixed share of the queue's limits. */
+    public void resetThrottle() {
+        throttle = new FixedShare(policy.limits(), partition, partitions);
+    }
+
+    public boolean opened() {
+        return machine.queues().read(id, queue -> true).isPresent();
+    }
+
+    /** See {@link QueueStep.Open}. */
+    public CompletableFuture<Void> open(long start, long metadataVersion) {
+        return pipeline.submit(draft -> {
+            draft.add(new QueueStep.Open(start, metadataVersion));
+            if (draft.queue.level3()) {
+                draft.add(new QueueStep.Configure(draft.layout));
+            }
+            return result -> null;
+        });
+    }
+
+    /** See {@link QueueStep.Drop}. */
+    public CompletableFuture<Void> drop(long metadataVersion) {
+        return pipeline.submit(List.of(new QueueStep.Drop(metadataVersion))).thenAccept(fitted -> {});
+    }
+
+    /** Leases records to a worker; responds with none if nothing is available for it now. */
+    public CompletableFuture<List<Leased>> lease(LeaseRequest request) {
+        return available()
+                ? pipeline.submit(LeaseTask.of(request), Need.NEXT_ENTRY)
+                : CompletableFuture.completedFuture(List.of());
+    }
+
+    /** Like {@link #lease(LeaseRequest)}, against credit. The result completes after the credit has been told the same. */
+    public CompletableFuture<List<Leased>> lease(Credit credit) {
+        CreditTask task = new CreditTask(credit);
+        return pipeline.submit(task, Need.NEXT_ENTRY).whenComplete(task::completed);
+    }
+
+    /** Responds, for each settlement, with the offsets that it did not fit, usually because their lease had ended. */
+    public CompletableFuture<List<List<OffsetRange>>> settle(List<Settlement> settlements) {
+        return settle(settlements, false);
+    }
+
+    /** @param deferrable whether the worker does not wait for the response, so that acknowledgements can wait for another entry */
+    public CompletableFuture<List<List<OffsetRange>>> settle(List<Settlement> settlements, boolean deferrable) {
+        Need need = need(settlements, deferrable);
+        List<CompletableFuture<List<SettleTask.Rejected>>> parts = new ArrayList<>();
+        SettleTask.of(settlements).forEach(task -> parts.add(pipeline.submit(task, need)));
+        for (Settlement settlement : settlements) {
+            if (settlement.kind() == Settlement.Kind.UNRECEIVED_AFTER) {
+                parts.add(new UnreceivedTask(settlement.token(), settlement.from())
+                        .run(pipeline)
+                        .thenApply(done -> List.of()));
+            }
+        }
+        return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new)).thenApply(done -> {
+            List<List<OffsetRange>> rejected = new ArrayList<>();
+            settlements.forEach(settlement -> rejected.add(new ArrayList<>()));
+            parts.forEach(part -> part.join()
+                    .forEach(range -> rejected.get(range.settlement()).add(range.offsets())));
+            return rejected;
+        });
+    }
+
+    private Need need(List<Settlement> settlements, boolean deferrable) {
+        // In a queue with key order or limits, other records wait for an acknowledgement.
+        boolean defers = deferrable && !policy.byKey() && !policy.limits().any();
+        for (Settlement settlement : settlements) {
+            switch (settlement.kind()) {
+                case ACKNOWLEDGE -> {}
+                case EXTEND, START -> defers = false;
+                case RELEASE, RETRY, REJECT, UNRECEIVED, UNRECEIVED_AFTER, CANCEL, RUN_NOW -> {
+                    return Need.OWN_ENTRY;
+                }
+            }
+        }
+        return defers ? Need.ANY_ENTRY : Need.NEXT_ENTRY;
+    }
+
+    /** Commits deferred acknowledgements without waiting for another entry. */
+    public void flush() {
+        pipeline.flush(true);
+    }
+
+    /** Removes the ready and waiting records that were written before the call, and responds with their number. Needs feature level 3. */
+    public CompletableFuture<Long> purge() {
+        return Purge.start(pipeline, endOffset());
+    }
+
+    public JobLookup jobs() {
+        return new JobLookup(context(), logTimeMs(), outside.clock().millis());
+    }
+
+    public LetterLedger letters() {
+        return letters;
+    }
+
+    /** Whether some worker could lease something now. */
+    public boolean available() {
+        QueueContext context = context();
+        long nowMs = logTimeMs();
+        return context.read(queue -> hasWork(context, queue, nowMs) && permits(context, queue, nowMs) > 0)
+                .orElse(false);
+    }
+
+    /** The highest priority among the indexed records that can be leased now; -1 if there are none. */
+    public int topPriority() {
+        return machine.queues().read(id, queue -> queue.head().topPriority()).orElse(-1);
+    }
+
+    /**
+     * Registers a quick listener for when more may be available. Listeners are notified one at a time; one that stops waiting calls
+     * {@link #wake} to pass its turn on.
+     *
+     * @return removes the listener
+     */
+    public Runnable onAvailable(Runnable listener) {
+        listeners.add(listener);
+        reportLoad();
+        return () -> listeners.remove(listener);
+    }
+
+    /** Like {@link #onAvailable(Runnable)}; until the listener is removed, entries that append records may also lease them against the credit. */
+    public Runnable onAvailable(Runnable listener, Credit credit) {
+        Runnable removeCredit = tailDelivery.add(credit);
+        Runnable removeListener = onAvailable(listener);
+        return () -> {
+            removeCredit.run();
+            removeListener.run();
+        };
+    }
+
+    /** Notifies one listener if something is available, or all of them if it is not for every worker. */
+    public void wake() {
+        reportLoad();
+        Runnable[] waiting = listeners.toArray(Runnable[]::new);
+        if (waiting.length == 0 || !available()) {
+            return;
+        }
+        if (machine.queues().read(id, queue -> queue.head().isSelective()).orElse(false)) {
+            listeners.forEach(Runnable::run);
+        } else {
+            waiting[Math.floorMod(woken.getAndIncrement(), waiting.length)].run();
+        }
+    }
+
+    /** Whether no record, task or limit needs a {@link #tick} before the next entry is applied. */
+    public boolean isIdle() {
+        if (policy.limits().any() || oldest != null || !pipeline.isEmpty()) {
+            return false;
+        }
+        QueueDepth depth = depth();
+        return depth.ready() + depth.leased() + depth.waiting() + depth.dying() == 0;
+    }
+
+    /** Starts maintenance that is due. To be called about every 100 ms, or every second while the queue {@link #isIdle is idle}. */
+    public void tick() {
+        if (throttle instanceof SharedThrottle && pipeline.isInDoubt()) {
+            // Only a later entry shows whether the failed one used its permits.
+            var unused = pipeline.submit(draft -> {
+                draft.add(new QueueStep.Configure(draft.layout));
+                return result -> null;
+            });
+        }
+        reportLoad();
+        maintain(false);
+        pipeline.flush(false);
+        if (!listeners.isEmpty() && available()) {
+            listeners.forEach(Runnable::run);
+        }
+    }
+
+    private void maintain(boolean continues) {
+        QueueContext context = context();
+        long nowMs = logTimeMs();
+        boolean ages = nowMs - agesCheckedMs >= AGE_CHECK_MS;
+        if (!context.read(queue -> continues || ages || MaintenanceTask.isDue(context, queue, nowMs))
+                        .orElse(false)
+                || !maintaining.compareAndSet(false, true)) {
+            return;
+        }
+        if (ages) {
+            agesCheckedMs = nowMs;
+            outside.reads().execute(this::refreshOldest);
+        }
+        Need need = context.read(queue -> MaintenanceTask.isLight(context, queue, nowMs))
+                        .orElse(false)
+                ? Need.NEXT_ENTRY
+                : Need.OWN_ENTRY;
+        var unused = pipeline.submit(new MaintenanceTask(expiry, ages || continues), need)
+                .whenComplete((more, failure) -> {
+                    maintaining.set(false);
+                    if (failure == null && more) {
+                        maintain(true);
+                    }
+                });
+    }
+
+    /** All zero if the queue is not open. */
+    public QueueDepth depth() {
+        Oldest first = oldest;
+        Duration age = Duration.ofMillis(
+                first == null ? 0 : Math.max(0, outside.clock().millis() - first.timestampMs()));
+        return machine.queues()
+                .read(id, queue -> {
+                    QueueHead head = queue.head();
+                    long cancelled = head.count(Delivery.State.CANCELLED);
+                    long backlog = uncommitted
+                            ? backlogSize.withAborted(head.next(), machine.appliedOffset())
+                            : backlogSize.records(
+                                    head.next(),
+                                    Math.min(
+                                            machine.appliedOffset(),
+                                            machine.transactions().firstOpenOffset()));
+                    long dying = head.count(Delivery.State.DEAD);
+                    long letterCount = machine.upgraded() && !head.adopting() ? head.letters() : head.buried();
+                    return new QueueDepth(
+                            partition,
+                            head.count(Delivery.State.READY) + backlog,
+                            queue.leasedRecords(),
+                            head.count(Delivery.State.WAITING),
+                            machine.delays().records() - machine.delays().schedules(),
+                            dying,
+                            dying + letterCount,
+                            cancelled,
+                            head.acknowledged(),
+                            head.buried(),
+                            age);
+                })
+                .orElse(new QueueDepth(partition, 0, 0, 0, 0, 0, 0, 0, 0, 0, Duration.ZERO));
+    }
+
+    /** Returns a worker's leases in offset order. */
+    public List<Lease> leasesOf(String worker) {
+        return machine.queues()
+                .read(
+                        id,
+                        queue -> queue.leases().stream()
+                                .filter(lease -> lease.worker().equals(worker))
+                                .toList())
+                .orElse(List.of());
+    }
+
+    /** Returns -1 if the queue is not open. May read the disk. */
+    public long firstUnsettled() {
+        return machine.queues().read(id, QueueView::firstUnsettled).orElse(-1L);
+    }
+
+    public Map<String, Long> leasedByWorker() {
+        return machine.queues().read(id, LeaseExpiry::heldByWorker).orElse(Map.of());
+    }
+
+    /** Updates the age that {@link #depth} reports, and its count of offsets without a record. May read the disk. */
+    public void refreshOldest() {
+        try {
+            machine.queues().read(id, queue -> queue.head().next()).ifPresent(backlogSize::scan);
+            long offset = machine.queues()
+                    .read(id, queue -> machine.contents().nextDelivered(id, queue.firstUnsettled()))
+                    .orElse(Long.MAX_VALUE);
+            Oldest known = oldest;
+            if (known == null || known.offset() != offset) {
+                ByteBuffer bytes =
+                        offset < endOffset() ? new BatchCache(machine, uncommitted, null).batch(offset) : null;
+                RecordBatch batch = bytes == null ? null : BatchCache.header(bytes);
+                oldest = batch == null || (!batch.delayed() && batch.maxTimestamp() == RecordBatch.NO_TIMESTAMP)
+                        ? null
+                        : new Oldest(offset, batch.delayed() ? batch.baseTimestamp() : batch.maxTimestamp());
+            }
+        } catch (BrokerException e) {
+            oldest = null; // trimmed or closed meanwhile
+        }
+    }
+
+    /** Stops proposing, because this replica no longer leads. */
+    public void close() {
+        unwatch.run();
+        pipeline.close();
+        listeners.forEach(Runnable::run);
+    }
+
+    private QueueContext context() {
+        return new QueueContext(
+                id,
+                partition,
+                partitions,
+                machine,
+                policy,
+                machine.level3(),
+                uncommitted,
+                verified,
+                turns,
+                backlogSize,
+                largeBatches);
+    }
+
+    private long logTimeMs() {
+        return startMs + (outside.nanoTime().getAsLong() - startNs) / 1_000_000;
+    }
+
+    private static boolean hasWork(QueueContext context, QueueView queue, long nowMs) {
+        return queue.head().topPriority() >= 0 || queue.nextDueMs() <= nowMs || context.hasBacklog(queue, true);
+    }
+
+    private void reportLoad() {
+        if (throttle instanceof SharedThrottle shared && observeLoad(shared)) {
+            shared.report();
+        }
+    }
+
+    /** Returns false if the queue is not open. */
+    private boolean observeLoad(SharedThrottle shared) {
+        QueueContext context = context();
+        return context.read(queue -> {
+                    QueueHead head = queue.head();
+                    long ready = !context.policy().paused() && hasWork(context, queue, logTimeMs())
+                            ? Math.max(1, head.count(Delivery.State.READY) + context.endOffset() - head.next())
+                            : 0;
+                    shared.observe(new SharedThrottle.Load(
+                            queue.leasedRecords(), ready, Math.max(0, head.topPriority()), !listeners.isEmpty()));
+                    return true;
+                })
+                .orElse(false);
+    }
+
+    private long permits(QueueContext context, QueueView queue, long nowMs) {
+        if (context.policy().paused() || context.isRestructuring(queue)) {
+            return 0;
+        }
+        return Math.min(LEASED_MAX - queue.leasedRecords(), throttle.permits(nowMs, queue.leasedRecords()));
+    }
+
+    private EntryDraft newDraft(@Nullable Tail tail) {
+        QueueContext context = context();
+        long nowMs = logTimeMs();
+        long permits = context.read(queue -> permits(context, queue, nowMs)).orElse(0L);
+        EntryDraft draft = new EntryDraft(context, nowMs, outside.agreedMs().get(), outside.random(), permits, tail);
+        if (throttle instanceof SharedThrottle shared) {
+            long reserved = Math.min(permits, shared.reserve());
+            draft.permits = reserved;
+            draft.onDrafted = () -> shared.drafted(reserved - draft.permits);
+        }
+        return draft;
+    }
+
+    private void applied(EntryDraft draft, QueueResult result) {
+        if (throttle instanceof SharedThrottle shared) {
+            observeLoad(shared);
+        }
+        throttle.dispatched(draft.nowMs, stats.report(draft.steps(), result, draft.nowMs, events));
+    }
+}

@@ -1,0 +1,16 @@
+package io.gq.partition.leader.queue;
+
+import io.gq.partition.state.queue.QueueResult;
+import java.util.function.Function;
+
+/** A request that needs steps in an entry. */
+@FunctionalInterface
+interface QueueTask<T> {
+
+    /**
+     * Adds the steps; called at most once.
+     *
+     * @return builds the response from the entry's result, which is empty if the task added no step
+     */
+    Function<QueueResult, T> draft(EntryDraft draft);
+}

@@ -1,0 +1,119 @@
+package io.gq.partition.leader.queue;
+
+import io.gq.core.queue.Settlement;
+import io.gq.partition.state.queue.Delivery;
+import io.gq.partition.state.queue.OffsetRange;
+import io.gq.partition.state.queue.QueueResult;
+import io.gq.partition.state.queue.QueueStep;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Turns settlements into steps, and responds with the offsets of each that the worker no longer held. */
+final class SettleTask implements QueueTask<List<SettleTask.Rejected>> {
+
+    /** With one more piece, a task stays within what {@link EntryDraft#BYTES_MAX} leaves. */
+    private static final int BYTES_MAX = 40 << 10;
+
+    private static final int STEP_BYTES = 40;
+    private static final int UTF8_BYTES_PER_CHAR = 3;
+    private static final List<Delivery.State> LEASED = List.of(Delivery.State.LEASED);
+
+    private final List<Piece> pieces = new ArrayList<>();
+    private int bytes;
+
+    /** @param settlement its index in the request */
+    record Rejected(int settlement, OffsetRange offsets) {}
+
+    /** The part of a settlement that one step covers. Every retried record needs its own, because each has its own backoff. */
+    private record Piece(int index, Settlement settlement, OffsetRange offsets, String text) {}
+
+    private SettleTask() {}
+
+    /** Splits a request into tasks that each fit into an entry. */
+    static List<SettleTask> of(List<Settlement> settlements) {
+        List<SettleTask> tasks = new ArrayList<>(List.of(new SettleTask()));
+        for (int i = 0; i < settlements.size(); i++) {
+            Settlement settlement = settlements.get(i);
+            String text = shortened(settlement);
+            long size = settlement.kind() == Settlement.Kind.RETRY ? 1 : settlement.to() - settlement.from();
+            for (long from = settlement.from(); from < settlement.to(); from += size) {
+                if (tasks.get(tasks.size() - 1).bytes >= BYTES_MAX) {
+                    tasks.add(new SettleTask());
+                }
+                SettleTask task = tasks.get(tasks.size() - 1);
+                task.pieces.add(new Piece(i, settlement, new OffsetRange(from, from + size), text));
+                task.bytes += STEP_BYTES + UTF8_BYTES_PER_CHAR * text.length();
+            }
+        }
+        return tasks;
+    }
+
+    /** Keeps both ends of a long text: an exception starts with its point, and a program's output ends with it. */
+    private static String shortened(Settlement settlement) {
+        String text = settlement.text();
+        int max = settlement.kind() == Settlement.Kind.ACKNOWLEDGE ? Settlement.RESULT_MAX : Settlement.TEXT_MAX;
+        if (text.length() <= max) {
+            return text;
+        }
+        String start = text.substring(0, max / 3) + " ... ";
+        return start + text.substring(text.length() - (max - start.length()));
+    }
+
+    @Override
+    public Function<QueueResult, List<Rejected>> draft(EntryDraft draft) {
+        int[] steps = new int[pieces.size()];
+        for (int i = 0; i < steps.length; i++) {
+            QueueStep step = step(pieces.get(i), draft);
+            steps[i] = step == null ? -1 : draft.add(step);
+        }
+        return result -> {
+            List<Rejected> rejected = new ArrayList<>();
+            for (int i = 0; i < steps.length; i++) {
+                for (OffsetRange range : steps[i] < 0
+                        ? List.<OffsetRange>of()
+                        : result.rejected().get(steps[i])) {
+                    rejected.add(new Rejected(pieces.get(i).index(), range));
+                }
+            }
+            return rejected;
+        };
+    }
+
+    private static @Nullable QueueStep step(Piece piece, EntryDraft draft) {
+        Settlement.Kind kind = piece.settlement().kind();
+        OffsetRange offsets = piece.offsets();
+        long token = piece.settlement().token();
+        Duration delay = piece.settlement().delay();
+        return switch (kind) {
+            case ACKNOWLEDGE -> new QueueStep.Acknowledge(offsets, token, piece.text());
+            case RELEASE -> new QueueStep.Release(offsets, token, draft.nowMs + delay.toMillis(), 0);
+            case EXTEND, START ->
+                new QueueStep.Extend(
+                        offsets,
+                        token,
+                        draft.nowMs + (delay.isZero() ? draft.queue.policy().lease() : delay).toMillis(),
+                        piece.text(),
+                        kind == Settlement.Kind.START);
+            case RETRY -> {
+                // The worker learned its token from an applied entry, so no forecast is needed.
+                Delivery delivery = draft.queue
+                        .read(queue -> queue.delivery(offsets.from(), LEASED))
+                        .orElse(null);
+                yield delivery == null
+                        ? new QueueStep.Retry(offsets, token, draft.nowMs, "")
+                        : draft.failure(offsets.from(), delivery, token, delay, piece.text());
+            }
+            case REJECT -> new QueueStep.Bury(offsets, token, piece.text());
+            case CANCEL -> new QueueStep.Cancel(offsets);
+            case RUN_NOW -> new QueueStep.RunNow(offsets);
+            case UNRECEIVED ->
+                draft.view().leases().stream().anyMatch(lease -> lease.call() == token)
+                        ? new QueueStep.ReleaseCall(token, draft.nowMs)
+                        : null;
+            case UNRECEIVED_AFTER -> null; // an UnreceivedTask adds its steps
+        };
+    }
+}

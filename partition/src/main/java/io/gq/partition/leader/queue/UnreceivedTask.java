@@ -1,0 +1,35 @@
+package io.gq.partition.leader.queue;
+
+import io.gq.partition.state.queue.Lease;
+import io.gq.partition.state.queue.OffsetRange;
+import io.gq.partition.state.queue.QueueResult;
+import io.gq.partition.state.queue.QueueStep;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** Releases what a broken stream was granted after the last lease that its worker received. Responds with whether more may be left. */
+record UnreceivedTask(long call, long lastToken) implements QueueTask<Boolean> {
+
+    private static final int LEASES_MAX = 1_000;
+
+    CompletableFuture<Void> run(EntryPipeline pipeline) {
+        return pipeline.submit(this)
+                .thenCompose(more -> more ? run(pipeline) : CompletableFuture.completedFuture(null));
+    }
+
+    @Override
+    public Function<QueueResult, Boolean> draft(EntryDraft draft) {
+        // The leases of this draft have no token yet; the stream releases them itself once it has ended.
+        List<Lease> lost = draft.queue
+                .read(queue -> queue.leases().stream()
+                        .filter(lease -> lease.call() == call && lease.token() > lastToken)
+                        .limit(LEASES_MAX)
+                        .toList())
+                .orElse(List.of());
+        for (Lease lease : lost) {
+            draft.add(new QueueStep.Release(new OffsetRange(lease.from(), lease.to()), lease.token(), draft.nowMs, 0));
+        }
+        return result -> lost.size() == LEASES_MAX;
+    }
+}

@@ -1,5 +1,0 @@
-/** What the leaders of a route's source and target partitions do to copy each record exactly once. */
-@NullMarked
-package io.gq.partition.route.leader;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The replicated state of content routes: cursors and versions in a source partition, and marks in a target partition. */
-@NullMarked
-package io.gq.partition.route;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,113 @@
+package io.gq.partition.state.queue;
+
+import io.gq.partition.table.Row;
+import io.gq.partition.table.Rows;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** A queue's leases, as ranges. They are kept on the heap as well as in rows, because workers, not the backlog, determine their number. */
+final class LeaseTable {
+
+    private final NavigableMap<Long, Lease> leases;
+
+    /** The starts of the ranges that changed since the last save, and whether each had a row then. */
+    private final Map<Long, Boolean> changed = new HashMap<>();
+
+    private long records;
+
+    LeaseTable(Rows rows, QueueKeys keys) {
+        leases = new TreeMap<>();
+        for (Row row : rows.scan(keys.leases, Integer.MAX_VALUE)) {
+            Lease lease = Lease.decode(row);
+            leases.put(lease.from(), lease);
+            records += lease.size();
+        }
+    }
+
+    LeaseTable(LeaseTable original) {
+        leases = new TreeMap<>(original.leases);
+        records = original.records;
+    }
+
+    long records() {
+        return records;
+    }
+
+    /** In offset order. */
+    Collection<Lease> all() {
+        return Collections.unmodifiableCollection(leases.values());
+    }
+
+    long firstOffset() {
+        return leases.isEmpty() ? Long.MAX_VALUE : leases.firstKey();
+    }
+
+    @Nullable
+    Lease at(long offset) {
+        Map.Entry<Long, Lease> floor = leases.floorEntry(offset);
+        return floor != null && floor.getValue().to() > offset ? floor.getValue() : null;
+    }
+
+    /** Adds a lease on offsets that have none. */
+    void add(Lease lease) {
+        if (lease.size() > 0) {
+            Lease before = at(lease.from() - 1);
+            boolean continues =
+                    before != null && before.over(lease.from(), lease.to()).equals(lease);
+            put(continues ? lease.over(before.from(), lease.to()) : lease);
+            records += lease.size();
+        }
+    }
+
+    /** Removes the parts of matching leases that lie in a range, and returns them in offset order. */
+    List<Lease> take(long from, long to, Predicate<Lease> matches) {
+        if (from >= to) {
+            return List.of();
+        }
+        Lease first = at(from);
+        List<Lease> taken = new ArrayList<>();
+        for (Lease lease : new ArrayList<>(
+                leases.subMap(first == null ? from : first.from(), to).values())) {
+            if (matches.test(lease)) {
+                leases.remove(lease.from());
+                changed.putIfAbsent(lease.from(), true);
+                if (lease.from() < from) {
+                    put(lease.over(lease.from(), from));
+                }
+                if (lease.to() > to) {
+                    put(lease.over(to, lease.to()));
+                }
+                Lease part = lease.over(Math.max(from, lease.from()), Math.min(to, lease.to()));
+                records -= part.size();
+                taken.add(part);
+            }
+        }
+        return taken;
+    }
+
+    private void put(Lease lease) {
+        changed.putIfAbsent(lease.from(), leases.put(lease.from(), lease) != null);
+    }
+
+    void save(Rows rows, QueueKeys keys) {
+        changed.forEach((from, stored) -> {
+            Lease lease = leases.get(from);
+            if (lease != null && stored) {
+                rows.put(QueueKeys.of(keys.leases, from), lease.encode());
+            } else if (lease != null) {
+                rows.insert(QueueKeys.of(keys.leases, from), lease.encode());
+            } else if (stored) {
+                rows.delete(QueueKeys.of(keys.leases, from));
+            }
+        });
+        changed.clear();
+    }
+}

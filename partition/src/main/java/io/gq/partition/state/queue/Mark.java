@@ -1,0 +1,148 @@
+package io.gq.partition.state.queue;
+
+import io.gq.core.record.BrokerHeaders;
+import io.gq.core.record.Record;
+import io.gq.core.record.RecordHeader;
+import io.gq.partition.table.Decoder;
+import io.gq.partition.table.Encoder;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a queue stores about a record so that it can order, route and list it without reading the log.
+ *
+ * @param key a hash of the record's key, or {@link #NO_KEY}. Keys with the same hash share their order and limits
+ * @param limited whether the key is subject to limits; otherwise its records are delivered one at a time, in order
+ * @param tags the tags that a worker needs
+ * @param id the job's id, or empty
+ * @param keyText the start of a job's key, for display
+ * @param hasOptions whether the record may have its own time to live, attempt limit or backoff
+ */
+public record Mark(
+        long key,
+        boolean limited,
+        int priority,
+        String tags,
+        String type,
+        String id,
+        String keyText,
+        boolean hasOptions) {
+
+    public static final long NO_KEY = 0;
+
+    /** For a record that the queue has not indexed. */
+    public static final Mark NONE = new Mark(NO_KEY, false, 0, "", "", "", "", true);
+
+    private static final int TEXT_MAX = 255;
+    private static final long FNV_BASIS = 0xcbf29ce484222325L;
+    private static final long FNV_PRIME = 0x100000001b3L;
+    private static final int KEYED = 1;
+    private static final int LIMITED = 2;
+    private static final int OPTIONS = 4;
+    private static final int KEY_IS_ID = 8;
+
+    public Mark {
+        if (priority < 0 || priority > BrokerHeaders.PRIORITY_MAX) {
+            throw new IllegalArgumentException(
+                    "priority: " + priority + " (expected: 0 to " + BrokerHeaders.PRIORITY_MAX + ")");
+        }
+    }
+
+    public static Mark of(Record record, QueueLayout layout) {
+        BrokerHeaders headers = BrokerHeaders.orNone(record.headers());
+        ByteBuffer type = null;
+        for (RecordHeader header : record.headers()) {
+            type = header.key().equals(BrokerHeaders.JOB_TYPE) ? header.value() : type;
+        }
+        return new Mark(
+                layout.byKey() || layout.keys().any() ? hash(record.key()) : NO_KEY,
+                layout.keys().any(),
+                layout.priorities() ? headers.priority() : 0,
+                headers.tags(),
+                text(type),
+                headers.id().orElse(""),
+                headers.id().isPresent() ? text(record.key()) : "",
+                headers.timeToLiveMs().isPresent()
+                        || headers.attemptsMax().isPresent()
+                        || !headers.retryMs().isEmpty());
+    }
+
+    /** Describes a job that is in no ready index. */
+    public static Mark ofJob(Record record) {
+        return of(record, new QueueLayout(true, false, true, KeyLimits.NONE));
+    }
+
+    /** Shortens a type or a key to the length that is stored. */
+    public static String shortened(String text) {
+        if (text.length() <= TEXT_MAX) {
+            return text;
+        }
+        return text.substring(0, Character.isLowSurrogate(text.charAt(TEXT_MAX)) ? TEXT_MAX - 1 : TEXT_MAX);
+    }
+
+    private static String text(@Nullable ByteBuffer bytes) {
+        if (bytes == null) {
+            return "";
+        }
+        byte[] start = new byte[Math.min(bytes.remaining(), 4 * TEXT_MAX)];
+        bytes.get(bytes.position(), start);
+        return shortened(new String(start, StandardCharsets.UTF_8));
+    }
+
+    /** FNV-1a. The result is stored, so the function must never change. */
+    private static long hash(@Nullable ByteBuffer key) {
+        if (key == null) {
+            return NO_KEY;
+        }
+        long hash = FNV_BASIS;
+        for (int i = key.position(); i < key.limit(); i++) {
+            hash = (hash ^ (key.get(i) & 0xff)) * FNV_PRIME;
+        }
+        return hash == NO_KEY ? 1 : hash;
+    }
+
+    public boolean isJob() {
+        return !id.isEmpty();
+    }
+
+    boolean hasOrderedKey() {
+        return key != NO_KEY && !limited;
+    }
+
+    public boolean hasLimitedKey() {
+        return key != NO_KEY && limited;
+    }
+
+    /** Writes: flags u8, key i64 if there is one, priority u8, tags, type, id, and the key's text unless it equals the id. */
+    public Encoder encode(Encoder out) {
+        boolean keyIsId = keyText.equals(id);
+        out.u8((key != NO_KEY ? KEYED : 0)
+                | (limited ? LIMITED : 0)
+                | (hasOptions ? OPTIONS : 0)
+                | (keyIsId ? KEY_IS_ID : 0));
+        if (key != NO_KEY) {
+            out.i64(key);
+        }
+        out.u8(priority).text(tags).text(type).text(id);
+        return keyIsId ? out : out.text(keyText);
+    }
+
+    public static Mark decode(Decoder in) {
+        int flags = in.u8();
+        long key = (flags & KEYED) != 0 ? in.i64() : NO_KEY;
+        int priority = in.u8();
+        String tags = in.text();
+        String type = in.text();
+        String id = in.text();
+        return new Mark(
+                key,
+                (flags & LIMITED) != 0,
+                priority,
+                tags,
+                type,
+                id,
+                (flags & KEY_IS_ID) != 0 ? id : in.text(),
+                (flags & OPTIONS) != 0);
+    }
+}

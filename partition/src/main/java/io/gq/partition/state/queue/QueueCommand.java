@@ -1,0 +1,154 @@
+package io.gq.partition.state.queue;
+
+import io.gq.core.QueueId;
+import io.gq.core.queue.LetterId;
+import io.gq.partition.table.Decoder;
+import io.gq.partition.table.Encoder;
+import java.util.List;
+
+/**
+ * The steps of one queue in one entry. The level-3 encoding is: queue u128, timeMs i64, steps i32, then for each step its kind as u8 and
+ * its components in order, as {@link Encoder} writes them.
+ *
+ * @param timeMs the log time, which follows the leader's monotonic clock
+ */
+public record QueueCommand(QueueId queue, long timeMs, List<QueueStep> steps) {
+
+    private static final List<QueueStep.Kind> KINDS = List.of(QueueStep.Kind.values());
+
+    private static final int SALT_BITS = 20;
+
+    public QueueCommand {
+        steps = List.copyOf(steps);
+    }
+
+    /**
+     * Returns the token of the leases that these steps grant in the entry with that index. Tokens rise with the index. The salt tells them
+     * from those of another log, which workers may still hold after a restore or a return to copied disks.
+     */
+    long token(long index) {
+        if (steps.isEmpty() || !(steps.get(steps.size() - 1) instanceof QueueStep.Salt salt)) {
+            return index;
+        }
+        return ((index << SALT_BITS) | (salt.bits() & ((1 << SALT_BITS) - 1))) & Long.MAX_VALUE;
+    }
+
+    public void encode(Encoder out) {
+        out.uuid(queue.value()).i64(timeMs).list(steps, QueueCommand::encode);
+    }
+
+    @SuppressWarnings("EnumOrdinal")
+    public static Encoder encode(QueueStep step, Encoder out) {
+        out.u8(step.kind().ordinal());
+        return switch (step.kind()) {
+            case TICK, FINISH_ADOPTION -> out;
+            case SALT -> out.i32(((QueueStep.Salt) step).bits());
+            case OPEN -> out.i64(((QueueStep.Open) step).start()).i64(((QueueStep.Open) step).metadataVersion());
+            case DROP -> out.i64(((QueueStep.Drop) step).metadataVersion());
+            case CONFIGURE -> ((QueueStep.Configure) step).layout().encode(out);
+            case ENTER -> range(step, out).list(((QueueStep.Enter) step).marks(), Mark::encode);
+            case REINDEX -> {
+                var reindex = (QueueStep.Reindex) step;
+                yield reindex.layout()
+                        .encode(range(step, out))
+                        .list(reindex.marks(), (one, to) -> one.mark().encode(to.i64(one.offset())));
+            }
+            case GRANT -> {
+                var grant = (QueueStep.Grant) step;
+                yield range(step, out)
+                        .text(grant.worker())
+                        .i64(grant.call())
+                        .i64(grant.untilMs())
+                        .flag(grant.entered())
+                        .flag(grant.confirmsStart());
+            }
+            case ACKNOWLEDGE -> {
+                var acknowledge = (QueueStep.Acknowledge) step;
+                yield range(step, out).i64(acknowledge.token()).text(acknowledge.result());
+            }
+            case RELEASE -> {
+                var release = (QueueStep.Release) step;
+                yield range(step, out)
+                        .i64(release.token())
+                        .i64(release.readyMs())
+                        .u8(release.suspicion());
+            }
+            case RELEASE_CALL ->
+                out.i64(((QueueStep.ReleaseCall) step).call()).i64(((QueueStep.ReleaseCall) step).readyMs());
+            case RETRY -> {
+                var retry = (QueueStep.Retry) step;
+                yield range(step, out).i64(retry.token()).i64(retry.readyMs()).text(retry.cause());
+            }
+            case EXTEND -> {
+                var extend = (QueueStep.Extend) step;
+                yield range(step, out)
+                        .i64(extend.token())
+                        .i64(extend.untilMs())
+                        .text(extend.progress())
+                        .flag(extend.starts());
+            }
+            case BURY -> range(step, out).i64(((QueueStep.Bury) step).token()).text(((QueueStep.Bury) step).cause());
+            case GIVE_UP -> range(step, out).text(((QueueStep.GiveUp) step).cause());
+            case COPIED -> {
+                LetterId letter = ((QueueStep.Copied) step).letter();
+                range(step, out).flag(letter != null);
+                yield letter == null ? out : out.letter(letter);
+            }
+            case CANCEL, PURGE, RUN_NOW -> range(step, out);
+            case SWEEP -> out.i64(((QueueStep.Sweep) step).beforeMs());
+            case REMOVE_LETTER ->
+                out.letter(((QueueStep.RemoveLetter) step).letter()).flag(((QueueStep.RemoveLetter) step).discarded());
+            case ADOPT_LETTER ->
+                out.letter(((QueueStep.AdoptLetter) step).letter()).i64(((QueueStep.AdoptLetter) step).offset());
+            case DETACH_LETTER -> out.letter(((QueueStep.DetachLetter) step).letter());
+            case ATTACH_LETTER ->
+                out.letter(((QueueStep.AttachLetter) step).detached())
+                        .letter(((QueueStep.AttachLetter) step).restored());
+            case FORGET_LETTER -> out.letter(((QueueStep.ForgetLetter) step).detached());
+        };
+    }
+
+    private static Encoder range(QueueStep step, Encoder out) {
+        return ((QueueStep.Ranged) step).offsets().encode(out);
+    }
+
+    public static QueueCommand decode(Decoder in) {
+        return new QueueCommand(new QueueId(in.uuid()), in.i64(), in.list(QueueCommand::step));
+    }
+
+    private static QueueStep step(Decoder in) {
+        return switch (in.constant(KINDS)) {
+            case OPEN -> new QueueStep.Open(in.i64(), in.i64());
+            case DROP -> new QueueStep.Drop(in.i64());
+            case TICK -> new QueueStep.Tick();
+            case CONFIGURE -> new QueueStep.Configure(QueueLayout.decode(in));
+            case ENTER -> new QueueStep.Enter(OffsetRange.decode(in), in.list(Mark::decode), KeyLimits.NONE);
+            case REINDEX ->
+                new QueueStep.Reindex(
+                        OffsetRange.decode(in),
+                        QueueLayout.decode(in),
+                        in.list(one -> new QueueStep.Marked(one.i64(), Mark.decode(one))));
+            case GRANT ->
+                new QueueStep.Grant(OffsetRange.decode(in), in.text(), in.i64(), in.i64(), in.flag(), in.flag());
+            case ACKNOWLEDGE -> new QueueStep.Acknowledge(OffsetRange.decode(in), in.i64(), in.text());
+            case RELEASE -> new QueueStep.Release(OffsetRange.decode(in), in.i64(), in.i64(), in.u8());
+            case RELEASE_CALL -> new QueueStep.ReleaseCall(in.i64(), in.i64());
+            case RETRY -> new QueueStep.Retry(OffsetRange.decode(in), in.i64(), in.i64(), in.text());
+            case EXTEND -> new QueueStep.Extend(OffsetRange.decode(in), in.i64(), in.i64(), in.text(), in.flag());
+            case BURY -> new QueueStep.Bury(OffsetRange.decode(in), in.i64(), in.text());
+            case GIVE_UP -> new QueueStep.GiveUp(OffsetRange.decode(in), in.text());
+            case COPIED -> new QueueStep.Copied(OffsetRange.decode(in), in.flag() ? in.letter() : null);
+            case CANCEL -> new QueueStep.Cancel(OffsetRange.decode(in));
+            case PURGE -> new QueueStep.Purge(OffsetRange.decode(in));
+            case RUN_NOW -> new QueueStep.RunNow(OffsetRange.decode(in));
+            case SWEEP -> new QueueStep.Sweep(in.i64());
+            case REMOVE_LETTER -> new QueueStep.RemoveLetter(in.letter(), in.flag());
+            case ADOPT_LETTER -> new QueueStep.AdoptLetter(in.letter(), in.i64());
+            case FINISH_ADOPTION -> new QueueStep.FinishAdoption();
+            case DETACH_LETTER -> new QueueStep.DetachLetter(in.letter());
+            case ATTACH_LETTER -> new QueueStep.AttachLetter(in.letter(), in.letter());
+            case FORGET_LETTER -> new QueueStep.ForgetLetter(in.letter());
+            case SALT -> new QueueStep.Salt(in.i32());
+        };
+    }
+}

@@ -1,0 +1,204 @@
+package io.gq.partition.state.queue;
+
+import io.gq.core.QueueId;
+import io.gq.core.queue.Attempt;
+import io.gq.core.queue.Job;
+import io.gq.core.queue.LetterId;
+import io.gq.partition.state.queue.Delivery.State;
+import io.gq.partition.table.DraftRows;
+import io.gq.partition.table.Rows;
+import java.util.Collection;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/** The tables of one queue in one partition. A {@link QueueEntry} changes them; the {@link QueueTable} guards them. */
+final class QueueState implements QueueView {
+
+    static final Delivery FRESH = Delivery.of(State.LEASED, Mark.NONE);
+
+    final QueueHead head;
+    final QueueKeys keys;
+    final LeaseTable leases;
+    final DeliveryRows deliveries;
+    final Transitions transitions;
+    final Outcomes outcomes;
+
+    /** Null at feature level 3. */
+    final @Nullable ResultWindow window;
+
+    private final QueueId id;
+    private final Rows rows;
+    private long nextDueMs;
+
+    private QueueState(
+            QueueId id, Rows rows, QueueKeys keys, QueueHead head, LeaseTable leases, @Nullable ResultWindow window) {
+        this.id = id;
+        this.rows = rows;
+        this.keys = keys;
+        this.head = head;
+        this.leases = leases;
+        this.window = window;
+        deliveries = new DeliveryRows(rows, keys, head);
+        ReadyIndex ready = new ReadyIndex(rows, keys, head);
+        transitions = new Transitions(rows, keys, head, deliveries, ready, new KeyLanes(rows, keys, head, ready));
+        outcomes = new Outcomes(transitions, window);
+    }
+
+    static QueueState load(QueueId id, Rows rows, QueueHead head, @Nullable ResultWindow window) {
+        QueueKeys keys = new QueueKeys(head.number);
+        QueueState queue = new QueueState(id, rows, keys, head, new LeaseTable(rows, keys), window);
+        queue.nextDueMs = queue.transitions.nextDueMs();
+        return queue;
+    }
+
+    /** Writes what is cached on the heap to the rows. Ends every change. */
+    void save() {
+        outcomes.save();
+        leases.save(rows, keys);
+        rows.put(QueueKeys.head(id), head.encode());
+        nextDueMs = transitions.nextDueMs();
+    }
+
+    void advanceBacklog(long next) {
+        head.next = next;
+        outcomes.evict(0);
+    }
+
+    /** Drops the open records that are no longer in the log. */
+    void trimmed(long logStart) {
+        var unused = leases.take(0, logStart, lease -> true);
+        deliveries.forEach(State.OPEN, 0, logStart, (offset, delivery) -> transitions.move(offset, delivery, null));
+        head.next = Math.max(head.next, logStart);
+        outcomes.evict(logStart);
+    }
+
+    @Override
+    public QueueHead head() {
+        return head;
+    }
+
+    @Override
+    public Collection<Lease> leases() {
+        return leases.all();
+    }
+
+    @Override
+    public long leasedRecords() {
+        return leases.records();
+    }
+
+    @Override
+    public @Nullable Lease lease(long offset) {
+        return leases.at(offset);
+    }
+
+    @Override
+    public @Nullable Delivery delivery(long offset, List<State> states) {
+        Lease lease = states.contains(State.LEASED) ? leases.at(offset) : null;
+        if (lease == null) {
+            return deliveries.get(offset, states);
+        }
+        return lease.kind() == Lease.Kind.FRESH ? FRESH : deliveries.get(offset, State.LEASED);
+    }
+
+    @Override
+    public NavigableMap<Long, Delivery> deliveries(List<State> states, long from, long to, int max) {
+        NavigableMap<Long, Delivery> found = deliveries.scan(states, from, to, max);
+        if (states.contains(State.LEASED) && leases.records() > head.count(State.LEASED)) {
+            leases.all().stream()
+                    .filter(lease -> lease.kind() == Lease.Kind.FRESH)
+                    .flatMapToLong(lease -> LongStream.range(Math.max(from, lease.from()), Math.min(to, lease.to())))
+                    .limit(max)
+                    .forEach(offset -> found.put(offset, FRESH));
+            while (found.size() > max) {
+                found.pollLastEntry();
+            }
+        }
+        return found;
+    }
+
+    @Override
+    public List<Attempt> history(long offset, Delivery delivery) {
+        return deliveries.history(offset, delivery);
+    }
+
+    @Override
+    public @Nullable Route forEachRoute(
+            RouteFilter filter, @Nullable Route from, int max, Consumer<Route.Head> visitor) {
+        return transitions.ready().forEachHead(filter, from, max, visitor);
+    }
+
+    @Override
+    public long readyOfKey(long key) {
+        return transitions.lanes().waiting(key);
+    }
+
+    @Override
+    public List<Route> routesOfKey(long key, int max) {
+        return transitions.lanes().routes(key, max);
+    }
+
+    @Override
+    public boolean keyHas(long key, Route route) {
+        return transitions.lanes().has(key, route);
+    }
+
+    @Override
+    public Route.@Nullable Head first(Route route) {
+        return transitions.ready().first(route);
+    }
+
+    @Override
+    public long firstUnsettled() {
+        long bound = Math.min(head.next, leases.firstOffset());
+        NavigableMap<Long, Delivery> first =
+                deliveries.scan(List.of(State.READY, State.WAITING, State.DEAD), 0, bound, 1);
+        return first.isEmpty() ? bound : first.firstKey();
+    }
+
+    @Override
+    public long nextDueMs() {
+        return nextDueMs;
+    }
+
+    @Override
+    public long firstEndedMs() {
+        return outcomes.firstEndedMs();
+    }
+
+    @Override
+    public Job.@Nullable State level2Outcome(long offset) {
+        if (offset >= (window == null ? head.migratedTo : head.next)) {
+            return null;
+        }
+        return offset < (window == null ? head.forgottenTo : window.forgottenTo())
+                ? Job.State.ENDED
+                : Job.State.COMPLETED;
+    }
+
+    @Override
+    public boolean isDead(LetterId letter) {
+        return outcomes.isDead(letter);
+    }
+
+    @Override
+    public List<LetterId> letters(@Nullable LetterId after, int max) {
+        return outcomes.letters(after, max);
+    }
+
+    @Override
+    public List<DetachedLetter> detachedLetters(@Nullable LetterId after, int max) {
+        return outcomes.detached(after, max);
+    }
+
+    @Override
+    public QueueEntry fork(long timeMs, long highWatermark) {
+        QueueState copy = new QueueState(
+                id, new DraftRows(rows), keys, QueueHead.decode(head.encode()), new LeaseTable(leases), null);
+        copy.nextDueMs = nextDueMs;
+        return new QueueEntry(copy, Long.MAX_VALUE, 0, timeMs, highWatermark);
+    }
+}

@@ -1,0 +1,86 @@
+package io.gq.partition.state.queue;
+
+import io.gq.core.queue.Attempt;
+import io.gq.core.queue.Job;
+import io.gq.core.queue.LetterId;
+import java.util.Collection;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Read-only access to one queue in one partition. Methods that return rows may read the disk. */
+public interface QueueView {
+
+    QueueHead head();
+
+    /** In offset order. */
+    Collection<Lease> leases();
+
+    long leasedRecords();
+
+    @Nullable
+    Lease lease(long offset);
+
+    /** Returns the record's row if it is in one of the states. Records under a {@link Lease.Kind#FRESH} lease count as LEASED. */
+    @Nullable
+    Delivery delivery(long offset, List<Delivery.State> states);
+
+    /** Returns the first {@code max} such rows from {@code from} (inclusive) to {@code to} (exclusive). */
+    NavigableMap<Long, Delivery> deliveries(List<Delivery.State> states, long from, long to, int max);
+
+    /** Visits every row in offset order. */
+    default void forEachDelivery(BiConsumer<Long, Delivery> visitor) {
+        long from = 0;
+        while (from < Long.MAX_VALUE) {
+            NavigableMap<Long, Delivery> page = deliveries(Delivery.State.ALL, from, Long.MAX_VALUE, 1_000);
+            page.forEach(visitor);
+            from = page.isEmpty() ? Long.MAX_VALUE : page.lastKey() + 1;
+        }
+    }
+
+    /** Returns the most recent attempts, oldest first. */
+    List<Attempt> history(long offset, Delivery delivery);
+
+    /**
+     * Visits the next record of up to {@code max} accepted routes, and seeks past the others.
+     *
+     * @param from where to start in the index; the visit wraps around at its end
+     * @return the first accepted route that was not visited, or null if there is none
+     */
+    @Nullable
+    Route forEachRoute(RouteFilter filter, @Nullable Route from, int max, Consumer<Route.Head> visitor);
+
+    /** The number of ready records of a key with limits. */
+    long readyOfKey(long key);
+
+    /** Returns up to {@code max} of their routes. */
+    List<Route> routesOfKey(long key, int max);
+
+    /** Whether one of them has this route. */
+    boolean keyHas(long key, Route route);
+
+    Route.@Nullable Head first(Route route);
+
+    /** The first offset that retention must keep. */
+    long firstUnsettled();
+
+    /** The log time at which the next backoff ends or a key's rate allows more; {@code Long.MAX_VALUE} if nothing waits. */
+    long nextDueMs();
+
+    /** The wall time at which the oldest job that is kept ended; {@code Long.MAX_VALUE} if there is none. */
+    long firstEndedMs();
+
+    /** The state of a job without a row that ended at feature level 2, which kept none for a plain success; otherwise null. */
+    Job.@Nullable State level2Outcome(long offset);
+
+    boolean isDead(LetterId letter);
+
+    List<LetterId> letters(@Nullable LetterId after, int max);
+
+    List<DetachedLetter> detachedLetters(@Nullable LetterId after, int max);
+
+    /** Returns a private copy on which the leader can try out steps. It reads unchanged rows from this queue. */
+    QueueEntry fork(long timeMs, long highWatermark);
+}

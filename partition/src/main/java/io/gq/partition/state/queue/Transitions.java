@@ -1,0 +1,128 @@
+package io.gq.partition.state.queue;
+
+import io.gq.partition.state.queue.Delivery.State;
+import io.gq.partition.table.Decoder;
+import io.gq.partition.table.Row;
+import io.gq.partition.table.Rows;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Moves records between states, and keeps the ready index, the backoff index and the key order consistent with them. */
+record Transitions(
+        Rows rows, QueueKeys keys, QueueHead head, DeliveryRows deliveries, ReadyIndex ready, KeyLanes lanes) {
+
+    /** Bounds the timers that one entry handles; the leader proposes another entry while more are due. */
+    private static final int TIMERS_MAX = 2_000;
+
+    private static final long NONE = -1;
+
+    /** Replaces a record's row; null stands for none. */
+    void move(long offset, @Nullable Delivery before, @Nullable Delivery after) {
+        if (before != null) {
+            unindex(offset, before);
+        }
+        deliveries.replace(offset, before, after);
+        if (orderedKey(before) != orderedKey(after)) {
+            leaveOrder(orderedKey(before), offset);
+            joinOrder(orderedKey(after), offset);
+        }
+        if (after != null) {
+            index(offset, after);
+        }
+    }
+
+    /** Returns the delivery as READY or WAITING, depending on whether the log time has reached {@code readyMs}. */
+    Delivery readyAt(Delivery delivery, long readyMs) {
+        return delivery.in(readyMs > head.timeMs ? State.WAITING : State.READY, readyMs);
+    }
+
+    /** Whether backoff, key order and key concurrency allow a lease. */
+    boolean mayLease(long offset, Delivery delivery) {
+        Mark mark = delivery.mark();
+        return delivery.timeMs() <= head.timeMs
+                && (!mark.hasOrderedKey() || firstOf(mark.key()) == offset)
+                && (!mark.hasLimitedKey() || lanes.mayStart(mark.key()));
+    }
+
+    /** Ends backoffs and opens lanes that are due at the current log time. */
+    void advance() {
+        if (head.count(State.WAITING) > 0) {
+            for (Row row : rows.scan(keys.backoffs, QueueKeys.of(keys.backoffs, head.timeMs + 1), TIMERS_MAX)) {
+                long offset = Decoder.lastI64(row.key());
+                Delivery waiting = deliveries.require(offset, State.WAITING);
+                move(offset, waiting, waiting.in(State.READY, waiting.timeMs()));
+            }
+        }
+        if (head.layout.keys().any()) {
+            lanes.advance(TIMERS_MAX);
+        }
+    }
+
+    long nextDueMs() {
+        Row backoff = head.count(State.WAITING) == 0 ? null : rows.first(keys.backoffs);
+        return Math.min(
+                backoff == null ? Long.MAX_VALUE : new Decoder(backoff.key(), keys.backoffs.length).i64(),
+                head.layout.keys().any() ? lanes.nextDueMs() : Long.MAX_VALUE);
+    }
+
+    private void index(long offset, Delivery delivery) {
+        Mark mark = delivery.mark();
+        if (delivery.state() == State.WAITING) {
+            rows.insert(QueueKeys.of(keys.backoffs, delivery.timeMs(), offset), QueueKeys.PRESENT);
+        } else if (delivery.state() == State.LEASED && mark.hasLimitedKey()) {
+            lanes.started(mark.key());
+        } else if (delivery.state() == State.READY && mark.hasLimitedKey()) {
+            lanes.add(mark.key(), Route.slot(offset, delivery));
+        } else if (delivery.state() == State.READY && (!mark.hasOrderedKey() || firstOf(mark.key()) == offset)) {
+            ready.add(Route.slot(offset, delivery));
+        }
+    }
+
+    private void unindex(long offset, Delivery delivery) {
+        Mark mark = delivery.mark();
+        if (delivery.state() == State.WAITING) {
+            rows.delete(QueueKeys.of(keys.backoffs, delivery.timeMs(), offset));
+        } else if (delivery.state() == State.LEASED && mark.hasLimitedKey()) {
+            lanes.stopped(mark.key());
+        } else if (delivery.state() == State.READY && mark.hasLimitedKey()) {
+            lanes.remove(mark.key(), Route.slot(offset, delivery));
+        } else if (delivery.state() == State.READY && (!mark.hasOrderedKey() || firstOf(mark.key()) == offset)) {
+            ready.remove(Route.slot(offset, delivery));
+        }
+    }
+
+    /** The key whose later records wait for this one. A dead record holds up none. */
+    private static long orderedKey(@Nullable Delivery delivery) {
+        boolean blocks = delivery != null
+                && delivery.mark().hasOrderedKey()
+                && (delivery.state() == State.LEASED || State.UNLEASED.contains(delivery.state()));
+        return blocks ? delivery.mark().key() : Mark.NO_KEY;
+    }
+
+    private void leaveOrder(long key, long offset) {
+        if (key != Mark.NO_KEY) {
+            rows.delete(QueueKeys.of(keys.ordered, key, offset));
+            ifFirstIsReadyAfter(key, offset, ready::add);
+        }
+    }
+
+    private void joinOrder(long key, long offset) {
+        if (key != Mark.NO_KEY) {
+            ifFirstIsReadyAfter(key, offset, ready::remove);
+            rows.insert(QueueKeys.of(keys.ordered, key, offset), QueueKeys.PRESENT);
+        }
+    }
+
+    private void ifFirstIsReadyAfter(long key, long offset, Consumer<byte[]> slotAction) {
+        long first = firstOf(key);
+        Delivery delivery = first > offset ? deliveries.get(first, State.READY) : null;
+        if (delivery != null) {
+            slotAction.accept(Route.slot(first, delivery));
+        }
+    }
+
+    private long firstOf(long key) {
+        Row first = rows.first(QueueKeys.of(keys.ordered, key));
+        return first == null ? NONE : Decoder.lastI64(first.key());
+    }
+}
