@@ -1,8 +1,8 @@
 package io.gq.broker.admin;
 
+import io.gq.broker.grpc.Answers;
 import io.gq.broker.grpc.Connection;
 import io.gq.broker.grpc.Responses;
-import io.gq.broker.wire.ErrorMapping;
 import io.gq.core.security.Authorizer;
 import io.gq.core.security.Operation;
 import io.gq.core.security.Resource;
@@ -43,7 +43,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Supplier;
 
 /** The Admin service of the wire, call by call. */
 public final class AdminEndpoint extends AdminGrpc.AdminImplBase {
@@ -71,12 +70,11 @@ public final class AdminEndpoint extends AdminGrpc.AdminImplBase {
 
     @Override
     public void createTopic(CreateTopicRequest request, StreamObserver<CreateTopicResponse> out) {
-        Principal caller = Connection.currentPrincipal();
         NewTopic topic =
                 new NewTopic(request.getName(), request.getPartitions(), request.getReplicas(), request.getConfigMap());
-        answer(
+        Answers.respond(
                 out,
-                () -> (request.getValidateOnly()
+                caller -> (request.getValidateOnly()
                                 ? CompletableFuture.completedFuture(topics.preview(caller, topic))
                                 : topics.create(caller, topic, Duration.ofMillis(request.getWaitMs())))
                         .thenApply(made -> CreateTopicResponse.newBuilder()
@@ -86,27 +84,25 @@ public final class AdminEndpoint extends AdminGrpc.AdminImplBase {
 
     @Override
     public void deleteTopic(DeleteTopicRequest request, StreamObserver<DeleteTopicResponse> out) {
-        Principal caller = Connection.currentPrincipal();
-        answer(
+        Answers.respond(
                 out,
-                () -> topics.delete(caller, request.getName(), Duration.ofMillis(request.getWaitMs()))
+                caller -> topics.delete(caller, request.getName(), Duration.ofMillis(request.getWaitMs()))
                         .thenApply(done -> DeleteTopicResponse.getDefaultInstance()));
     }
 
     @Override
     public void listTopics(ListTopicsRequest request, StreamObserver<ListTopicsResponse> out) {
-        Principal caller = Connection.currentPrincipal();
-        answer(out, () -> {
+        Answers.read(out, caller -> {
             ListTopicsResponse.Builder response = ListTopicsResponse.newBuilder();
             topics.list(caller).forEach(topic -> response.addTopics(Responses.topic(topic)));
-            return CompletableFuture.completedFuture(response.build());
+            return response.build();
         });
     }
 
     @Override
     public void describeTopic(DescribeTopicRequest request, StreamObserver<DescribeTopicResponse> out) {
         Principal caller = Connection.currentPrincipal();
-        executor.execute(() -> answer(out, () -> {
+        Answers.respondOn(executor, out, () -> {
             if (request.getWithDigest()) { // reads every record of every replica
                 authorizer.check(caller, Operation.ALTER, Resource.CLUSTER);
             }
@@ -118,15 +114,14 @@ public final class AdminEndpoint extends AdminGrpc.AdminImplBase {
                                     topics.describe(caller, new TopicSpec(Optional.of(topic.id()), topic.name()))))
                             .addAllReplicas(found)
                             .build());
-        }));
+        });
     }
 
     @Override
     public void alterTopic(AlterTopicRequest request, StreamObserver<AlterTopicResponse> out) {
-        Principal caller = Connection.currentPrincipal();
-        answer(
+        Answers.respond(
                 out,
-                () -> topics.alter(caller, request.getName(), request.getSetMap(), request.getUnsetList())
+                caller -> topics.alter(caller, request.getName(), request.getSetMap(), request.getUnsetList())
                         .thenApply(topic -> AlterTopicResponse.newBuilder()
                                 .setTopic(Responses.topic(topic))
                                 .build()));
@@ -134,10 +129,9 @@ public final class AdminEndpoint extends AdminGrpc.AdminImplBase {
 
     @Override
     public void addPartitions(AddPartitionsRequest request, StreamObserver<AddPartitionsResponse> out) {
-        Principal caller = Connection.currentPrincipal();
-        answer(
+        Answers.respond(
                 out,
-                () -> topics.addPartitions(
+                caller -> topics.addPartitions(
                                 caller,
                                 request.getName(),
                                 request.getPartitions(),
@@ -149,54 +143,37 @@ public final class AdminEndpoint extends AdminGrpc.AdminImplBase {
 
     @Override
     public void describeCluster(DescribeClusterRequest request, StreamObserver<DescribeClusterResponse> out) {
-        Connection connection = Connection.current();
-        answer(
+        Answers.read(
                 out,
-                () -> CompletableFuture.completedFuture(
-                        Responses.cluster(cluster.describe(connection.principal(), connection.listener()))));
+                caller -> Responses.cluster(
+                        cluster.describe(caller, Connection.current().listener())));
     }
 
     @Override
     public void transferLeader(TransferLeaderRequest request, StreamObserver<TransferLeaderResponse> out) {
-        answer(
+        Answers.respond(
                 out,
-                () -> replicas.transferLeader(request).thenApply(done -> TransferLeaderResponse.getDefaultInstance()));
+                caller -> replicas.transferLeader(request)
+                        .thenApply(done -> TransferLeaderResponse.getDefaultInstance()));
     }
 
     @Override
     public void balanceLeaders(BalanceLeadersRequest request, StreamObserver<BalanceLeadersResponse> out) {
-        executor.execute(() -> answer(out, replicas::balanceLeaders));
+        Answers.respondOn(executor, out, replicas::balanceLeaders);
     }
 
     @Override
     public void recoverPartition(RecoverPartitionRequest request, StreamObserver<RecoverPartitionResponse> out) {
-        executor.execute(() -> answer(out, () -> recovery.recover(request)));
+        Answers.respondOn(executor, out, () -> recovery.recover(request));
     }
 
     @Override
     public void verifyPartition(VerifyPartitionRequest request, StreamObserver<VerifyPartitionResponse> out) {
-        executor.execute(() -> answer(out, () -> verification.verify(request)));
+        Answers.respondOn(executor, out, () -> verification.verify(request));
     }
 
     @Override
     public void finalizeUpgrade(FinalizeUpgradeRequest request, StreamObserver<FinalizeUpgradeResponse> out) {
-        executor.execute(() -> answer(out, () -> upgrade.run(request)));
-    }
-
-    private static <T> void answer(StreamObserver<T> out, Supplier<CompletableFuture<T>> call) {
-        CompletableFuture<T> answer;
-        try {
-            answer = call.get();
-        } catch (RuntimeException e) {
-            answer = CompletableFuture.failedFuture(e);
-        }
-        CompletableFuture<?> unused = answer.whenComplete((value, failure) -> {
-            if (failure == null) {
-                out.onNext(value);
-                out.onCompleted();
-            } else {
-                out.onError(ErrorMapping.toStatus(failure));
-            }
-        });
+        Answers.respondOn(executor, out, () -> upgrade.run(request));
     }
 }

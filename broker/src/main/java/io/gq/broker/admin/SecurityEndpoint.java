@@ -57,7 +57,7 @@ public final class SecurityEndpoint extends SecurityGrpc.SecurityImplBase {
 
     @Override
     public void describe(DescribeSecurityRequest request, StreamObserver<DescribeSecurityResponse> out) {
-        read(out, caller -> {
+        Answers.read(out, caller -> {
             SecurityAdminService.Status status = admin.status(caller);
             return DescribeSecurityResponse.newBuilder()
                     .setMode(status.mode().label())
@@ -100,7 +100,7 @@ public final class SecurityEndpoint extends SecurityGrpc.SecurityImplBase {
 
     @Override
     public void listUsers(ListUsersRequest request, StreamObserver<ListUsersResponse> out) {
-        read(out, caller -> {
+        Answers.read(out, caller -> {
             ListUsersResponse.Builder response = ListUsersResponse.newBuilder();
             for (UserDescription user : admin.users(caller)) {
                 ListUsersResponse.Entry.Builder entry = response.addUsersBuilder()
@@ -135,7 +135,7 @@ public final class SecurityEndpoint extends SecurityGrpc.SecurityImplBase {
 
     @Override
     public void listTokens(ListTokensRequest request, StreamObserver<ListTokensResponse> out) {
-        read(
+        Answers.read(
                 out,
                 caller -> ListTokensResponse.newBuilder()
                         .addAllTokens(admin.tokens(caller).stream()
@@ -164,7 +164,7 @@ public final class SecurityEndpoint extends SecurityGrpc.SecurityImplBase {
 
     @Override
     public void listAcls(ListAclsRequest request, StreamObserver<AclList> out) {
-        read(out, caller -> SecurityWire.acls(admin.acls(caller, SecurityWire.filter(request.getFilter()))));
+        Answers.read(out, caller -> SecurityWire.acls(admin.acls(caller, SecurityWire.filter(request.getFilter()))));
     }
 
     @Override
@@ -181,7 +181,7 @@ public final class SecurityEndpoint extends SecurityGrpc.SecurityImplBase {
 
     @Override
     public void listQuotas(ListQuotasRequest request, StreamObserver<ListQuotasResponse> out) {
-        read(
+        Answers.read(
                 out,
                 caller -> ListQuotasResponse.newBuilder()
                         .addAllQuotas(admin.quotas(caller).stream()
@@ -202,7 +202,7 @@ public final class SecurityEndpoint extends SecurityGrpc.SecurityImplBase {
 
     @Override
     public void listTenants(ListTenantsRequest request, StreamObserver<ListTenantsResponse> out) {
-        read(out, caller -> {
+        Answers.read(out, caller -> {
             ListTenantsResponse.Builder response = ListTenantsResponse.newBuilder();
             for (Tenant tenant : admin.tenants(caller)) {
                 TenantUsage used = usage.apply(tenant);
@@ -235,11 +235,7 @@ public final class SecurityEndpoint extends SecurityGrpc.SecurityImplBase {
         return caller;
     }
 
-    private static <R> void read(StreamObserver<R> out, Function<Principal, R> call) {
-        Answers.respond(out, caller -> CompletableFuture.completedFuture(call.apply(caller)));
-    }
-
     private static void change(StreamObserver<SecurityChanged> out, Function<Principal, CompletableFuture<Void>> call) {
-        Answers.respond(out, caller -> call.apply(caller), done -> SecurityChanged.getDefaultInstance());
+        Answers.respond(out, call, done -> SecurityChanged.getDefaultInstance());
     }
 }

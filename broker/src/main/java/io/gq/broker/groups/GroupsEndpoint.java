@@ -6,7 +6,6 @@ import io.gq.broker.wire.ErrorMapping;
 import io.gq.controller.image.Wire;
 import io.gq.core.BrokerException;
 import io.gq.core.service.GroupService;
-import io.gq.core.service.Principal;
 import io.gq.proto.v1.AssignedPartitions;
 import io.gq.proto.v1.CommitGroupOffsetsRequest;
 import io.gq.proto.v1.CommitGroupOffsetsResponse;
@@ -94,19 +93,17 @@ public final class GroupsEndpoint extends GroupsGrpc.GroupsImplBase {
 
     @Override
     public void leave(LeaveGroupRequest request, StreamObserver<LeaveGroupResponse> out) {
-        Principal caller = Connection.currentPrincipal();
-        Answers.answer(
+        Answers.respond(
                 out,
-                () -> groups.leave(caller, request.getGroup(), request.getMemberId()),
+                caller -> groups.leave(caller, request.getGroup(), request.getMemberId()),
                 left -> LeaveGroupResponse.getDefaultInstance());
     }
 
     @Override
     public void commit(CommitGroupOffsetsRequest request, StreamObserver<CommitGroupOffsetsResponse> out) {
-        Principal caller = Connection.currentPrincipal();
-        Answers.answer(
+        Answers.respond(
                 out,
-                () -> groups.commit(
+                caller -> groups.commit(
                         caller,
                         request.getGroup(),
                         request.getMemberId(),
@@ -137,10 +134,9 @@ public final class GroupsEndpoint extends GroupsGrpc.GroupsImplBase {
 
     @Override
     public void committed(CommittedGroupOffsetsRequest request, StreamObserver<CommittedGroupOffsetsResponse> out) {
-        Principal caller = Connection.currentPrincipal();
-        Answers.answer(
+        Answers.respond(
                 out,
-                () -> groups.committed(caller, request.getGroup()),
+                caller -> groups.committed(caller, request.getGroup()),
                 offsets -> CommittedGroupOffsetsResponse.newBuilder()
                         .addAllOffsets(
                                 offsets.stream().map(GroupsEndpoint::offset).toList())
@@ -159,8 +155,7 @@ public final class GroupsEndpoint extends GroupsGrpc.GroupsImplBase {
 
     @Override
     public void describe(DescribeGroupRequest request, StreamObserver<DescribeGroupResponse> out) {
-        Principal caller = Connection.currentPrincipal();
-        Answers.answer(out, () -> groups.describe(caller, request.getGroup()), GroupsEndpoint::description);
+        Answers.respond(out, caller -> groups.describe(caller, request.getGroup()), GroupsEndpoint::description);
     }
 
     private static DescribeGroupResponse description(GroupService.Description group) {
@@ -195,8 +190,7 @@ public final class GroupsEndpoint extends GroupsGrpc.GroupsImplBase {
 
     @Override
     public void list(ListGroupsRequest request, StreamObserver<ListGroupsResponse> out) {
-        Principal caller = Connection.currentPrincipal();
-        Answers.answer(out, () -> groups.list(caller), listed -> {
+        Answers.respond(out, caller -> groups.list(caller), listed -> {
             ListGroupsResponse.Builder response = ListGroupsResponse.newBuilder();
             listed.forEach(group -> response.addGroups(ListedGroup.newBuilder()
                     .setGroup(group.group())
@@ -208,10 +202,9 @@ public final class GroupsEndpoint extends GroupsGrpc.GroupsImplBase {
 
     @Override
     public void delete(DeleteGroupRequest request, StreamObserver<DeleteGroupResponse> out) {
-        Principal caller = Connection.currentPrincipal();
-        Answers.answer(
+        Answers.respond(
                 out,
-                () -> groups.delete(caller, request.getGroup()),
+                caller -> groups.delete(caller, request.getGroup()),
                 deleted -> DeleteGroupResponse.getDefaultInstance());
     }
 }

@@ -36,6 +36,7 @@ import io.gq.proto.v1.CopySnapshotRequest;
 import io.gq.proto.v1.DescribeReplicaRequest;
 import io.gq.proto.v1.DismissReplicaRequest;
 import io.gq.proto.v1.DismissReplicaResponse;
+import io.gq.proto.v1.Error;
 import io.gq.proto.v1.FoundRequest;
 import io.gq.proto.v1.FoundResponse;
 import io.gq.proto.v1.HandOverRequest;
@@ -127,20 +128,17 @@ public final class PeerEndpoint extends PeerGrpc.PeerImplBase {
 
     @Override
     public void found(FoundRequest request, StreamObserver<FoundResponse> out) {
-        executor.execute(() -> unary(out, () -> CompletableFuture.completedFuture(founding.onFound(request))));
+        blocking(out, () -> founding.onFound(request));
     }
 
     @Override
     public void compareAges(Ages request, StreamObserver<Ages> out) {
-        executor.execute(() -> unary(out, () -> CompletableFuture.completedFuture(ages.answer(request))));
+        blocking(out, () -> ages.answer(request));
     }
 
     @Override
     public void report(BrokerReportRequest request, StreamObserver<BrokerReport> out) {
-        executor.execute(() -> unary(
-                out,
-                () -> CompletableFuture.completedFuture(
-                        member(request.getClusterId()).report().get())));
+        blocking(out, () -> member(request.getClusterId()).report().get());
     }
 
     @Override
@@ -176,9 +174,7 @@ public final class PeerEndpoint extends PeerGrpc.PeerImplBase {
                 reply -> ControllerProposalResult.newBuilder()
                         .setReply(reply.toByteString())
                         .build(),
-                error -> ControllerProposalResult.newBuilder()
-                        .setError(ErrorMapping.toProto(error))
-                        .build());
+                error -> ControllerProposalResult.newBuilder().setError(error).build());
     }
 
     @Override
@@ -189,9 +185,7 @@ public final class PeerEndpoint extends PeerGrpc.PeerImplBase {
                         .replicas()
                         .dismiss(GroupId.parse(request.getGroupId()), new NodeId(request.getNodeId())),
                 this::dismissed,
-                error -> DismissReplicaResponse.newBuilder()
-                        .setError(ErrorMapping.toProto(error))
-                        .build());
+                error -> DismissReplicaResponse.newBuilder().setError(error).build());
     }
 
     private DismissReplicaResponse dismissed(LogPosition position) {
@@ -217,9 +211,7 @@ public final class PeerEndpoint extends PeerGrpc.PeerImplBase {
                                     Duration.ofMillis(request.getTimeoutMs()));
                 },
                 done -> AdmitReplicaResponse.getDefaultInstance(),
-                error -> AdmitReplicaResponse.newBuilder()
-                        .setError(ErrorMapping.toProto(error))
-                        .build());
+                error -> AdmitReplicaResponse.newBuilder().setError(error).build());
     }
 
     /** A replica that does not know what the others write would part from them. */
@@ -243,9 +235,7 @@ public final class PeerEndpoint extends PeerGrpc.PeerImplBase {
                                         request.getSequencesList(),
                                         request.getConfirmedBelow())),
                 done -> AppendFiringsResponse.getDefaultInstance(),
-                error -> AppendFiringsResponse.newBuilder()
-                        .setError(ErrorMapping.toProto(error))
-                        .build());
+                error -> AppendFiringsResponse.newBuilder().setError(error).build());
     }
 
     @Override
@@ -259,9 +249,7 @@ public final class PeerEndpoint extends PeerGrpc.PeerImplBase {
                                 new NodeId(request.getToNode()),
                                 Duration.ofMillis(request.getTimeoutMs())),
                 done -> HandOverResponse.getDefaultInstance(),
-                error -> HandOverResponse.newBuilder()
-                        .setError(ErrorMapping.toProto(error))
-                        .build());
+                error -> HandOverResponse.newBuilder().setError(error).build());
     }
 
     @Override
@@ -270,9 +258,7 @@ public final class PeerEndpoint extends PeerGrpc.PeerImplBase {
                 out,
                 () -> member(request.getClusterId()).queues().appendBatch(request),
                 offset -> AppendBatchResponse.newBuilder().setBaseOffset(offset).build(),
-                error -> AppendBatchResponse.newBuilder()
-                        .setError(ErrorMapping.toProto(error))
-                        .build());
+                error -> AppendBatchResponse.newBuilder().setError(error).build());
     }
 
     @Override
@@ -317,14 +303,14 @@ public final class PeerEndpoint extends PeerGrpc.PeerImplBase {
 
     @Override
     public void describeReplica(DescribeReplicaRequest request, StreamObserver<ReplicaStatus> out) {
-        executor.execute(() -> unary(
+        blocking(
                 out,
-                () -> CompletableFuture.completedFuture(member(request.getClusterId())
+                () -> member(request.getClusterId())
                         .replicas()
                         .describe(
                                 GroupId.parse(request.getGroupId()),
                                 request.getWithDigest(),
-                                request.getWithHolding()))));
+                                request.getWithHolding()));
     }
 
     @Override
@@ -335,9 +321,7 @@ public final class PeerEndpoint extends PeerGrpc.PeerImplBase {
                 verification -> VerifyReplicaResponse.newBuilder()
                         .setVerification(verification)
                         .build(),
-                error -> VerifyReplicaResponse.newBuilder()
-                        .setError(ErrorMapping.toProto(error))
-                        .build());
+                error -> VerifyReplicaResponse.newBuilder().setError(error).build());
     }
 
     @Override
@@ -348,9 +332,7 @@ public final class PeerEndpoint extends PeerGrpc.PeerImplBase {
                         .replicas()
                         .markTables(GroupId.parse(request.getGroupId()), request),
                 done -> MarkTablesResponse.getDefaultInstance(),
-                error -> MarkTablesResponse.newBuilder()
-                        .setError(ErrorMapping.toProto(error))
-                        .build());
+                error -> MarkTablesResponse.newBuilder().setError(error).build());
     }
 
     @Override
@@ -366,9 +348,7 @@ public final class PeerEndpoint extends PeerGrpc.PeerImplBase {
                     return CompletableFuture.completedFuture(true);
                 },
                 done -> TrustReplicaResponse.getDefaultInstance(),
-                error -> TrustReplicaResponse.newBuilder()
-                        .setError(ErrorMapping.toProto(error))
-                        .build()));
+                error -> TrustReplicaResponse.newBuilder().setError(error).build()));
     }
 
     @Override
@@ -380,9 +360,7 @@ public final class PeerEndpoint extends PeerGrpc.PeerImplBase {
                     return CompletableFuture.completedFuture(true);
                 },
                 done -> AcceptFeatureLevelResponse.getDefaultInstance(),
-                error -> AcceptFeatureLevelResponse.newBuilder()
-                        .setError(ErrorMapping.toProto(error))
-                        .build()));
+                error -> AcceptFeatureLevelResponse.newBuilder().setError(error).build()));
     }
 
     private Member readyMember() {
@@ -417,11 +395,18 @@ public final class PeerEndpoint extends PeerGrpc.PeerImplBase {
             StreamObserver<R> out,
             Supplier<CompletableFuture<T>> call,
             Function<T, R> success,
-            Function<BrokerException, R> refusal) {
+            Function<Error, R> rejection) {
         CompletableFuture<?> unused = start(call).whenComplete((value, failure) -> {
-            out.onNext(failure == null ? success.apply(value) : refusal.apply(ErrorMapping.toBrokerException(failure)));
+            out.onNext(
+                    failure == null
+                            ? success.apply(value)
+                            : rejection.apply(ErrorMapping.toProto(ErrorMapping.toBrokerException(failure))));
             out.onCompleted();
         });
+    }
+
+    private <R> void blocking(StreamObserver<R> out, Supplier<R> call) {
+        executor.execute(() -> unary(out, () -> CompletableFuture.completedFuture(call.get())));
     }
 
     private static <R> void unary(StreamObserver<R> out, Supplier<CompletableFuture<R>> call) {

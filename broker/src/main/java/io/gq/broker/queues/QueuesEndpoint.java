@@ -57,7 +57,7 @@ final class QueuesEndpoint extends QueuesGrpc.QueuesImplBase {
 
     @Override
     public void create(CreateQueueRequest request, StreamObserver<CreateQueueResponse> out) {
-        Answers.respond(out, caller -> create(caller, request), Function.identity());
+        Answers.respond(out, caller -> create(caller, request));
     }
 
     private CompletableFuture<CreateQueueResponse> create(Principal caller, CreateQueueRequest request) {
@@ -92,10 +92,7 @@ final class QueuesEndpoint extends QueuesGrpc.QueuesImplBase {
 
     @Override
     public void list(ListQueuesRequest request, StreamObserver<ListQueuesResponse> out) {
-        Answers.respond(
-                out,
-                caller -> CompletableFuture.completedFuture(queues.list(caller)),
-                all -> QueueResponses.list(all, request, queues.featureLevel()));
+        Answers.read(out, caller -> QueueResponses.list(queues.list(caller), request, queues.featureLevel()));
     }
 
     @Override

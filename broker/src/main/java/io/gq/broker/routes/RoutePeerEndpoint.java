@@ -2,8 +2,6 @@ package io.gq.broker.routes;
 
 import io.gq.broker.grpc.Answers;
 import io.gq.broker.metadata.ImageHolder;
-import io.gq.core.BrokerException;
-import io.gq.core.ErrorCode;
 import io.gq.proto.v1.ForwardRoutedRequest;
 import io.gq.proto.v1.ForwardRoutedResponse;
 import io.gq.proto.v1.RoutePeerGrpc;
@@ -12,9 +10,6 @@ import io.gq.proto.v1.RouteProgressResponse;
 import io.gq.proto.v1.SampleRouteRequest;
 import io.gq.proto.v1.SampleRouteResponse;
 import io.grpc.stub.StreamObserver;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
-import java.util.function.Supplier;
 
 /** Receives other brokers' calls about routes. */
 final class RoutePeerEndpoint extends RoutePeerGrpc.RoutePeerImplBase {
@@ -32,29 +27,16 @@ final class RoutePeerEndpoint extends RoutePeerGrpc.RoutePeerImplBase {
 
     @Override
     public void forward(ForwardRoutedRequest request, StreamObserver<ForwardRoutedResponse> out) {
-        respond(request.getClusterId(), out, () -> forwarder.receive(request));
+        Answers.respondToPeer(out, images, request.getClusterId(), () -> forwarder.receive(request));
     }
 
     @Override
     public void progress(RouteProgressRequest request, StreamObserver<RouteProgressResponse> out) {
-        respond(request.getClusterId(), out, () -> led.progress(request));
+        Answers.respondToPeer(out, images, request.getClusterId(), () -> led.progress(request));
     }
 
     @Override
     public void sample(SampleRouteRequest request, StreamObserver<SampleRouteResponse> out) {
-        respond(request.getClusterId(), out, () -> sampler.sample(request));
-    }
-
-    private <T> void respond(String clusterId, StreamObserver<T> out, Supplier<CompletableFuture<T>> call) {
-        Answers.answer(
-                out,
-                () -> {
-                    if (!clusterId.equals(images.ready().clusterId())) {
-                        throw new BrokerException(
-                                ErrorCode.CLUSTER_MISMATCH, "The call came from a broker of another cluster.");
-                    }
-                    return call.get();
-                },
-                Function.identity());
+        Answers.respondToPeer(out, images, request.getClusterId(), () -> sampler.sample(request));
     }
 }

@@ -1,9 +1,7 @@
 package io.gq.broker.transactions;
 
+import io.gq.broker.grpc.Answers;
 import io.gq.broker.metadata.ImageHolder;
-import io.gq.broker.wire.ErrorMapping;
-import io.gq.core.BrokerException;
-import io.gq.core.ErrorCode;
 import io.gq.proto.v1.ConfirmRequest;
 import io.gq.proto.v1.ConfirmResponse;
 import io.gq.proto.v1.EnlistRequest;
@@ -14,10 +12,8 @@ import io.gq.proto.v1.TransactionPeerGrpc;
 import io.gq.proto.v1.WriteMarkerRequest;
 import io.gq.proto.v1.WriteMarkerResponse;
 import io.grpc.stub.StreamObserver;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 
-/** Receives other brokers' calls about transactions. */
+/** Receives other brokers' calls about transactions. Futures are copied, because a broker that goes away must not cancel a decision. */
 final class TransactionPeerEndpoint extends TransactionPeerGrpc.TransactionPeerImplBase {
 
     private final ImageHolder images;
@@ -30,40 +26,34 @@ final class TransactionPeerEndpoint extends TransactionPeerGrpc.TransactionPeerI
 
     @Override
     public void enlist(EnlistRequest request, StreamObserver<EnlistResponse> out) {
-        respond(request.getClusterId(), out, () -> local.enlist(request));
+        Answers.respondToPeer(
+                out, images, request.getClusterId(), () -> local.enlist(request).copy());
     }
 
     @Override
     public void writeMarker(WriteMarkerRequest request, StreamObserver<WriteMarkerResponse> out) {
-        respond(request.getClusterId(), out, () -> local.writeMarker(request));
+        Answers.respondToPeer(
+                out,
+                images,
+                request.getClusterId(),
+                () -> local.writeMarker(request).copy());
     }
 
     @Override
     public void resolve(ResolveRequest request, StreamObserver<ResolveResponse> out) {
-        respond(request.getClusterId(), out, () -> local.resolve(request));
+        Answers.respondToPeer(
+                out,
+                images,
+                request.getClusterId(),
+                () -> local.resolve(request).copy());
     }
 
     @Override
     public void confirm(ConfirmRequest request, StreamObserver<ConfirmResponse> out) {
-        respond(request.getClusterId(), out, () -> local.confirm(request));
-    }
-
-    private <T> void respond(String clusterId, StreamObserver<T> out, Supplier<CompletableFuture<T>> call) {
-        var unused = CompletableFuture.completedFuture(clusterId)
-                .thenCompose(id -> {
-                    if (!id.equals(images.ready().clusterId())) {
-                        throw new BrokerException(
-                                ErrorCode.CLUSTER_MISMATCH, "The call came from a broker of another cluster.");
-                    }
-                    return call.get();
-                })
-                .whenComplete((response, failure) -> {
-                    if (failure == null) {
-                        out.onNext(response);
-                        out.onCompleted();
-                    } else {
-                        out.onError(ErrorMapping.toStatus(failure));
-                    }
-                });
+        Answers.respondToPeer(
+                out,
+                images,
+                request.getClusterId(),
+                () -> local.confirm(request).copy());
     }
 }

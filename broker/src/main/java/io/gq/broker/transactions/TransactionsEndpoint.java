@@ -2,7 +2,6 @@ package io.gq.broker.transactions;
 
 import io.gq.broker.groups.GroupsEndpoint;
 import io.gq.broker.grpc.Answers;
-import io.gq.broker.grpc.Connection;
 import io.gq.broker.grpc.Requests;
 import io.gq.controller.image.Wire;
 import io.gq.core.service.ClassicGroupService.Membership;
@@ -165,8 +164,7 @@ final class TransactionsEndpoint extends TransactionsGrpc.TransactionsImplBase {
     /** The service's future is copied, because a caller that goes away must not cancel a decision. */
     private static <T, R> void respond(
             StreamObserver<R> out, Function<Principal, CompletableFuture<T>> call, Function<T, R> response) {
-        Principal caller = Connection.currentPrincipal();
-        Answers.answer(out, () -> call.apply(caller).copy(), response);
+        Answers.respond(out, caller -> call.apply(caller).copy(), response);
     }
 
     private static Producer producer(String transactionalId, TransactionalIdentity identity) {
