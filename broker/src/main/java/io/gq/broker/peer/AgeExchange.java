@@ -7,6 +7,7 @@ import io.gq.core.PeerId;
 import io.gq.core.time.Scheduler;
 import io.gq.proto.v1.Ages;
 import io.gq.proto.v1.Endpoint;
+import io.gq.proto.v1.PeerGrpc;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -78,8 +79,7 @@ public final class AgeExchange {
         Ages request = told();
         return CompletableFuture.allOf(brokers.get().entrySet().stream()
                 .filter(broker -> !broker.getKey().equals(self.node()))
-                .map(broker -> clients.<Ages>call(
-                                broker.getValue(), TIMEOUT_MS, (stub, out) -> stub.compareAges(request, out))
+                .map(broker -> clients.call(broker.getValue(), PeerGrpc.getCompareAgesMethod(), request, TIMEOUT_MS)
                         .thenAcceptAsync(this::hear, executor)
                         .exceptionally(failure -> {
                             LOG.debug("no ages from node={} cause={}", broker.getKey(), failure.toString());

@@ -9,6 +9,7 @@ import io.gq.core.Feature;
 import io.gq.core.PeerId;
 import io.gq.proto.v1.BrokerListeners;
 import io.gq.proto.v1.Endpoint;
+import io.gq.proto.v1.PeerGrpc;
 import io.gq.proto.v1.ProbeRequest;
 import io.gq.proto.v1.ProbeResponse;
 import java.util.Comparator;
@@ -94,8 +95,7 @@ public final class ClusterSearch {
                 .setIncarnation(self.incarnation())
                 .build();
         List<CompletableFuture<ProbeResponse>> calls = endpoints.stream()
-                .map(endpoint -> clients.<ProbeResponse>call(
-                                endpoint, PROBE_TIMEOUT_MS, (stub, out) -> stub.probe(request, out))
+                .map(endpoint -> clients.call(endpoint, PeerGrpc.getProbeMethod(), request, PROBE_TIMEOUT_MS)
                         .whenComplete(
                                 (response, failure) -> clients.rejections().record(endpoint, failure))
                         .exceptionally(failure -> {

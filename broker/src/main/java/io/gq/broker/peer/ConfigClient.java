@@ -5,7 +5,6 @@ import io.gq.core.service.ConfigService;
 import io.gq.proto.v1.ApplyConfigRequest;
 import io.gq.proto.v1.ConfigChange;
 import io.gq.proto.v1.ConfigGrpc;
-import io.gq.proto.v1.NodeSettings;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -27,15 +26,10 @@ public record ConfigClient(Supplier<String> clusterId, PeerClients clients) {
                         .addAllReset(change.reset())
                         .setValidateOnly(change.validateOnly()))
                 .build();
-        CompletableFuture<NodeSettings> response = clients.call(
-                node,
-                TIMEOUT_MS,
-                (peer, out) -> ConfigGrpc.newStub(peer.getChannel())
-                        .withDeadline(peer.getCallOptions().getDeadline())
-                        .apply(request, out));
-        return response.thenApply(all -> all.getSettingsList().stream()
-                .map(s -> new ConfigService.Setting(
-                        s.getKey(), s.getValue(), s.getOrigin(), s.getStartupValue(), s.getNeedsRestart()))
-                .toList());
+        return clients.call(node, ConfigGrpc.getApplyMethod(), request, TIMEOUT_MS)
+                .thenApply(all -> all.getSettingsList().stream()
+                        .map(s -> new ConfigService.Setting(
+                                s.getKey(), s.getValue(), s.getOrigin(), s.getStartupValue(), s.getNeedsRestart()))
+                        .toList());
     }
 }

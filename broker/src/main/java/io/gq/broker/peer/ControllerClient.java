@@ -15,6 +15,7 @@ import io.gq.proto.v1.ControllerCommand;
 import io.gq.proto.v1.ControllerProposal;
 import io.gq.proto.v1.ControllerProposalResult;
 import io.gq.proto.v1.ControllerReply;
+import io.gq.proto.v1.PeerGrpc;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -128,9 +129,8 @@ public final class ControllerClient {
                 .setCommand(command.toByteString())
                 .setTimeoutMs((int) Math.min(timeoutMs, Integer.MAX_VALUE))
                 .build();
-        CompletableFuture<ControllerProposalResult> result =
-                clients.call(target, timeoutMs, (stub, out) -> stub.proposeToController(proposal, out));
-        return result.thenApply(ControllerClient::forwarded);
+        return clients.call(target, PeerGrpc.getProposeToControllerMethod(), proposal, timeoutMs)
+                .thenApply(ControllerClient::forwarded);
     }
 
     private Optional<NodeId> knownLeader() {

@@ -12,6 +12,7 @@ import io.gq.core.service.Principal;
 import io.gq.proto.v1.ForwardRequest;
 import io.gq.proto.v1.ForwardResponse;
 import io.gq.proto.v1.ForwardingGrpc;
+import io.grpc.CallOptions;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -84,15 +85,9 @@ public final class ForwardingClient implements Peers, AutoCloseable {
                 .setArgument(ByteString.copyFrom(argument))
                 .build();
         Connections connections = acquire();
-        CompletableFuture<ForwardResponse> sent = connections
-                .clients()
-                .call(
-                        node,
-                        timeout.toMillis(),
-                        (stub, out) -> ForwardingGrpc.newStub(stub.getChannel())
-                                .withDeadline(stub.getCallOptions().getDeadline())
-                                .withMaxInboundMessageSize(RESPONSE_BYTES_MAX)
-                                .forward(request, out));
+        CallOptions options = PeerClients.within(timeout.toMillis()).withMaxInboundMessageSize(RESPONSE_BYTES_MAX);
+        CompletableFuture<ForwardResponse> sent =
+                connections.clients().call(node, ForwardingGrpc.getForwardMethod(), request, options);
         return sent.handle((response, failure) -> {
             connections.calls().release();
             if (failure != null) {

@@ -10,6 +10,7 @@ import io.gq.proto.v1.BrokerListeners;
 import io.gq.proto.v1.Endpoint;
 import io.gq.proto.v1.FoundRequest;
 import io.gq.proto.v1.FoundResponse;
+import io.gq.proto.v1.PeerGrpc;
 import io.gq.proto.v1.ProbeRequest;
 import io.gq.proto.v1.ProbeResponse;
 import io.gq.proto.v1.Voter;
@@ -196,8 +197,7 @@ public final class Founding {
             if (!node.equals(self.node())) {
                 asked.put(
                         node,
-                        clients.<ProbeResponse>call(
-                                        endpoint, PROBE_TIMEOUT_MS, (stub, out) -> stub.probe(request.build(), out))
+                        clients.call(endpoint, PeerGrpc.getProbeMethod(), request.build(), PROBE_TIMEOUT_MS)
                                 .whenComplete((response, failure) ->
                                         clients.rejections().record(endpoint, failure)));
             }
@@ -299,7 +299,7 @@ public final class Founding {
             }
             try {
                 CompletableFuture<FoundResponse> answer =
-                        clients.call(endpoint, PROBE_TIMEOUT_MS, (stub, out) -> stub.found(request, out));
+                        clients.call(endpoint, PeerGrpc.getFoundMethod(), request, PROBE_TIMEOUT_MS);
                 FoundResponse response = answer.get();
                 if (!response.getAccepted()) {
                     LOG.warn("request to form the cluster rejected node={} reason={}", founder, response.getReason());

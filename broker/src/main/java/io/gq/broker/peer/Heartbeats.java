@@ -9,6 +9,7 @@ import io.gq.core.time.Scheduler;
 import io.gq.proto.v1.BrokerLoad;
 import io.gq.proto.v1.HeartbeatRequest;
 import io.gq.proto.v1.HeartbeatResponse;
+import io.gq.proto.v1.PeerGrpc;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -210,7 +211,7 @@ public final class Heartbeats {
 
     private void send(NodeId other, HeartbeatRequest request, Sent sent) {
         CompletableFuture<HeartbeatResponse> answer =
-                clients.call(other, silence.toMillis(), (stub, out) -> stub.heartbeat(request, out));
+                clients.call(other, PeerGrpc.getHeartbeatMethod(), request, silence.toMillis());
         CompletableFuture<?> unused = answer.whenComplete((response, failure) -> {
             if (failure == null && response.getTakesChanges()) {
                 if (request.getBaseBeat() == 0) {

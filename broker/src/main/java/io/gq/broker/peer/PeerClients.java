@@ -7,11 +7,12 @@ import io.gq.core.NodeId;
 import io.gq.core.record.BatchLimit;
 import io.gq.proto.v1.Endpoint;
 import io.gq.proto.v1.PeerGrpc;
+import io.grpc.CallOptions;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
-import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -19,7 +20,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 
 /** One connection to each other broker, made when it is first needed and again when its address changes. Thread-safe. */
@@ -59,27 +59,26 @@ public final class PeerClients implements AutoCloseable {
         return sibling;
     }
 
-    /**
-     * One call to a broker.
-     *
-     * @param call starts it on the stub, with the observer to answer to
-     * @return the answer; exceptionally also UNKNOWN_BROKER, where the node's address is not known yet
-     */
-    public <T> CompletableFuture<T> call(
-            NodeId node, long timeoutMs, BiConsumer<PeerGrpc.PeerStub, StreamObserver<T>> call) {
+    /** Makes one unary call to a broker. It fails with UNKNOWN_BROKER if the broker's address is not known yet. */
+    public <Q, R> CompletableFuture<R> call(NodeId node, MethodDescriptor<Q, R> method, Q request, long timeoutMs) {
+        return call(node, method, request, within(timeoutMs));
+    }
+
+    <Q, R> CompletableFuture<R> call(NodeId node, MethodDescriptor<Q, R> method, Q request, CallOptions options) {
         try {
-            return call(endpoint(node), timeoutMs, call);
+            return UnaryAnswer.of(channel(endpoint(node)).newCall(method, options), request);
         } catch (BrokerException e) {
             return CompletableFuture.failedFuture(e);
         }
     }
 
-    /** As {@link #call(NodeId, long, BiConsumer)}, where only the address is known. */
-    public <T> CompletableFuture<T> call(
-            Endpoint endpoint, long timeoutMs, BiConsumer<PeerGrpc.PeerStub, StreamObserver<T>> call) {
-        UnaryAnswer<T> answer = new UnaryAnswer<>();
-        call.accept(PeerGrpc.newStub(channel(endpoint)).withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS), answer);
-        return answer.future();
+    /** Makes one unary call to a broker of which only the address is known. */
+    <Q, R> CompletableFuture<R> call(Endpoint endpoint, MethodDescriptor<Q, R> method, Q request, long timeoutMs) {
+        return UnaryAnswer.of(channel(endpoint).newCall(method, within(timeoutMs)), request);
+    }
+
+    static CallOptions within(long timeoutMs) {
+        return CallOptions.DEFAULT.withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS);
     }
 
     public PeerGrpc.PeerBlockingStub blocking(NodeId node, long timeoutMs) {

@@ -14,8 +14,8 @@ import io.gq.proto.v1.AppendLettersRequest;
 import io.gq.proto.v1.AppendLettersResponse;
 import io.gq.proto.v1.CommittedGroupOffsetsResponse;
 import io.gq.proto.v1.LetterBatch;
+import io.gq.proto.v1.PeerGrpc;
 import io.gq.proto.v1.QueueDepthRequest;
-import io.gq.proto.v1.QueueDepthResponse;
 import io.gq.proto.v1.QueuePartitionDepth;
 import io.gq.proto.v1.QueueProgress;
 import io.gq.proto.v1.QueuesGrpc;
@@ -48,7 +48,7 @@ public final class QueuePeerClient {
                 .setGroupId(group.toString())
                 .setBatch(batch)
                 .build();
-        return clients.call(leader, timeoutMs, (stub, out) -> stub.appendBatch(request, out));
+        return clients.call(leader, PeerGrpc.getAppendBatchMethod(), request, timeoutMs);
     }
 
     public CompletableFuture<AppendLettersResponse> appendLetters(
@@ -58,7 +58,7 @@ public final class QueuePeerClient {
                 .setGroupId(group.toString())
                 .addAllLetters(letters)
                 .build();
-        return clients.call(leader, timeoutMs, (stub, out) -> stub.appendLetters(request, out));
+        return clients.call(leader, PeerGrpc.getAppendLettersMethod(), request, timeoutMs);
     }
 
     public CompletableFuture<ReadLettersResponse> readLetters(NodeId leader, GroupId group, List<Long> offsets) {
@@ -67,7 +67,7 @@ public final class QueuePeerClient {
                 .setGroupId(group.toString())
                 .addAllOffsets(offsets)
                 .build();
-        return clients.call(leader, timeoutMs, (stub, out) -> stub.readLetters(request, out));
+        return clients.call(leader, PeerGrpc.getReadLettersMethod(), request, timeoutMs);
     }
 
     public CompletableFuture<CommittedGroupOffsetsResponse> readRedriveNotes(NodeId coordinator, String queue) {
@@ -75,7 +75,7 @@ public final class QueuePeerClient {
                 .setClusterId(clusterId.get())
                 .setQueue(queue)
                 .build();
-        return clients.call(coordinator, timeoutMs, (stub, out) -> stub.readRedriveNotes(request, out));
+        return clients.call(coordinator, PeerGrpc.getReadRedriveNotesMethod(), request, timeoutMs);
     }
 
     public CompletableFuture<AcquirePermitsResponse> acquirePermits(
@@ -84,7 +84,7 @@ public final class QueuePeerClient {
                 .setClusterId(clusterId.get())
                 .setQueueId(queue.toString())
                 .build();
-        return clients.call(allocator, timeout.toMillis(), (stub, out) -> stub.acquirePermits(request, out));
+        return clients.call(allocator, PeerGrpc.getAcquirePermitsMethod(), request, timeout.toMillis());
     }
 
     /** Returns the partitions that the node leads and that have opened the queue. */
@@ -109,21 +109,16 @@ public final class QueuePeerClient {
                 .setQueue(queue)
                 .setImageVersion(imageVersion)
                 .build();
-        return clients.call(node, timeout.toMillis(), (stub, out) -> stub.syncQueue(request, out));
+        return clients.call(node, PeerGrpc.getSyncQueueMethod(), request, timeout.toMillis());
     }
 
     /** A 0.2.0 broker lacks SyncQueue, but reports a depth only for partitions that have opened the queue. */
     private CompletableFuture<List<Integer>> partitionsWithDepth(NodeId node, String queue, Duration timeout) {
         QueueDepthRequest request =
                 QueueDepthRequest.newBuilder().setQueue(queue).build();
-        CompletableFuture<QueueDepthResponse> response = clients.call(
-                node,
-                timeout.toMillis(),
-                (stub, out) -> QueuesGrpc.newStub(stub.getChannel())
-                        .withDeadline(stub.getCallOptions().getDeadline())
-                        .depth(request, out));
-        return response.thenApply(depth -> depth.getPartitionsList().stream()
-                .map(QueuePartitionDepth::getPartition)
-                .toList());
+        return clients.call(node, QueuesGrpc.getDepthMethod(), request, timeout.toMillis())
+                .thenApply(depth -> depth.getPartitionsList().stream()
+                        .map(QueuePartitionDepth::getPartition)
+                        .toList());
     }
 }

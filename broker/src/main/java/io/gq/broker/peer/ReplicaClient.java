@@ -9,27 +9,20 @@ import io.gq.core.PeerId;
 import io.gq.core.replication.LogPosition;
 import io.gq.partition.leader.delay.Firings;
 import io.gq.proto.v1.AcceptFeatureLevelRequest;
-import io.gq.proto.v1.AcceptFeatureLevelResponse;
 import io.gq.proto.v1.AdmitReplicaRequest;
-import io.gq.proto.v1.AdmitReplicaResponse;
 import io.gq.proto.v1.AppendFiringsRequest;
-import io.gq.proto.v1.AppendFiringsResponse;
 import io.gq.proto.v1.BrokerReport;
 import io.gq.proto.v1.BrokerReportRequest;
 import io.gq.proto.v1.DescribeReplicaRequest;
 import io.gq.proto.v1.DismissReplicaRequest;
-import io.gq.proto.v1.DismissReplicaResponse;
 import io.gq.proto.v1.Error;
 import io.gq.proto.v1.HandOverRequest;
-import io.gq.proto.v1.HandOverResponse;
 import io.gq.proto.v1.MarkTablesRequest;
-import io.gq.proto.v1.MarkTablesResponse;
+import io.gq.proto.v1.PeerGrpc;
 import io.gq.proto.v1.ReplicaStatus;
 import io.gq.proto.v1.ReplicaVerification;
 import io.gq.proto.v1.TrustReplicaRequest;
-import io.gq.proto.v1.TrustReplicaResponse;
 import io.gq.proto.v1.VerifyReplicaRequest;
-import io.gq.proto.v1.VerifyReplicaResponse;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -58,7 +51,7 @@ public final class ReplicaClient implements MemberChanges {
                 .setGroupId(group.toString())
                 .setWithDigest(withDigest)
                 .build();
-        return clients.call(node, DESCRIBE_TIMEOUT_MS, (stub, out) -> stub.describeReplica(request, out));
+        return clients.call(node, PeerGrpc.getDescribeReplicaMethod(), request, DESCRIBE_TIMEOUT_MS);
     }
 
     /** As {@link #describe}; a replica that is distrusted also finds out what it holds. */
@@ -68,7 +61,7 @@ public final class ReplicaClient implements MemberChanges {
                 .setGroupId(group.toString())
                 .setWithHolding(true)
                 .build();
-        return clients.call(node, HOLDING_TIMEOUT_MS, (stub, out) -> stub.describeReplica(request, out));
+        return clients.call(node, PeerGrpc.getDescribeReplicaMethod(), request, HOLDING_TIMEOUT_MS);
     }
 
     /** @param last what the replica is known to hold */
@@ -79,16 +72,15 @@ public final class ReplicaClient implements MemberChanges {
                 .setLastTerm(last.term())
                 .setLastIndex(last.index())
                 .build();
-        CompletableFuture<TrustReplicaResponse> answer =
-                clients.call(node, HOLDING_TIMEOUT_MS, (stub, out) -> stub.trustReplica(request, out));
-        return answer.thenAccept(r -> check(r.hasError(), r.getError()));
+        return clients.call(node, PeerGrpc.getTrustReplicaMethod(), request, HOLDING_TIMEOUT_MS)
+                .thenAccept(r -> check(r.hasError(), r.getError()));
     }
 
     /** The sizes of the node's replicas, and whether it would found a cluster alone. */
     public CompletableFuture<BrokerReport> report(NodeId node, Duration timeout) {
         BrokerReportRequest request =
                 BrokerReportRequest.newBuilder().setClusterId(clusterId.get()).build();
-        return clients.call(node, timeout.toMillis(), (stub, out) -> stub.report(request, out));
+        return clients.call(node, PeerGrpc.getReportMethod(), request, timeout.toMillis());
     }
 
     /** The node's data directory is marked when it completes. */
@@ -97,9 +89,8 @@ public final class ReplicaClient implements MemberChanges {
                 .setClusterId(clusterId.get())
                 .setFeatureLevel(level)
                 .build();
-        CompletableFuture<AcceptFeatureLevelResponse> answer =
-                clients.call(node, timeout.toMillis(), (stub, out) -> stub.acceptFeatureLevel(request, out));
-        return answer.thenAccept(r -> check(r.hasError(), r.getError()));
+        return clients.call(node, PeerGrpc.getAcceptFeatureLevelMethod(), request, timeout.toMillis())
+                .thenAccept(r -> check(r.hasError(), r.getError()));
     }
 
     /** The replica reads all it holds from its disk; see {@link Replicas#verify}. */
@@ -109,12 +100,11 @@ public final class ReplicaClient implements MemberChanges {
                 .setClusterId(clusterId.get())
                 .setGroupId(group.toString())
                 .build();
-        CompletableFuture<VerifyReplicaResponse> answer =
-                clients.call(node, timeout.toMillis(), (stub, out) -> stub.verifyReplica(request, out));
-        return answer.thenApply(r -> {
-            check(r.hasError(), r.getError());
-            return r.getVerification();
-        });
+        return clients.call(node, PeerGrpc.getVerifyReplicaMethod(), request, timeout.toMillis())
+                .thenApply(r -> {
+                    check(r.hasError(), r.getError());
+                    return r.getVerification();
+                });
     }
 
     /** See {@link Replicas#markTables}. Fails for a broker before 0.3.0. */
@@ -123,9 +113,8 @@ public final class ReplicaClient implements MemberChanges {
                 .setClusterId(clusterId.get())
                 .setGroupId(group.toString())
                 .build();
-        CompletableFuture<MarkTablesResponse> response =
-                clients.call(node, timeout.toMillis(), (stub, out) -> stub.markTables(request, out));
-        return response.thenAccept(r -> check(r.hasError(), r.getError()));
+        return clients.call(node, PeerGrpc.getMarkTablesMethod(), request, timeout.toMillis())
+                .thenAccept(r -> check(r.hasError(), r.getError()));
     }
 
     @Override
@@ -135,12 +124,11 @@ public final class ReplicaClient implements MemberChanges {
                 .setGroupId(group.toString())
                 .setNodeId(node.value())
                 .build();
-        CompletableFuture<DismissReplicaResponse> answer =
-                clients.call(leader, timeout.toMillis(), (stub, out) -> stub.dismissReplica(request, out));
-        return answer.thenApply(r -> {
-            check(r.hasError(), r.getError());
-            return new LogPosition(r.getTerm(), r.hasIndex() ? r.getIndex() : -1);
-        });
+        return clients.call(leader, PeerGrpc.getDismissReplicaMethod(), request, timeout.toMillis())
+                .thenApply(r -> {
+                    check(r.hasError(), r.getError());
+                    return new LogPosition(r.getTerm(), r.hasIndex() ? r.getIndex() : -1);
+                });
     }
 
     @Override
@@ -153,9 +141,8 @@ public final class ReplicaClient implements MemberChanges {
                 .setFeatureLevel(Feature.LEVEL_KNOWN)
                 .setTimeoutMs((int) timeout.toMillis())
                 .build();
-        CompletableFuture<AdmitReplicaResponse> answer =
-                clients.call(leader, timeout.toMillis() + MARGIN_MS, (stub, out) -> stub.admitReplica(request, out));
-        return answer.thenAccept(r -> check(r.hasError(), r.getError()));
+        return clients.call(leader, PeerGrpc.getAdmitReplicaMethod(), request, timeout.toMillis() + MARGIN_MS)
+                .thenAccept(r -> check(r.hasError(), r.getError()));
     }
 
     public CompletableFuture<Void> transferLeader(NodeId leader, GroupId group, NodeId to, Duration timeout) {
@@ -165,9 +152,8 @@ public final class ReplicaClient implements MemberChanges {
                 .setToNode(to.value())
                 .setTimeoutMs((int) timeout.toMillis())
                 .build();
-        CompletableFuture<HandOverResponse> answer =
-                clients.call(leader, timeout.toMillis() + MARGIN_MS, (stub, out) -> stub.handOver(request, out));
-        return answer.thenAccept(r -> check(r.hasError(), r.getError()));
+        return clients.call(leader, PeerGrpc.getHandOverMethod(), request, timeout.toMillis() + MARGIN_MS)
+                .thenAccept(r -> check(r.hasError(), r.getError()));
     }
 
     /** Appends firings of named schedules at the leader of their partition. Safe to retry. */
@@ -179,9 +165,8 @@ public final class ReplicaClient implements MemberChanges {
                 .addAllSequences(firings.sequences())
                 .setConfirmedBelow(firings.confirmedBelow())
                 .build();
-        CompletableFuture<AppendFiringsResponse> response =
-                clients.call(leader, timeout.toMillis(), (stub, out) -> stub.appendFirings(request, out));
-        return response.thenAccept(r -> check(r.hasError(), r.getError()));
+        return clients.call(leader, PeerGrpc.getAppendFiringsMethod(), request, timeout.toMillis())
+                .thenAccept(r -> check(r.hasError(), r.getError()));
     }
 
     private static void check(boolean failed, Error error) {

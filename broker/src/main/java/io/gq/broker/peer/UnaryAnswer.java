@@ -1,5 +1,7 @@
 package io.gq.broker.peer;
 
+import io.grpc.ClientCall;
+import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -10,8 +12,10 @@ final class UnaryAnswer<T> implements StreamObserver<T> {
     private final CompletableFuture<T> future = new CompletableFuture<>();
     private @Nullable T value;
 
-    CompletableFuture<T> future() {
-        return future;
+    static <Q, R> CompletableFuture<R> of(ClientCall<Q, R> call, Q request) {
+        UnaryAnswer<R> answer = new UnaryAnswer<>();
+        ClientCalls.asyncUnaryCall(call, request, answer);
+        return answer.future;
     }
 
     @Override

@@ -5,7 +5,6 @@ import io.gq.broker.node.BrokerRuntime;
 import io.gq.broker.node.FeatureContext;
 import io.gq.broker.node.NodeState;
 import io.gq.broker.node.Wired;
-import io.gq.broker.peer.TransactionPeerClient;
 import io.gq.broker.service.PartitionProduceService;
 import io.gq.broker.service.ProducerIds;
 import io.gq.coordinator.TransactionCluster;
@@ -29,7 +28,7 @@ public final class NodeTransactions {
                 state.images(),
                 state.leaders(),
                 new LocalTransactionPeer(node.router(), shards, node.requestTimeout()),
-                new TransactionPeerClient(node.clients().separate(), node.requestTimeout()),
+                node.clients().separate(),
                 producerIds::take,
                 state.clock(),
                 state.pauseGate(),

@@ -2,7 +2,7 @@ package io.gq.broker.transactions;
 
 import io.gq.broker.metadata.ImageHolder;
 import io.gq.broker.metadata.LeaderTable;
-import io.gq.broker.peer.TransactionPeerClient;
+import io.gq.broker.peer.PeerClients;
 import io.gq.broker.service.Router;
 import io.gq.broker.wire.ErrorMapping;
 import io.gq.controller.image.ClusterImage;
@@ -27,7 +27,9 @@ import io.gq.proto.v1.ProducerEpoch;
 import io.gq.proto.v1.ResolveRequest;
 import io.gq.proto.v1.TransactionMarker;
 import io.gq.proto.v1.TransactionParticipants;
+import io.gq.proto.v1.TransactionPeerGrpc;
 import io.gq.proto.v1.WriteMarkerRequest;
+import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -41,7 +43,7 @@ record TransactionRouter(
         ImageHolder images,
         LeaderTable leaders,
         LocalTransactionPeer local,
-        TransactionPeerClient remote,
+        PeerClients remote,
         Supplier<CompletableFuture<Long>> producerIds,
         InstantSource clock,
         PauseGate pauseGate,
@@ -86,7 +88,7 @@ record TransactionRouter(
     private CompletableFuture<Void> writeMarker(Supplier<NodeId> leader, WriteMarkerRequest.Builder builder) {
         WriteMarkerRequest request =
                 builder.setClusterId(images.ready().clusterId()).build();
-        return call(leader, () -> local.writeMarker(request), node -> remote.writeMarker(node, request))
+        return call(leader, local::writeMarker, TransactionPeerGrpc.getWriteMarkerMethod(), request)
                 .thenApply(response -> null);
     }
 
@@ -104,7 +106,7 @@ record TransactionRouter(
             }
             ConfirmRequest request =
                     part.toBuilder().setClusterId(images.ready().clusterId()).build();
-            return call(leader, () -> local.confirm(request), node -> remote.confirm(node, request))
+            return call(leader, local::confirm, TransactionPeerGrpc.getConfirmMethod(), request)
                     .thenApply(ConfirmResponse::getComplete);
         });
     }
@@ -133,8 +135,7 @@ record TransactionRouter(
                 .setParticipants(participants)
                 .setAdd(add)
                 .build();
-        return askCoordinator(
-                        producer.transactionalId(), () -> local.enlist(request), node -> remote.enlist(node, request))
+        return askCoordinator(producer.transactionalId(), local::enlist, TransactionPeerGrpc.getEnlistMethod(), request)
                 .thenApply(EnlistResponse::getNumber);
     }
 
@@ -147,13 +148,13 @@ record TransactionRouter(
                 .setNumber(number)
                 .setAbort(abort)
                 .build();
-        return askCoordinator(id, () -> local.resolve(request), node -> remote.resolve(node, request))
+        return askCoordinator(id, local::resolve, TransactionPeerGrpc.getResolveMethod(), request)
                 .thenApply(response -> response.hasMarker() ? Optional.of(response.getMarker()) : Optional.empty());
     }
 
-    private <T> CompletableFuture<T> askCoordinator(
-            String id, Supplier<CompletableFuture<T>> here, Function<NodeId, CompletableFuture<T>> there) {
-        return deadline.run(() -> call(() -> local.shards().leaderOf(id), here, there))
+    private <Q, R> CompletableFuture<R> askCoordinator(
+            String id, Function<Q, CompletableFuture<R>> here, MethodDescriptor<Q, R> there, Q request) {
+        return deadline.run(() -> call(() -> local.shards().leaderOf(id), here, there, request))
                 .exceptionally(failure -> {
                     throw forParticipant(id, ErrorMapping.toBrokerException(failure));
                 });
@@ -172,15 +173,14 @@ record TransactionRouter(
                 : failure;
     }
 
-    private <T> CompletableFuture<T> call(
-            Supplier<NodeId> leader,
-            Supplier<CompletableFuture<T>> here,
-            Function<NodeId, CompletableFuture<T>> there) {
+    private <Q, R> CompletableFuture<R> call(
+            Supplier<NodeId> leader, Function<Q, CompletableFuture<R>> here, MethodDescriptor<Q, R> there, Q request) {
         NodeId node = leader.get();
         if (node.equals(self)) {
-            return here.get();
+            return here.apply(request);
         }
-        CompletableFuture<T> response = there.apply(node);
+        CompletableFuture<R> response =
+                remote.call(node, there, request, deadline.timeout().toMillis());
         // A frozen broker sends no error, and the commit should not wait for the deadline once another one leads.
         Scheduler.Cancellable watch = deadline.scheduler().every(LEADER_CHECK_INTERVAL, () -> {
             if (!stillLeads(node, leader)) {

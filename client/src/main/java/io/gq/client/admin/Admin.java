@@ -3,21 +3,20 @@ package io.gq.client.admin;
 import io.gq.client.BrokerAddress;
 import io.gq.client.GqException;
 import io.gq.client.admin.internal.TopicDescriptions;
-import io.gq.client.internal.AdminCalls;
-import io.gq.client.internal.AnyBroker;
 import io.gq.client.internal.AnyBroker.CallFailed;
 import io.gq.client.internal.AnyBroker.Reply;
 import io.gq.client.internal.ClientRuntime;
 import io.gq.client.internal.Errors;
-import io.gq.client.internal.MaintenanceCalls;
 import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;
 import io.gq.proto.v1.AddPartitionsRequest;
+import io.gq.proto.v1.AdminGrpc;
 import io.gq.proto.v1.AlterConfigRequest;
 import io.gq.proto.v1.AlterTopicRequest;
 import io.gq.proto.v1.BalanceLeadersRequest;
 import io.gq.proto.v1.BalanceLeadersResponse;
 import io.gq.proto.v1.ConfigChange;
+import io.gq.proto.v1.ConfigGrpc;
 import io.gq.proto.v1.ConfigResponse;
 import io.gq.proto.v1.CreateTopicRequest;
 import io.gq.proto.v1.DeleteTopicRequest;
@@ -37,7 +36,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 
 /**
  * Manages topics and the cluster. Calls block, retry transient failures on other brokers, and fail after a timeout (30
@@ -88,7 +86,7 @@ public final class Admin implements AutoCloseable {
         long started = runtime.outside().nanoTime().getAsLong();
         try {
             return TopicDescriptions.of(
-                    call(AdminCalls.CREATE_TOPIC, request).value().getTopic());
+                    call(AdminGrpc.getCreateTopicMethod(), request).value().getTopic());
         } catch (CallFailed e) {
             // made by an earlier try of this call, whose answer was lost or came before all its leaders
             if (e.uncertain() && e.reason().code() == ErrorCode.TOPIC_EXISTS && !validateOnly) {
@@ -138,7 +136,7 @@ public final class Admin implements AutoCloseable {
                 .setWaitMs(waitMs())
                 .build();
         try {
-            call(AdminCalls.DELETE_TOPIC, request);
+            call(AdminGrpc.getDeleteTopicMethod(), request);
         } catch (CallFailed e) {
             if (!e.uncertain() || e.reason().code() != ErrorCode.UNKNOWN_TOPIC) {
                 throw e.reason();
@@ -148,7 +146,7 @@ public final class Admin implements AutoCloseable {
 
     /** Returns all topics, sorted by name. */
     public List<TopicDescription> listTopics() {
-        return plain(AdminCalls.LIST_TOPICS, ListTopicsRequest.getDefaultInstance()).getTopicsList().stream()
+        return plain(AdminGrpc.getListTopicsMethod(), ListTopicsRequest.getDefaultInstance()).getTopicsList().stream()
                 .map(TopicDescriptions::of)
                 .sorted((a, b) -> a.name().compareTo(b.name()))
                 .toList();
@@ -165,7 +163,7 @@ public final class Admin implements AutoCloseable {
      */
     public TopicDetails describeTopic(String name, Collection<Integer> partitions) {
         DescribeTopicResponse answer = plain(
-                AdminCalls.DESCRIBE_TOPIC,
+                AdminGrpc.getDescribeTopicMethod(),
                 DescribeTopicRequest.newBuilder()
                         .setName(name)
                         .addAllPartitions(partitions)
@@ -187,7 +185,8 @@ public final class Admin implements AutoCloseable {
                 .putAllSet(set)
                 .addAllUnset(unset)
                 .build();
-        return TopicDescriptions.of(plain(AdminCalls.ALTER_TOPIC, request).getTopic());
+        return TopicDescriptions.of(
+                plain(AdminGrpc.getAlterTopicMethod(), request).getTopic());
     }
 
     /**
@@ -204,7 +203,7 @@ public final class Admin implements AutoCloseable {
         long started = runtime.outside().nanoTime().getAsLong();
         try {
             return TopicDescriptions.of(
-                    call(AdminCalls.ADD_PARTITIONS, request).value().getTopic());
+                    call(AdminGrpc.getAddPartitionsMethod(), request).value().getTopic());
         } catch (CallFailed e) {
             if (e.uncertain() && e.reason().code() == ErrorCode.INVALID_PARTITIONS) {
                 TopicDescription now = awaitLeaders(name, started + timeout.toNanos());
@@ -217,7 +216,8 @@ public final class Admin implements AutoCloseable {
     }
 
     public ClusterDescription describeCluster() {
-        return Descriptions.cluster(plain(AdminCalls.DESCRIBE_CLUSTER, DescribeClusterRequest.getDefaultInstance()));
+        return Descriptions.cluster(
+                plain(AdminGrpc.getDescribeClusterMethod(), DescribeClusterRequest.getDefaultInstance()));
     }
 
     /**
@@ -227,7 +227,7 @@ public final class Admin implements AutoCloseable {
      */
     public List<BrokerSettings> describeConfig(Collection<Integer> nodes) {
         return settings(
-                MaintenanceCalls.DESCRIBE_CONFIG,
+                ConfigGrpc.getDescribeMethod(),
                 DescribeConfigRequest.newBuilder().addAllNodeIds(nodes).build());
     }
 
@@ -254,7 +254,7 @@ public final class Admin implements AutoCloseable {
 
     private List<BrokerSettings> changeConfig(Collection<Integer> nodes, ConfigChange.Builder change) {
         return settings(
-                MaintenanceCalls.ALTER_CONFIG,
+                ConfigGrpc.getAlterMethod(),
                 AlterConfigRequest.newBuilder()
                         .addAllNodeIds(nodes)
                         .setChange(change)
@@ -300,7 +300,7 @@ public final class Admin implements AutoCloseable {
 
     private UpgradePlan upgrade(boolean validateOnly) {
         return Descriptions.upgrade(plain(
-                AdminCalls.FINALIZE_UPGRADE,
+                AdminGrpc.getFinalizeUpgradeMethod(),
                 FinalizeUpgradeRequest.newBuilder()
                         .setValidateOnly(validateOnly)
                         .build()));
@@ -319,7 +319,7 @@ public final class Admin implements AutoCloseable {
     /** Transfers the leadership of a partition to the given node, or to the preferred leader if the node is 0. */
     public void transferLeader(TopicPartition partition, int toNode) {
         plain(
-                AdminCalls.TRANSFER_LEADER,
+                AdminGrpc.getTransferLeaderMethod(),
                 TransferLeaderRequest.newBuilder()
                         .setTopic(partition.topic())
                         .setPartition(partition.partition())
@@ -329,7 +329,8 @@ public final class Admin implements AutoCloseable {
 
     /** Transfers the leadership of every partition to its preferred leader, if that broker is alive. */
     public LeaderBalance balanceLeaders() {
-        BalanceLeadersResponse answer = plain(AdminCalls.BALANCE_LEADERS, BalanceLeadersRequest.getDefaultInstance());
+        BalanceLeadersResponse answer =
+                plain(AdminGrpc.getBalanceLeadersMethod(), BalanceLeadersRequest.getDefaultInstance());
         return new LeaderBalance(answer.getMoved(), answer.getPreferred(), answer.getLeft());
     }
 
@@ -344,7 +345,7 @@ public final class Admin implements AutoCloseable {
     public RecoveryPlan planRecovery(TopicPartition partition, boolean allowMissing) {
         RecoverPartitionRequest request =
                 recovery(partition, allowMissing).setValidateOnly(true).build();
-        return Descriptions.recovery(partition, plain(AdminCalls.RECOVER_PARTITION, request));
+        return Descriptions.recovery(partition, plain(AdminGrpc.getRecoverPartitionMethod(), request));
     }
 
     /**
@@ -363,7 +364,7 @@ public final class Admin implements AutoCloseable {
         try {
             return Descriptions.recovery(
                     plan.partition(),
-                    call(AdminCalls.RECOVER_PARTITION, request.build()).value());
+                    call(AdminGrpc.getRecoverPartitionMethod(), request.build()).value());
         } catch (CallFailed e) {
             // done by an earlier try of this call, whose answer was lost
             if (e.uncertain() && e.reason().code() == ErrorCode.NOTHING_TO_RECOVER) {
@@ -384,7 +385,7 @@ public final class Admin implements AutoCloseable {
                 .setPartition(partition.partition())
                 .setTimeoutMs(waitMs())
                 .build();
-        return Descriptions.verification(partition, plain(AdminCalls.VERIFY_PARTITION, request));
+        return Descriptions.verification(partition, plain(AdminGrpc.getVerifyPartitionMethod(), request));
     }
 
     private static RecoverPartitionRequest.Builder recovery(TopicPartition partition, boolean allowMissing) {
@@ -404,28 +405,10 @@ public final class Admin implements AutoCloseable {
     }
 
     <Q, R> R plain(MethodDescriptor<Q, R> method, Q request) {
-        try {
-            return call(method, request).value();
-        } catch (CallFailed e) {
-            throw e.reason();
-        }
+        return runtime.metadata().anyBroker().await(method, request, timeout);
     }
 
     <Q, R> Reply<R> call(MethodDescriptor<Q, R> method, Q request) {
-        try {
-            return runtime.metadata()
-                    .anyBroker()
-                    .call(method, request, answer -> null, new AnyBroker.Limits(timeout, timeout))
-                    .get();
-        } catch (ExecutionException e) {
-            Throwable cause = Errors.unwrap(e);
-            if (cause instanceof CallFailed failed) {
-                throw failed;
-            }
-            throw Errors.fromCall(String.valueOf(method.getBareMethodName()), cause);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new GqException(ErrorCode.OUTCOME_UNKNOWN, method.getBareMethodName() + ": interrupted", e);
-        }
+        return runtime.metadata().anyBroker().awaitReply(method, request, timeout);
     }
 }

@@ -4,7 +4,7 @@ import io.gq.client.BrokerAddress;
 import io.gq.client.internal.Calls;
 import io.gq.client.internal.ClientRuntime;
 import io.gq.client.internal.Errors;
-import io.gq.client.internal.MaintenanceCalls;
+import io.gq.proto.v1.DiagnosticsGrpc;
 import io.gq.proto.v1.InspectBrokerRequest;
 import io.gq.proto.v1.InspectBrokerResponse;
 import java.time.Duration;
@@ -54,7 +54,7 @@ public record BrokerInspection(
                     long sentMs = time.millis();
                     return Calls.unary(
                                     connection.channel(),
-                                    MaintenanceCalls.INSPECT,
+                                    DiagnosticsGrpc.getInspectMethod(),
                                     InspectBrokerRequest.getDefaultInstance(),
                                     timeout)
                             .thenApply(response -> of(response, sentMs, time.millis()));

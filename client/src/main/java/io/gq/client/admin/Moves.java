@@ -1,13 +1,13 @@
 package io.gq.client.admin;
 
 import io.gq.client.GqException;
-import io.gq.client.internal.MoveCalls;
 import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;
 import io.gq.proto.v1.CancelMovesRequest;
 import io.gq.proto.v1.ChangedTargets;
 import io.gq.proto.v1.ListMovesRequest;
 import io.gq.proto.v1.MoveReplicaRequest;
+import io.gq.proto.v1.MovesGrpc;
 import io.gq.proto.v1.PartitionTarget;
 import io.gq.proto.v1.ReassignRequest;
 import io.gq.proto.v1.SetReplicaCountRequest;
@@ -40,7 +40,7 @@ public final class Moves {
                 .setTopic(partition.topic())
                 .setPartition(partition.partition())
                 .addAllReplicas(replicas)));
-        return changed(admin.plain(MoveCalls.REASSIGN, request.build()));
+        return changed(admin.plain(MovesGrpc.getReassignMethod(), request.build()));
     }
 
     /** Replaces one broker of a partition with another. The old broker may be down. */
@@ -51,7 +51,7 @@ public final class Moves {
                 .setFromNode(fromNode)
                 .setToNode(toNode)
                 .build();
-        return changed(admin.plain(MoveCalls.MOVE_REPLICA, request));
+        return changed(admin.plain(MovesGrpc.getMoveReplicaMethod(), request));
     }
 
     /** Changes a topic's replication factor. The cluster chooses the brokers by rack and replica count. */
@@ -60,7 +60,7 @@ public final class Moves {
                 .setTopic(topic)
                 .setReplicas(replicas)
                 .build();
-        return changed(admin.plain(MoveCalls.SET_REPLICA_COUNT, request));
+        return changed(admin.plain(MovesGrpc.getSetReplicaCountMethod(), request));
     }
 
     /**
@@ -76,17 +76,17 @@ public final class Moves {
                 .setTopic(topic)
                 .addAllPartitions(partitions)
                 .build();
-        return changed(admin.plain(MoveCalls.CANCEL, request));
+        return changed(admin.plain(MovesGrpc.getCancelMethod(), request));
     }
 
     /** Cancels the moves of all topics. */
     public Map<TopicPartition, List<Integer>> cancelAll() {
-        return changed(admin.plain(MoveCalls.CANCEL, CancelMovesRequest.getDefaultInstance()));
+        return changed(admin.plain(MovesGrpc.getCancelMethod(), CancelMovesRequest.getDefaultInstance()));
     }
 
     /** Returns the unfinished moves, sorted by topic and partition. */
     public List<ReplicaMove> list() {
-        return admin.plain(MoveCalls.LIST, ListMovesRequest.getDefaultInstance()).getMovesList().stream()
+        return admin.plain(MovesGrpc.getListMethod(), ListMovesRequest.getDefaultInstance()).getMovesList().stream()
                 .map(move -> new ReplicaMove(
                         partition(move.getTarget()),
                         move.getOriginList(),

@@ -3,7 +3,6 @@ package io.gq.client.admin;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.gq.client.GqException;
 import io.gq.client.internal.AnyBroker.CallFailed;
-import io.gq.client.internal.RouteCalls;
 import io.gq.core.ErrorCode;
 import io.gq.proto.v1.AlterRouteRequest;
 import io.gq.proto.v1.CreateRouteRequest;
@@ -13,6 +12,7 @@ import io.gq.proto.v1.PreviewRouteRequest;
 import io.gq.proto.v1.RouteRecord;
 import io.gq.proto.v1.RouteRule;
 import io.gq.proto.v1.RouteSpec;
+import io.gq.proto.v1.RoutesGrpc;
 import io.gq.proto.v1.SetRoutePausedRequest;
 import java.time.Instant;
 import java.util.List;
@@ -39,7 +39,8 @@ public final class Routes {
     public RouteDescription create(NewRoute route) {
         try {
             return description(
-                    admin.call(RouteCalls.CREATE, creation(route).build()).value());
+                    admin.call(RoutesGrpc.getCreateMethod(), creation(route).build())
+                            .value());
         } catch (CallFailed e) {
             if (e.uncertain() && e.reason().code() == ErrorCode.ROUTE_EXISTS) {
                 RouteDescription present = describe(route.name()).route();
@@ -58,7 +59,8 @@ public final class Routes {
     /** Returns what {@link #create} would, without changing anything. */
     public RouteDescription validate(NewRoute route) {
         return description(admin.plain(
-                RouteCalls.CREATE, creation(route).setValidateOnly(true).build()));
+                RoutesGrpc.getCreateMethod(),
+                creation(route).setValidateOnly(true).build()));
     }
 
     /** Replaces the rules for the records that are appended after this call returns. Earlier records keep their rules. Safe to retry. */
@@ -85,7 +87,7 @@ public final class Routes {
     public void delete(String name) {
         try {
             admin.call(
-                    RouteCalls.DELETE,
+                    RoutesGrpc.getDeleteMethod(),
                     DeleteRouteRequest.newBuilder().setName(name).build());
         } catch (CallFailed e) {
             if (!e.uncertain() || e.reason().code() != ErrorCode.UNKNOWN_ROUTE) {
@@ -117,7 +119,7 @@ public final class Routes {
                 .setSpec(spec(source, rules))
                 .setRecordsMax(recordsMax)
                 .build();
-        return admin.plain(RouteCalls.PREVIEW, request).getRecordsList().stream()
+        return admin.plain(RoutesGrpc.getPreviewMethod(), request).getRecordsList().stream()
                 .map(sample -> new RouteSample(
                         sample.getPartition(),
                         sample.getOffset(),
@@ -137,7 +139,7 @@ public final class Routes {
      */
     public RouteDescription restore(byte[] stored) {
         try {
-            return description(admin.plain(RouteCalls.RESTORE, RouteRecord.parseFrom(stored)));
+            return description(admin.plain(RoutesGrpc.getRestoreMethod(), RouteRecord.parseFrom(stored)));
         } catch (InvalidProtocolBufferException e) {
             throw new GqException(ErrorCode.INVALID_REQUEST, "The stored route cannot be parsed: " + e.getMessage(), e);
         }
@@ -145,7 +147,7 @@ public final class Routes {
 
     private RouteDescription alter(String name, RouteRules rules, boolean validateOnly) {
         return description(admin.plain(
-                RouteCalls.ALTER,
+                RoutesGrpc.getAlterMethod(),
                 AlterRouteRequest.newBuilder()
                         .setName(name)
                         .setSpec(spec("", rules))
@@ -155,7 +157,7 @@ public final class Routes {
 
     private RouteDescription setPaused(String name, boolean paused) {
         return description(admin.plain(
-                RouteCalls.SET_PAUSED,
+                RoutesGrpc.getSetPausedMethod(),
                 SetRoutePausedRequest.newBuilder()
                         .setName(name)
                         .setPaused(paused)
@@ -165,7 +167,7 @@ public final class Routes {
     private List<RouteStatus> list(String name) {
         return admin
                 .plain(
-                        RouteCalls.LIST,
+                        RoutesGrpc.getListMethod(),
                         ListRoutesRequest.newBuilder().setName(name).build())
                 .getRoutesList()
                 .stream()

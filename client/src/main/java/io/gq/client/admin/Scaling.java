@@ -2,11 +2,12 @@ package io.gq.client.admin;
 
 import io.gq.client.internal.AnyBroker;
 import io.gq.client.internal.ClientRuntime;
-import io.gq.client.internal.ScalingCalls;
+import io.gq.proto.v1.BrokerGrpc;
 import io.gq.proto.v1.CancelRebalanceRequest;
 import io.gq.proto.v1.DescribeScalingRequest;
 import io.gq.proto.v1.DrainRequest;
 import io.gq.proto.v1.RebalanceRequest;
+import io.gq.proto.v1.ScalingGrpc;
 import io.gq.proto.v1.ScalingPlanResponse;
 import io.gq.proto.v1.UndrainRequest;
 import io.grpc.MethodDescriptor;
@@ -41,34 +42,35 @@ public final class Scaling {
 
     /** Returns one broker's view, which can lag briefly; see {@link ScalingStatus#reflects}. */
     public ScalingStatus status() {
-        return ScalingStatus.of(admin.plain(ScalingCalls.DESCRIBE, DescribeScalingRequest.getDefaultInstance()));
+        return ScalingStatus.of(
+                admin.plain(ScalingGrpc.getDescribeMethod(), DescribeScalingRequest.getDefaultInstance()));
     }
 
     /** Starts moving all replicas and the controller vote off a broker, and excludes it from placement. */
     public ScalingPlan drain(int node) {
-        return submit(ScalingCalls.DRAIN, drainRequest(node, false));
+        return submit(ScalingGrpc.getDrainMethod(), drainRequest(node, false));
     }
 
     /** Returns what {@link #drain} would move. */
     public ScalingPlan planDrain(int node) {
-        return submit(ScalingCalls.DRAIN, drainRequest(node, true));
+        return submit(ScalingGrpc.getDrainMethod(), drainRequest(node, true));
     }
 
     /** Ends a drain or an unfinished removal. Moves that have started continue. */
     public void undrain(int node) {
         admin.plain(
-                ScalingCalls.UNDRAIN,
+                ScalingGrpc.getUndrainMethod(),
                 UndrainRequest.newBuilder().setNodeId(node).build());
     }
 
     /** Starts draining a broker, which may be down. Once drained, it is removed from the cluster and its process exits. */
     public ScalingPlan remove(int node) {
-        return submit(ScalingCalls.REMOVE, drainRequest(node, false));
+        return submit(ScalingGrpc.getRemoveBrokerMethod(), drainRequest(node, false));
     }
 
     /** Returns what {@link #remove} would move. */
     public ScalingPlan planRemoval(int node) {
-        return submit(ScalingCalls.REMOVE, drainRequest(node, true));
+        return submit(ScalingGrpc.getRemoveBrokerMethod(), drainRequest(node, true));
     }
 
     /**
@@ -78,14 +80,14 @@ public final class Scaling {
      */
     public ScalingPlan rebalance(int replicasMin) {
         return submit(
-                ScalingCalls.REBALANCE,
+                ScalingGrpc.getRebalanceMethod(),
                 RebalanceRequest.newBuilder().setReplicasMin(replicasMin).build());
     }
 
     /** Returns what {@link #rebalance} would move. */
     public ScalingPlan planRebalance(int replicasMin) {
         return submit(
-                ScalingCalls.REBALANCE,
+                ScalingGrpc.getRebalanceMethod(),
                 RebalanceRequest.newBuilder()
                         .setReplicasMin(replicasMin)
                         .setValidateOnly(true)
@@ -94,12 +96,12 @@ public final class Scaling {
 
     /** Starts no further moves for the current rebalance. Moves that have started continue. */
     public void cancelRebalance() {
-        admin.plain(ScalingCalls.CANCEL_REBALANCE, CancelRebalanceRequest.getDefaultInstance());
+        admin.plain(ScalingGrpc.getCancelRebalanceMethod(), CancelRebalanceRequest.getDefaultInstance());
     }
 
     private <Q> ScalingPlan submit(MethodDescriptor<Q, ScalingPlanResponse> method, Q request) {
         // The request may remove the only broker that this client knows.
-        runtime.metadata().anyBroker().remember(admin.plain(ScalingCalls.METADATA, AnyBroker.BROKERS_ONLY));
+        runtime.metadata().anyBroker().remember(admin.plain(BrokerGrpc.getMetadataMethod(), AnyBroker.BROKERS_ONLY));
         return ScalingPlan.of(admin.plain(method, request));
     }
 

@@ -15,6 +15,7 @@ import io.gq.core.TopicPartition;
 import io.gq.core.service.FetchService.At;
 import io.gq.core.service.Isolation;
 import io.gq.core.service.ReadLevel;
+import io.gq.proto.v1.BrokerGrpc;
 import io.gq.proto.v1.ListOffsetsPartition;
 import io.gq.proto.v1.ListOffsetsRequest;
 import io.gq.proto.v1.ListOffsetsResponse;
@@ -153,7 +154,7 @@ final class OffsetLookup {
                         .to(address)
                         .thenCompose(connection -> Calls.unary(
                                 connection.channel(),
-                                Calls.LIST_OFFSETS,
+                                BrokerGrpc.getListOffsetsMethod(),
                                 request.build(),
                                 runtime.config().requestTimeout())),
                 (answer, failure) -> runtime.loop()

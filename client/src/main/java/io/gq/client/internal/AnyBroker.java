@@ -15,6 +15,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -101,6 +102,31 @@ public final class AnyBroker {
         fallback = response.getBrokersList().stream()
                 .flatMap(broker -> ClusterView.address(broker.getEndpoint()).stream())
                 .toList();
+    }
+
+    /** Makes a call and waits for its response. */
+    public <Q, R> R await(MethodDescriptor<Q, R> method, Q request, Duration timeout) {
+        try {
+            return awaitReply(method, request, timeout).value();
+        } catch (CallFailed e) {
+            throw e.reason();
+        }
+    }
+
+    /** As {@link #await}, but the reply or the {@link CallFailed} reports whether an earlier attempt may have taken effect. */
+    public <Q, R> Reply<R> awaitReply(MethodDescriptor<Q, R> method, Q request, Duration timeout) {
+        try {
+            return call(method, request, answer -> null, new Limits(timeout, timeout))
+                    .get();
+        } catch (ExecutionException e) {
+            Throwable cause = Errors.unwrap(e);
+            throw cause instanceof CallFailed failed
+                    ? failed
+                    : Errors.fromCall(String.valueOf(method.getBareMethodName()), cause);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new GqException(ErrorCode.OUTCOME_UNKNOWN, method.getBareMethodName() + ": interrupted", e);
+        }
     }
 
     /** Every address known, each once, another first each time; those that just failed come last. */

@@ -23,11 +23,9 @@ import io.gq.proto.v1.SettleRequest;
 import io.gq.proto.v1.SettleResponse;
 import io.gq.proto.v1.Settlement;
 import io.gq.proto.v1.SettlementKind;
-import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -52,7 +50,9 @@ public final class QueueCalls {
 
     public CreateQueueResponse create(CreateQueueRequest request, Duration timeout) {
         try {
-            return repeated(QueuesGrpc.getCreateMethod(), request, timeout);
+            return anyBroker()
+                    .awaitReply(QueuesGrpc.getCreateMethod(), request, timeout)
+                    .value();
         } catch (CallFailed e) {
             // An earlier attempt whose response was lost may have created it.
             if (e.uncertain() && !request.getValidateOnly() && e.reason().code() == ErrorCode.QUEUE_EXISTS) {
@@ -66,7 +66,9 @@ public final class QueueCalls {
 
     public DeleteQueueResponse delete(DeleteQueueRequest request, Duration timeout) {
         try {
-            return repeated(QueuesGrpc.getDeleteMethod(), request, timeout);
+            return anyBroker()
+                    .awaitReply(QueuesGrpc.getDeleteMethod(), request, timeout)
+                    .value();
         } catch (CallFailed e) {
             if (e.uncertain()
                     && e.reason().code() == ErrorCode.UNKNOWN_QUEUE) { // deleted by an earlier try of this call
@@ -77,7 +79,7 @@ public final class QueueCalls {
     }
 
     public QueueInfo alter(AlterQueueRequest request, Duration timeout) {
-        return any(QueuesGrpc.getAlterMethod(), request, timeout).getQueue();
+        return anyBroker().await(QueuesGrpc.getAlterMethod(), request, timeout).getQueue();
     }
 
     public Stream<QueueInfo> all(Duration timeout) {
@@ -124,7 +126,7 @@ public final class QueueCalls {
     }
 
     private ListQueuesResponse list(ListQueuesRequest.Builder request, Duration timeout) {
-        return any(QueuesGrpc.getListMethod(), request.build(), timeout);
+        return anyBroker().await(QueuesGrpc.getListMethod(), request.build(), timeout);
     }
 
     /** Repeats a read, also after transient failures, and returns the first accepted value or the last one within the limit. */
@@ -147,45 +149,23 @@ public final class QueueCalls {
         }
     }
 
-    private <Q, R> R any(MethodDescriptor<Q, R> method, Q request, Duration timeout) {
-        try {
-            return repeated(method, request, timeout);
-        } catch (CallFailed e) {
-            throw e.reason();
-        }
-    }
-
-    /** @throws CallFailed which says whether an earlier try may have worked */
-    private <Q, R> R repeated(MethodDescriptor<Q, R> method, Q request, Duration timeout) {
-        try {
-            return runtime.metadata()
-                    .anyBroker()
-                    .call(method, request, answer -> null, new AnyBroker.Limits(timeout, timeout))
-                    .get()
-                    .value();
-        } catch (ExecutionException e) {
-            Throwable cause = Errors.unwrap(e);
-            throw cause instanceof CallFailed failed
-                    ? failed
-                    : Errors.fromCall(String.valueOf(method.getBareMethodName()), cause);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new GqException(ErrorCode.OUTCOME_UNKNOWN, method.getBareMethodName() + ": interrupted", e);
-        }
+    private AnyBroker anyBroker() {
+        return runtime.metadata().anyBroker();
     }
 
     /** Cancelling the result gives back what may come. */
     public CompletableFuture<LeaseResponse> lease(BrokerAddress broker, LeaseRequest request, Duration timeout) {
-        return at(broker, QueuesGrpc.getLeaseMethod(), request, timeout);
+        return LeaderCalls.at(runtime, broker, QueuesGrpc.getLeaseMethod(), request, timeout);
     }
 
     public CompletableFuture<SettleResponse> settle(BrokerAddress broker, SettleRequest request, Duration timeout) {
-        return at(broker, QueuesGrpc.getSettleMethod(), request, timeout);
+        return LeaderCalls.at(runtime, broker, QueuesGrpc.getSettleMethod(), request, timeout);
     }
 
     /** Of the partitions that the broker leads. */
     public CompletableFuture<QueueDepthResponse> depth(BrokerAddress broker, String queue, Duration timeout) {
-        return at(
+        return LeaderCalls.at(
+                runtime,
                 broker,
                 QueuesGrpc.getDepthMethod(),
                 QueueDepthRequest.newBuilder().setQueue(queue).build(),
@@ -213,10 +193,5 @@ public final class QueueCalls {
             return false;
         }
         throw reason;
-    }
-
-    private <Q, R> CompletableFuture<R> at(
-            BrokerAddress broker, MethodDescriptor<Q, R> method, Q request, Duration timeout) {
-        return LeaderCalls.at(runtime, broker, method, request, timeout);
     }
 }

@@ -3,14 +3,15 @@ package io.gq.client.jobs;
 import io.gq.client.GqException;
 import io.gq.client.internal.Causes;
 import io.gq.client.internal.ClientRuntime;
+import io.gq.client.internal.LeaderCalls;
 import io.gq.client.internal.Pages;
 import io.gq.client.internal.QueueCalls;
-import io.gq.client.internal.QueueLeaderCalls;
 import io.gq.client.queue.DeadLetter;
 import io.gq.core.ErrorCode;
 import io.gq.proto.v1.JobInfo;
 import io.gq.proto.v1.JobsRequest;
 import io.gq.proto.v1.JobsResponse;
+import io.gq.proto.v1.QueuesGrpc;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -34,7 +35,7 @@ final class JobLookup {
     private final ClientRuntime runtime;
     private final String queue;
     private final Duration timeout;
-    private final QueueLeaderCalls leaders;
+    private final LeaderCalls leaders;
 
     /** @param truncated whether a broker without paging may have omitted jobs before this position */
     private record Position(int partition, long offset, boolean truncated) {}
@@ -43,7 +44,7 @@ final class JobLookup {
         this.runtime = runtime;
         this.queue = queue;
         this.timeout = timeout;
-        this.leaders = new QueueLeaderCalls(runtime, queue, timeout);
+        this.leaders = new LeaderCalls(runtime, queue, timeout);
     }
 
     List<JobStatus> find(List<String> ids, @Nullable String key, boolean payloads) {
@@ -58,7 +59,8 @@ final class JobLookup {
             if (key != null) {
                 request.setKey(key);
             }
-            Deque<JobsResponse> responses = new ArrayDeque<>(leaders.jobs(request.build()));
+            Deque<JobsResponse> responses = new ArrayDeque<>(
+                    leaders.all(QueuesGrpc.getJobsMethod(), request.build(), JobsResponse::getPartitionsList));
             while (!responses.isEmpty()) {
                 JobsResponse response = responses.remove();
                 found.addAll(response.getJobsList());
@@ -144,7 +146,7 @@ final class JobLookup {
     private JobsResponse page(JobsRequest.Builder template, int partition, long offset) {
         JobsRequest request = template.clone().putFromOffsets(partition, offset).build();
         return runtime.retry(timeout, () -> {
-            JobsResponse response = leaders.jobs(partition, request);
+            JobsResponse response = leaders.slow(partition, QueuesGrpc.getJobsMethod(), request);
             if (!response.getPartitionsList().contains(partition)) {
                 throw new GqException(ErrorCode.LEADER_NOT_AVAILABLE, queue + "-" + partition + ": no leader is known");
             }

@@ -5,7 +5,6 @@ import io.gq.client.internal.ClientRuntime;
 import io.gq.client.internal.CoordinatorCalls;
 import io.gq.client.internal.Errors;
 import io.gq.client.internal.Futures;
-import io.gq.client.internal.TransactionMethods;
 import io.gq.core.ErrorCode;
 import io.gq.proto.v1.CommitGroupOffsetsRequest;
 import io.gq.proto.v1.CommitTransactionOffsetsRequest;
@@ -13,6 +12,7 @@ import io.gq.proto.v1.EndTransactionRequest;
 import io.gq.proto.v1.Error;
 import io.gq.proto.v1.InitTransactionalProducerRequest;
 import io.gq.proto.v1.TransactionalIdentity;
+import io.gq.proto.v1.TransactionsGrpc;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -42,7 +42,7 @@ final class TransactionCoordinator {
     private TransactionalIdentity init(InitTransactionalProducerRequest.Builder request) {
         request.setTransactionalId(id).setTimeoutMs((int) transactionTimeout.toMillis());
         return Futures.join(
-                calls.call(TransactionMethods.INIT_PRODUCER, request.build(), callTimeout),
+                calls.call(TransactionsGrpc.getInitProducerMethod(), request.build(), callTimeout),
                 "initialize transactional id " + id);
     }
 
@@ -58,7 +58,7 @@ final class TransactionCoordinator {
                 .build();
         CoordinatorCalls group = new CoordinatorCalls(runtime, "group", offsets.getGroup());
         for (Error error : Futures.join(
-                        group.call(TransactionMethods.COMMIT_OFFSETS, request, callTimeout), "send offsets")
+                        group.call(TransactionsGrpc.getCommitOffsetsMethod(), request, callTimeout), "send offsets")
                 .getErrorsList()) {
             if (!error.getName().isEmpty()) {
                 throw Errors.fromWire(error);
@@ -101,7 +101,11 @@ final class TransactionCoordinator {
         EndTransactionRequest request =
                 outcome.setTransactionalId(id).setProducer(identity).build();
         return calls.call(
-                TransactionMethods.END, request, callTimeout, runtime.config().requestTimeout(), retried -> {
+                TransactionsGrpc.getEndMethod(),
+                request,
+                callTimeout,
+                runtime.config().requestTimeout(),
+                retried -> {
                     if (request.getCommit()) {
                         commitInDoubt = true;
                     }

@@ -3,7 +3,6 @@ package io.gq.client.queue;
 import io.gq.client.BrokerAddress;
 import io.gq.client.GqException;
 import io.gq.client.internal.BrokerConnection;
-import io.gq.client.internal.Calls;
 import io.gq.client.internal.Errors;
 import io.gq.client.internal.Futures;
 import io.gq.core.ErrorCode;
@@ -11,6 +10,7 @@ import io.gq.core.time.Scheduler;
 import io.gq.proto.v1.LeaseRequest;
 import io.gq.proto.v1.LeaseResponse;
 import io.gq.proto.v1.LeasedRecords;
+import io.gq.proto.v1.QueuesGrpc;
 import io.gq.proto.v1.SettleResponse;
 import io.gq.proto.v1.Settlement;
 import io.gq.proto.v1.WorkCredit;
@@ -105,7 +105,7 @@ final class CreditStream {
         if (finishing || ended) {
             return;
         }
-        call = connection.channel().newCall(Calls.WORK, CallOptions.DEFAULT);
+        call = connection.channel().newCall(QueuesGrpc.getWorkMethod(), CallOptions.DEFAULT);
         call.start(new Responses(), new Metadata());
         call.request(Integer.MAX_VALUE); // the credit bounds what arrives
         heardAt = source.now();

@@ -4,16 +4,18 @@ import com.google.protobuf.ByteString;
 import io.gq.client.GqException;
 import io.gq.client.internal.ClientRuntime;
 import io.gq.client.internal.Errors;
+import io.gq.client.internal.LeaderCalls;
 import io.gq.client.internal.Pages;
-import io.gq.client.internal.QueueLeaderCalls;
 import io.gq.core.ErrorCode;
 import io.gq.proto.v1.DeadLetterFailure;
 import io.gq.proto.v1.DeadLetterId;
 import io.gq.proto.v1.DeadLetterScan;
 import io.gq.proto.v1.ListDeadLettersRequest;
 import io.gq.proto.v1.ListDeadLettersResponse;
+import io.gq.proto.v1.QueuesGrpc;
 import io.gq.proto.v1.ResolveDeadLettersRequest;
 import io.gq.proto.v1.ResolveDeadLettersResponse;
+import io.grpc.MethodDescriptor;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -23,7 +25,6 @@ import java.util.PriorityQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,13 +41,13 @@ public final class DeadLetters {
 
     private final ClientRuntime runtime;
     private final QueueDescription queue;
-    private final QueueLeaderCalls leaders;
+    private final LeaderCalls leaders;
     private final @Nullable BiConsumer<DeadLetter.Id, GqException> listener;
 
     DeadLetters(
             ClientRuntime runtime,
             QueueDescription queue,
-            QueueLeaderCalls leaders,
+            LeaderCalls leaders,
             @Nullable BiConsumer<DeadLetter.Id, GqException> listener) {
         this.runtime = runtime;
         this.queue = queue;
@@ -96,10 +97,12 @@ public final class DeadLetters {
 
     private Iterator<DeadLetter> letters(DeadLetterScan.Builder scan, boolean payloads, Failures failures) {
         return new Pages<DeadLetter, ByteString>(ByteString.EMPTY, cursor -> {
-            ListDeadLettersResponse page = leaders.listDeadLetters(ListDeadLettersRequest.newBuilder()
+            ListDeadLettersRequest request = ListDeadLettersRequest.newBuilder()
                     .setScan(scan.setCursor(cursor))
                     .setPayloads(payloads)
-                    .build());
+                    .build();
+            ListDeadLettersResponse page =
+                    leaders.slow(scan.getPartition(), QueuesGrpc.getListDeadLettersMethod(), request);
             page.getFailuresList().forEach(failures::add);
             return new Pages.Page<>(
                     page.getLettersList().stream().map(QueueMessages::letter).toList(),
@@ -109,7 +112,7 @@ public final class DeadLetters {
 
     /** Returns the number of matching letters. */
     public long count(DeadLetterFilter filter) {
-        return resolve(leaders::redrive, filter, true, 0);
+        return resolve(QueuesGrpc.getRedriveMethod(), filter, true, 0);
     }
 
     /** Returns the matching letters to this queue with their attempts reset, and reports how many this call redrove. */
@@ -122,16 +125,16 @@ public final class DeadLetters {
         if (perSecond < 0) {
             throw new IllegalArgumentException("rate: " + perSecond + " (expected: >= 0)");
         }
-        return resolve(leaders::redrive, filter, false, perSecond);
+        return resolve(QueuesGrpc.getRedriveMethod(), filter, false, perSecond);
     }
 
     /** Removes the matching letters, which cancels their jobs, and reports how many this call removed. */
     public long discard(DeadLetterFilter filter) {
-        return resolve(leaders::discard, filter, false, 0);
+        return resolve(QueuesGrpc.getDiscardMethod(), filter, false, 0);
     }
 
     private long resolve(
-            Function<ResolveDeadLettersRequest, ResolveDeadLettersResponse> method,
+            MethodDescriptor<ResolveDeadLettersRequest, ResolveDeadLettersResponse> method,
             DeadLetterFilter filter,
             boolean dryRun,
             long perSecond) {
@@ -144,10 +147,11 @@ public final class DeadLetters {
             do {
                 nextCallAt = waitUntil(nextCallAt);
                 scan.setMax((int) Math.min(step, filter.max() - total));
-                ResolveDeadLettersResponse response = method.apply(ResolveDeadLettersRequest.newBuilder()
+                ResolveDeadLettersRequest request = ResolveDeadLettersRequest.newBuilder()
                         .setScan(scan)
                         .setDryRun(dryRun)
-                        .build());
+                        .build();
+                ResolveDeadLettersResponse response = leaders.slow(partition, method, request);
                 response.getFailuresList().forEach(failures::add);
                 total += dryRun ? response.getMatched() : response.getResolved();
                 nextCallAt += perSecond == 0 ? 0 : TimeUnit.SECONDS.toNanos(response.getResolved()) / perSecond;

@@ -4,9 +4,9 @@ import io.gq.client.GqException;
 import io.gq.client.internal.ClientRuntime;
 import io.gq.client.internal.ClusterView;
 import io.gq.client.internal.Futures;
+import io.gq.client.internal.LeaderCalls;
 import io.gq.client.internal.Pages;
 import io.gq.client.internal.QueueCalls;
-import io.gq.client.internal.QueueLeaderCalls;
 import io.gq.core.ErrorCode;
 import io.gq.core.queue.JobTopics;
 import io.gq.proto.v1.AlterQueueRequest;
@@ -17,6 +17,7 @@ import io.gq.proto.v1.QueueDepthResponse;
 import io.gq.proto.v1.QueueInfo;
 import io.gq.proto.v1.QueueWorkersRequest;
 import io.gq.proto.v1.QueueWorkersResponse;
+import io.gq.proto.v1.QueuesGrpc;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
@@ -131,7 +132,9 @@ public final class Queues {
                     .setQueue(name)
                     .setPartition(partition)
                     .build();
-            purged += leaders(queue).purge(request).getPurged();
+            purged += leaders(queue)
+                    .slow(partition, QueuesGrpc.getPurgeMethod(), request)
+                    .getPurged();
         }
         return purged;
     }
@@ -166,12 +169,14 @@ public final class Queues {
 
     /** Returns a queue's workers, sorted by name. Requires brokers of version 0.3.0 or later. */
     public List<WorkerDescription> workers(String name) {
-        QueueLeaderCalls leaders = leaders(describe(name));
+        LeaderCalls leaders = leaders(describe(name));
         return new Pages<WorkerDescription, String>("", after -> {
-                    List<QueueWorkersResponse> responses = leaders.workers(QueueWorkersRequest.newBuilder()
+                    QueueWorkersRequest request = QueueWorkersRequest.newBuilder()
                             .setQueue(name)
                             .setAfter(after)
-                            .build());
+                            .build();
+                    List<QueueWorkersResponse> responses = leaders.all(
+                            QueuesGrpc.getWorkersMethod(), request, QueueWorkersResponse::getPartitionsList);
                     TreeMap<String, WorkerDescription> workers = new TreeMap<>();
                     responses.stream()
                             .flatMap(response -> response.getWorkersList().stream())
@@ -212,8 +217,8 @@ public final class Queues {
         return depths(name, calls.find(name, timeout).getPartitions());
     }
 
-    private QueueLeaderCalls leaders(QueueDescription queue) {
-        return new QueueLeaderCalls(runtime, queue.topic(), timeout);
+    private LeaderCalls leaders(QueueDescription queue) {
+        return new LeaderCalls(runtime, queue.topic(), timeout);
     }
 
     private SortedMap<Integer, QueueDepth> depths(String name, int partitions) {

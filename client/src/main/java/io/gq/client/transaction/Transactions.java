@@ -6,7 +6,6 @@ import io.gq.client.internal.CoordinatorCalls;
 import io.gq.client.internal.Errors;
 import io.gq.client.internal.Futures;
 import io.gq.client.internal.LeaderCalls;
-import io.gq.client.internal.TransactionMethods;
 import io.gq.core.CoordinatorTopic;
 import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;
@@ -16,6 +15,7 @@ import io.gq.proto.v1.ListPartitionTransactionsRequest;
 import io.gq.proto.v1.ListTransactionsRequest;
 import io.gq.proto.v1.TopicRef;
 import io.gq.proto.v1.TransactionInfo;
+import io.gq.proto.v1.TransactionsGrpc;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -65,7 +65,7 @@ public final class Transactions {
         Map<String, TransactionDescription> byId = new TreeMap<>();
         try {
             new LeaderCalls(runtime, CoordinatorTopic.NAME, timeout)
-                    .everyLeader(TransactionMethods.LIST, request).stream()
+                    .everyLeader(TransactionsGrpc.getListMethod(), request).stream()
                             .flatMap(response -> response.getTransactionsList().stream())
                             .forEach(info -> byId.put(info.getTransactionalId(), description(info)));
         } catch (GqException e) {
@@ -97,7 +97,7 @@ public final class Transactions {
                 .setPartition(partition.partition())
                 .build();
         return new LeaderCalls(runtime, partition.topic(), timeout)
-                        .one(partition.partition(), TransactionMethods.LIST_IN_PARTITION, request)
+                        .one(partition.partition(), TransactionsGrpc.getListInPartitionMethod(), request)
                         .getTransactionsList()
                         .stream()
                         .map(open -> new PartitionTransaction(
@@ -119,7 +119,7 @@ public final class Transactions {
         // One attempt may use the entire timeout: a repeated call could abort the producer's next transaction.
         return Futures.join(
                         new CoordinatorCalls(runtime, "transactional id", transactionalId)
-                                .call(TransactionMethods.ABORT, request, timeout, timeout),
+                                .call(TransactionsGrpc.getAbortMethod(), request, timeout, timeout),
                         "abort transaction " + transactionalId)
                 .getAborted();
     }
@@ -137,7 +137,7 @@ public final class Transactions {
                 .setProducerId(producerId)
                 .build();
         var unused = new LeaderCalls(runtime, partition.topic(), timeout)
-                .slow(partition.partition(), TransactionMethods.ABORT_IN_PARTITION, request);
+                .slow(partition.partition(), TransactionsGrpc.getAbortInPartitionMethod(), request);
     }
 
     private static TopicRef topic(TopicPartition partition) {

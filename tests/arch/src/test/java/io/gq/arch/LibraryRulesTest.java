@@ -77,8 +77,18 @@ class LibraryRulesTest {
                 .and()
                 .haveNameNotMatching("io\\.gq\\.broker\\.\\w+\\.\\w+Endpoint")
                 .should()
-                .dependOnClassesThat(resideInAPackage("io.gq.proto..").and(nameMatching(".*Grpc(\\$.*)?")))
+                .dependOnClassesThat(resideInAPackage("io.gq.proto..").and(nameMatching(".*Grpc\\$.*")))
                 .because("stubs belong in broker.grpc, broker.peer, the broker's endpoints and client.internal")
+                .check(Code.MAIN);
+    }
+
+    @Test
+    void shouldUseGrpcMethodsOnlyInTheBrokerAndTheSdk() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackages("io.gq.proto..", "io.gq.broker..", "io.gq.client..")
+                .should()
+                .dependOnClassesThat(resideInAPackage("io.gq.proto..").and(nameMatching(".*Grpc")))
                 .check(Code.MAIN);
     }
 
