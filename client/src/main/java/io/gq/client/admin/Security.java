@@ -1,8 +1,9 @@
 package io.gq.client.admin;
 
+import com.google.protobuf.ByteString;
 import io.gq.client.GqException;
 import io.gq.client.internal.ClientRuntime;
-import io.gq.client.internal.SecurityCalls;
+import io.gq.client.internal.SecurityCodec;
 import io.gq.core.ErrorCode;
 import io.gq.core.quota.TenantUsage;
 import io.gq.core.security.Acl;
@@ -15,12 +16,34 @@ import io.gq.core.security.Token;
 import io.gq.core.security.User;
 import io.gq.core.security.UserChange;
 import io.gq.core.security.UserDescription;
+import io.gq.proto.v1.AclBinding;
+import io.gq.proto.v1.AlterQuotaRequest;
+import io.gq.proto.v1.CreateTokenRequest;
+import io.gq.proto.v1.CreateTokenResponse;
+import io.gq.proto.v1.CreateUserRequest;
+import io.gq.proto.v1.DeleteAclsRequest;
+import io.gq.proto.v1.DeleteTenantRequest;
+import io.gq.proto.v1.DeleteUserRequest;
+import io.gq.proto.v1.DescribeSecurityRequest;
 import io.gq.proto.v1.DescribeSecurityResponse;
+import io.gq.proto.v1.ListAclsRequest;
+import io.gq.proto.v1.ListQuotasRequest;
+import io.gq.proto.v1.ListTenantsRequest;
+import io.gq.proto.v1.ListTenantsResponse;
+import io.gq.proto.v1.ListTokensRequest;
+import io.gq.proto.v1.ListUsersRequest;
+import io.gq.proto.v1.RestoreSecurityRequest;
+import io.gq.proto.v1.RevokeTokenRequest;
+import io.gq.proto.v1.SecurityGrpc;
+import io.gq.proto.v1.SetPasswordRequest;
+import io.gq.proto.v1.SetSecurityModeRequest;
+import io.gq.proto.v1.TenantInfo;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -34,7 +57,6 @@ public final class Security {
 
     private final ClientRuntime runtime;
     private final Admin admin;
-    private final SecurityCalls calls;
 
     /** Use {@link io.gq.client.GqClient#security}. */
     public Security(ClientRuntime runtime) {
@@ -44,7 +66,6 @@ public final class Security {
     private Security(ClientRuntime runtime, Admin admin) {
         this.runtime = runtime;
         this.admin = admin;
-        this.calls = new SecurityCalls(admin::plain);
     }
 
     /** Returns a client that applies the given timeout to each call. */
@@ -54,7 +75,8 @@ public final class Security {
 
     /** Returns the mode and this client's identity. */
     public SecurityStatus status() {
-        DescribeSecurityResponse status = calls.status();
+        DescribeSecurityResponse status =
+                admin.plain(SecurityGrpc.getDescribeMethod(), DescribeSecurityRequest.getDefaultInstance());
         return new SecurityStatus(
                 SecurityMode.parse(status.getMode()),
                 SecurityMode.parse(status.getConfiguredMode()),
@@ -64,39 +86,55 @@ public final class Security {
 
     /** Changes the mode. Enforcing fails with SECURITY_CHANGE_REJECTED unless a superuser can log in, and all brokers run with mutual TLS. */
     public void setMode(SecurityMode mode) {
-        calls.setMode(mode);
+        admin.plain(
+                SecurityGrpc.getSetModeMethod(),
+                SetSecurityModeRequest.newBuilder().setMode(mode.label()).build());
     }
 
     /** Creates a user without a password, for logins with tokens or a certificate. */
     public void createUser(User user) {
-        calls.createUser(user, Optional.empty());
+        admin.plain(SecurityGrpc.getCreateUserMethod(), creation(user).build());
     }
 
     /** Creates a user with a password of 8 to 1,024 printable ASCII characters. It needs TLS or loopback. */
     public void createUser(User user, String password) {
         requireConfidential();
-        calls.createUser(user, Optional.of(password));
+        admin.plain(
+                SecurityGrpc.getCreateUserMethod(),
+                creation(user).setPassword(password).build());
     }
 
     /** Changes a user. Disabling a user ends that user's sessions. */
     public void alterUser(String name, UserChange change) {
-        calls.alterUser(name, change);
+        admin.plain(SecurityGrpc.getAlterUserMethod(), SecurityCodec.change(name, change));
     }
 
     /** Replaces a password, and ends the sessions that used the old one. It needs TLS or loopback. */
     public void setPassword(String name, String password) {
         requireConfidential();
-        calls.setPassword(name, password);
+        admin.plain(
+                SecurityGrpc.getSetPasswordMethod(),
+                SetPasswordRequest.newBuilder()
+                        .setName(name)
+                        .setPassword(password)
+                        .build());
     }
 
     /** Deletes a user with all of that user's tokens, ACLs and quotas. */
     public void deleteUser(String name) {
-        calls.deleteUser(name);
+        admin.plain(
+                SecurityGrpc.getDeleteUserMethod(),
+                DeleteUserRequest.newBuilder().setName(name).build());
     }
 
     /** Returns the users, sorted by name. */
     public List<UserDescription> users() {
-        return calls.users();
+        return admin
+                .plain(SecurityGrpc.getListUsersMethod(), ListUsersRequest.getDefaultInstance())
+                .getUsersList()
+                .stream()
+                .map(SecurityCodec::description)
+                .toList();
     }
 
     /**
@@ -105,62 +143,101 @@ public final class Security {
      * @param lifetime zero for a token that never expires
      */
     public Token.Issued createToken(String owner, String description, Duration lifetime) {
-        return calls.createToken(owner, description, lifetime);
+        CreateTokenRequest request = CreateTokenRequest.newBuilder()
+                .setOwner(owner)
+                .setDescription(description)
+                .setLifetimeMs(lifetime.plusNanos(999_999).toMillis()) // rounding down to 0 would make it unlimited
+                .build();
+        CreateTokenResponse created = admin.plain(SecurityGrpc.getCreateTokenMethod(), request);
+        return new Token.Issued(SecurityCodec.token(created.getToken()), created.getText());
     }
 
     /** Deletes a token and ends its sessions. */
     public void revokeToken(String id) {
-        calls.revokeToken(id);
+        admin.plain(
+                SecurityGrpc.getRevokeTokenMethod(),
+                RevokeTokenRequest.newBuilder().setId(id).build());
     }
 
     /** Returns the caller's tokens and those of the users that the caller may list. */
     public List<Token> tokens() {
-        return calls.tokens();
+        return admin
+                .plain(SecurityGrpc.getListTokensMethod(), ListTokensRequest.getDefaultInstance())
+                .getTokensList()
+                .stream()
+                .map(SecurityCodec::token)
+                .toList();
     }
 
     /** Creates up to 1,000 ACLs, either all or none. An ACL that already exists is not an error. */
     public void createAcls(List<Acl> acls) {
-        calls.createAcls(acls);
+        admin.plain(SecurityGrpc.getCreateAclsMethod(), SecurityCodec.acls(acls));
     }
 
     /** Deletes the ACLs that match any of the filters, and returns them. */
     public List<Acl> deleteAcls(List<AclFilter> filters) {
-        return calls.deleteAcls(filters);
+        DeleteAclsRequest.Builder request = DeleteAclsRequest.newBuilder();
+        filters.forEach(filter -> request.addFilters(binding(filter)));
+        return SecurityCodec.acls(admin.plain(SecurityGrpc.getDeleteAclsMethod(), request.build()));
     }
 
     /** Returns the matching ACLs, sorted by principal. */
     public List<Acl> acls(AclFilter filter) {
-        return calls.acls(filter);
+        ListAclsRequest request =
+                ListAclsRequest.newBuilder().setFilter(binding(filter)).build();
+        return SecurityCodec.acls(admin.plain(SecurityGrpc.getListAclsMethod(), request));
     }
 
     /** Sets and removes limits of one entity. */
     public void alterQuota(QuotaEntity entity, Map<String, Double> set, Set<String> unset) {
-        calls.alterQuota(entity, set, unset);
+        AlterQuotaRequest request = AlterQuotaRequest.newBuilder()
+                .setEntity(SecurityCodec.entity(entity))
+                .putAllSet(set)
+                .addAllUnset(unset)
+                .build();
+        admin.plain(SecurityGrpc.getAlterQuotaMethod(), request);
     }
 
     /** Returns all quotas. */
     public List<Quota> quotas() {
-        return calls.quotas();
+        return admin
+                .plain(SecurityGrpc.getListQuotasMethod(), ListQuotasRequest.getDefaultInstance())
+                .getQuotasList()
+                .stream()
+                .map(SecurityCodec::quota)
+                .toList();
     }
 
     /** Creates a tenant or replaces its limits. */
     public void putTenant(Tenant tenant) {
-        calls.putTenant(tenant);
+        admin.plain(SecurityGrpc.getPutTenantMethod(), SecurityCodec.tenant(tenant));
     }
 
     /** Deletes a tenant that has no users. Its topics remain. */
     public void deleteTenant(String name) {
-        calls.deleteTenant(name);
+        admin.plain(
+                SecurityGrpc.getDeleteTenantMethod(),
+                DeleteTenantRequest.newBuilder().setName(name).build());
     }
 
     /** Returns all tenants, or the caller's own if the caller belongs to one. */
     public List<Tenant> tenants() {
-        return List.copyOf(calls.tenants().keySet());
+        return List.copyOf(tenantUsage().keySet());
     }
 
     /** Returns the same tenants as {@link #tenants}, in the same order, with what they use. The bytes can be a few seconds old. */
     public Map<Tenant, TenantUsage> tenantUsage() {
-        return calls.tenants();
+        ListTenantsResponse response =
+                admin.plain(SecurityGrpc.getListTenantsMethod(), ListTenantsRequest.getDefaultInstance());
+        Map<Tenant, TenantUsage> tenants = new LinkedHashMap<>();
+        for (TenantInfo tenant : response.getTenantsList()) {
+            ListTenantsResponse.Usage usage =
+                    response.getUsageOrDefault(tenant.getName(), ListTenantsResponse.Usage.getDefaultInstance());
+            tenants.put(
+                    SecurityCodec.tenant(tenant),
+                    new TenantUsage(usage.getTopics(), usage.getPartitions(), usage.getBytes()));
+        }
+        return Collections.unmodifiableMap(tenants);
     }
 
     /**
@@ -171,7 +248,24 @@ public final class Security {
      */
     public void restore(ByteBuffer entries) {
         requireConfidential();
-        calls.restore(entries);
+        admin.plain(
+                SecurityGrpc.getRestoreMethod(),
+                RestoreSecurityRequest.newBuilder()
+                        .setEntries(ByteString.copyFrom(entries.duplicate()))
+                        .build());
+    }
+
+    private static CreateUserRequest.Builder creation(User user) {
+        return CreateUserRequest.newBuilder().setUser(SecurityCodec.user(user));
+    }
+
+    private static AclBinding binding(AclFilter filter) {
+        if ("".equals(filter.name()) || "".equals(filter.principal()) || "".equals(filter.host())) {
+            // On the wire it would match every ACL.
+            throw new GqException(
+                    ErrorCode.INVALID_REQUEST, "The name, principal and host of an ACL filter must not be empty.");
+        }
+        return SecurityCodec.filter(filter);
     }
 
     /** The broker would reject the request too, but only after the password had crossed the network. */

@@ -2,7 +2,7 @@ package io.gq.client.load;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.gq.client.internal.SecurityCalls;
+import io.gq.client.internal.SecurityCodec;
 import io.gq.core.security.Acl;
 import io.gq.core.security.SecurityMode;
 import io.gq.proto.v1.AclList;
@@ -46,7 +46,7 @@ public record BackupSecurity(boolean enforced, List<String> users, int acls, Lis
                 throw new IllegalArgumentException("The ACLs are malformed.", e);
             }
         }
-        return SecurityCalls.acls(list.build());
+        return SecurityCodec.acls(list.build());
     }
 
     /** Tenants precede their administrators, and a user's tokens are in the same part as the user. */
