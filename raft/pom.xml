@@ -12,7 +12,7 @@
   <description>The only code that knows Apache Ratis: hosts many groups in one process</description>
   <properties>
     <jacoco.skip>false</jacoco.skip>
-    <test.forks>6</test.forks>
+    <test.forks>3</test.forks>
   </properties>
   <dependencies>
     <dependency><groupId>io.gq</groupId><artifactId>gq-core</artifactId></dependency>

@@ -49,6 +49,15 @@ final class IdleGroupsTest {
         });
     }
 
+    /** A pause of the whole process that exceeds the election timeout replaces the leader, so the setup is repeated. */
+    private void awaitIdleUnderFirstHost() {
+        await().atMost(TestCluster.LONG).pollDelay(Duration.ZERO).until(() -> {
+            cluster.lead(group, 1);
+            awaitNoAppends();
+            return cluster.host(1).leadsReady(group);
+        });
+    }
+
     @Test
     void shouldKeepItsLeaderAndServeReadsAndWrites() {
         Leadership before = cluster.host(1).group(group).leadership();
@@ -64,7 +73,7 @@ final class IdleGroupsTest {
 
     @Test
     void shouldElectALeaderWhenTheOldOneClosesTheGroup() {
-        awaitNoAppends();
+        awaitIdleUnderFirstHost();
         cluster.host(1).raft.close(group);
 
         assertThat(cluster.awaitLeader(group).id).isNotEqualTo(1);
@@ -72,7 +81,7 @@ final class IdleGroupsTest {
 
     @Test
     void shouldElectALeaderWhenTheOldOneStops() {
-        awaitNoAppends();
+        awaitIdleUnderFirstHost();
         cluster.host(1).stop();
 
         assertThat(cluster.awaitLeader(group).id).isNotEqualTo(1);
@@ -80,7 +89,7 @@ final class IdleGroupsTest {
 
     @Test
     void shouldLeadAFollowerThatReopensTheGroup() {
-        awaitNoAppends();
+        awaitIdleUnderFirstHost();
         cluster.host(2).raft.close(group);
         cluster.host(2).open(group, List.of());
 
@@ -93,7 +102,7 @@ final class IdleGroupsTest {
         try (CuttingProxy second = proxy(2);
                 CuttingProxy third = proxy(3)) {
             cluster.write(group, "b");
-            awaitNoAppends();
+            awaitIdleUnderFirstHost();
             long term = cluster.host(1).group(group).leadership().term();
             second.dropEverything();
             third.dropEverything();
@@ -110,7 +119,7 @@ final class IdleGroupsTest {
     void shouldIdleAndHandOverAfterTheResponseToTheLastAppendWasLost() throws IOException {
         try (CuttingProxy second = proxy(2)) {
             cluster.write(group, "b");
-            awaitNoAppends();
+            awaitIdleUnderFirstHost();
             RaftLog log =
                     cluster.host(2).raft.hosted(group).orElseThrow().division().getRaftLog();
             long index = log.getNextIndex();
