@@ -29,6 +29,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -307,9 +308,11 @@ class SegmentedLogTest {
     }
 
     @Test
+    @Tag("simulation")
     void shouldKeepWhatTheRaftLogNamesWhateverItHoldsOfIt() {
+        int runs = Seeds.scaled(2000);
         int[] lost = new int[1];
-        Seeds.check(2000, seeds -> {
+        Seeds.check(runs, seeds -> {
             LogHarness h = new LogHarness(seeds.seed());
             long committed = -1;
             for (int step = seeds.between(5, 60); step > 0; step--) {
@@ -365,7 +368,7 @@ class SegmentedLogTest {
             }
             assertThat(h.damages).isEmpty();
         });
-        assertThat(lost[0]).as("power losses").isGreaterThan(2000);
+        assertThat(lost[0]).as("power losses").isGreaterThan(runs);
     }
 
     // ---- damage

@@ -137,7 +137,6 @@ class GroupsTest {
     }
 
     @Test
-    @Tag("smoke")
     void shouldReadEachRecordOnceAndInOrderWhileMembersComeAndGoAndTheCoordinatorDies(ClusterFixture cluster)
             throws Exception {
         new Topics(cluster).create("shared", 12, 3);
@@ -300,6 +299,7 @@ class GroupsTest {
 
     /** They run side by side, those of a key in their order. */
     @Test
+    @Tag("smoke")
     void shouldNeverAdvanceTheCommittedOffsetForAHandlerThatFails(ClusterFixture cluster) throws Exception {
         new Topics(cluster).create("handled", 2, 1);
         Map<String, List<Integer>> handled = new ConcurrentHashMap<>();
