@@ -3,10 +3,52 @@
 # again, under load.
 set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
-case ${1:-} in
-  '') ;;
-  -h | --help) printf 'usage: long-tests.sh\n\nRuns the long integration tests, which mvn verify skips.\n'; exit 0 ;;
-  *) usage_error "$1: unknown option" ;;
-esac
 cd "$GQ_ROOT"
-exec mvn -B -Djacoco.skip -pl tests/it,tests/features -am -Dgroups=long -DexcludedGroups= -Dsurefire.failIfNoSpecifiedTests=false verify
+
+usage() {
+  cat << 'EOF'
+usage: long-tests.sh [--part N | --part commit] [--list]
+
+Runs the long integration tests, which mvn verify skips.
+
+  --part N        Run only the Nth test class, counted from 1.
+  --part commit   Run only the test class that the current commit's hash selects. CI does this.
+  --list          Print the selected test classes without running them.
+EOF
+}
+
+classes=()
+while read -r file; do
+  classes+=("$(basename "$file" .java)")
+done < <(grep -rlF '@Tag("long")' tests/it/src/test/java tests/features/src/test/java | LC_ALL=C sort)
+
+part=
+list=false
+while [ $# -gt 0 ]; do
+  case $1 in
+    --part)
+      part=${2:-}
+      if [ "$part" = commit ]; then
+        commit=$(git rev-parse HEAD)
+        part=$((16#${commit:0:7} % ${#classes[@]} + 1))
+      fi
+      whole_number --part "$part" 1 ${#classes[@]}
+      shift
+      ;;
+    --list) list=true ;;
+    -h | --help) usage; exit 0 ;;
+    *) usage_error "$1: unknown option" ;;
+  esac
+  shift
+done
+
+if [ -n "$part" ]; then
+  say "part $part of ${#classes[@]}"
+  classes=("${classes[10#$part - 1]}")
+fi
+if $list; then
+  printf '%s\n' "${classes[@]}"
+  exit 0
+fi
+exec mvn -B -Djacoco.skip -pl tests/it,tests/features -am -Dtest="$(IFS=, && echo "${classes[*]}")" -Dgroups=long -DexcludedGroups= \
+  -Dsurefire.failIfNoSpecifiedTests=false -Dsurefire.reportNameSuffix=long verify

@@ -3,10 +3,15 @@ package io.gq.arch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gq.docs.ProjectFiles;
+import io.gq.docs.Words;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
@@ -43,6 +48,34 @@ class TestTagsTest {
     @Test
     void shouldRunTheSmokeTestsOnOneCluster() {
         assertTagged("@Tag(\"smoke\")", "@SharedCluster(SharedCluster.FAULTY)");
+    }
+
+    /** Together, the parts that CI chooses from must be every class with a long test. */
+    @Test
+    void shouldOfferEveryLongTestAsAPart() throws IOException {
+        List<String> tagged = SOURCES.keySet().stream()
+                .filter(file -> SOURCES.get(file).contains("@Tag(\"long\")"))
+                .map(file -> file.getFileName().toString().replace(".java", ""))
+                .toList();
+        List<String> parts = new ArrayList<>();
+        for (int part = 1; part <= tagged.size(); part++) {
+            parts.addAll(longTestsOf(part));
+        }
+
+        assertThat(parts).isNotEmpty().containsExactlyInAnyOrderElementsOf(tagged);
+    }
+
+    private static List<String> longTestsOf(int part) throws IOException {
+        Process script = new ProcessBuilder(
+                        Words.ROOT.resolve("scripts/long-tests.sh").toString(),
+                        "--list",
+                        "--part",
+                        Integer.toString(part))
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .start();
+        try (BufferedReader output = script.inputReader(StandardCharsets.UTF_8)) {
+            return output.lines().toList();
+        }
     }
 
     private static void assertTagged(String use, String annotation) {
