@@ -9,6 +9,7 @@ import io.gq.core.Features;
 import io.gq.core.GroupId;
 import io.gq.core.NodeId;
 import io.gq.core.QueueId;
+import io.gq.core.backup.PauseGate;
 import io.gq.core.queue.QueuePolicy;
 import io.gq.core.record.Compression;
 import io.gq.core.record.RecordBatchBuilder;
@@ -19,10 +20,13 @@ import io.gq.core.replication.Leadership;
 import io.gq.core.replication.LogTail;
 import io.gq.core.replication.Outcome;
 import io.gq.core.replication.ReplicatedGroup;
+import io.gq.core.service.ByteBudget;
 import io.gq.partition.leader.append.AppenderConfig;
 import io.gq.partition.leader.append.PartitionAppender;
 import io.gq.partition.leader.queue.QueueLeader;
 import io.gq.partition.log.DiskFlusher;
+import io.gq.partition.machine.CheckpointScheduler;
+import io.gq.partition.machine.PartitionMachineFactory;
 import io.gq.partition.machine.PartitionMetrics;
 import io.gq.partition.machine.PartitionStateMachine;
 import io.gq.partition.machine.ReplicaListener;
@@ -62,15 +66,13 @@ public final class LocalPartition implements ReplicatedGroup {
 
     public LocalPartition(ManualClock clock, Features features) {
         this.clock = clock;
-        machine = new PartitionStateMachine(
-                id,
-                Path.of("/partition"),
-                new FaultyFiles(1),
-                new DiskFlusher(Runnable::run),
-                new MemoryStateStore(),
-                PartitionConfig.DEFAULT,
-                PartitionMetrics.NONE,
-                ReplicaListener.NONE);
+        machine = new PartitionMachineFactory(
+                        new FaultyFiles(1),
+                        new DiskFlusher(Runnable::run),
+                        new MemoryStateStore(),
+                        CheckpointScheduler.standalone(),
+                        PartitionMetrics.NONE)
+                .create(id, Path.of("/partition"), PartitionConfig.DEFAULT, ReplicaListener.NONE);
         machine.observe(features);
         try {
             machine.open(new LogTail(0, 0, List.of()));
@@ -96,7 +98,9 @@ public final class LocalPartition implements ReplicatedGroup {
                         () -> clock.millis() * 1_000_000,
                         new SplittableRandom(1),
                         Runnable::run,
-                        () -> OptionalLong.of(clock.millis())));
+                        () -> OptionalLong.of(clock.millis()),
+                        new PauseGate(),
+                        new ByteBudget(Long.MAX_VALUE)));
         leader.open(0, 1).join();
         return leader;
     }

@@ -1,6 +1,7 @@
 package io.gq.partition.leader;
 
 import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
 import io.gq.core.replication.Outcome;
 import io.gq.core.replication.ReplicatedGroup;
 import io.gq.partition.machine.PartitionStateMachine;
@@ -23,13 +24,18 @@ public record LeaderContext(PartitionStateMachine machine, ReplicatedGroup group
         return new LeaderContext(machine, group, InstantSource.fixed(Instant.EPOCH));
     }
 
-    /** See {@link PartitionStateMachine#leaderTerm}. */
-    public long term() {
-        return machine.leaderTerm();
+    public boolean leads() {
+        return machine.leaderTerm() != PartitionStateMachine.NOT_LEADING;
     }
 
-    public boolean leads() {
-        return term() != PartitionStateMachine.NOT_LEADING;
+    /** Returns the term that this replica leads, or throws NOT_LEADER. */
+    public long checkLeads() {
+        long term = machine.leaderTerm();
+        if (term == PartitionStateMachine.NOT_LEADING) {
+            throw new BrokerException(
+                    ErrorCode.NOT_LEADER, "This replica does not lead group " + machine.group() + ".");
+        }
+        return term;
     }
 
     /** Completes with the state machine's reply once the command is applied. A rejection fails it with a {@link BrokerException}. */

@@ -56,14 +56,13 @@ final class DurableState {
             CheckpointStore checkpoints,
             AppliedState applied,
             PartitionTables tables,
-            CheckpointScheduler scheduler,
             PartitionMetrics metrics,
             ReplicaListener listener) {
         this.group = group;
         this.checkpoints = checkpoints;
         this.applied = applied;
         this.tables = tables;
-        this.scheduler = scheduler;
+        this.scheduler = tables.scheduler();
         this.metrics = metrics;
         this.listener = listener;
     }

@@ -11,6 +11,7 @@ import java.nio.file.Path;
  * Makes the partitions of one disk.
  *
  * @param flusher the disk's
+ * @param store holds each checkpoint, under its group's id
  * @param checkpoints the broker's
  */
 public record PartitionMachineFactory(
@@ -20,18 +21,14 @@ public record PartitionMachineFactory(
         CheckpointScheduler checkpoints,
         PartitionMetrics metrics) {
 
-    /** A replica that is yet to be opened. */
+    /**
+     * A replica that is yet to be opened.
+     *
+     * @param directory holds the segments, and nothing else
+     */
     public PartitionStateMachine create(
             GroupId group, Path directory, PartitionConfig config, ReplicaListener listener) {
         return new PartitionStateMachine(
-                group,
-                directory,
-                files,
-                flusher,
-                store,
-                config,
-                metrics,
-                listener,
-                new PartitionTables(group, store, checkpoints));
+                this, group, directory, config, listener, new PartitionTables(group, store, checkpoints));
     }
 }

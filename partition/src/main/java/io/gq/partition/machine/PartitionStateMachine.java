@@ -6,7 +6,6 @@ import io.gq.core.Feature;
 import io.gq.core.Features;
 import io.gq.core.GroupId;
 import io.gq.core.Invariant;
-import io.gq.core.io.StorageFiles;
 import io.gq.core.queue.Job;
 import io.gq.core.record.RecordBatch;
 import io.gq.core.replication.DamagedReplicaException;
@@ -17,9 +16,7 @@ import io.gq.core.replication.Outcome;
 import io.gq.core.replication.PayloadStore;
 import io.gq.core.replication.SnapshotReader;
 import io.gq.core.replication.StateMachine;
-import io.gq.core.store.StateStore;
 import io.gq.partition.log.CleaningProgress;
-import io.gq.partition.log.DiskFlusher;
 import io.gq.partition.log.LastWrites;
 import io.gq.partition.log.LogCleaner;
 import io.gq.partition.log.LogScrub;
@@ -72,10 +69,9 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
 
     private static final Logger LOG = LoggerFactory.getLogger(PartitionStateMachine.class);
 
+    private final PartitionMachineFactory disk;
     private final GroupId group;
     private final Path directory;
-    private final StorageFiles files;
-    private final DiskFlusher flusher;
     private final LogEvents events;
     private final PartitionTables tables;
     private final CheckpointStore checkpoints;
@@ -92,41 +88,21 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
     private volatile long leaderTerm = NOT_LEADING;
     private volatile Features features = () -> Feature.LEVEL_FIRST;
 
-    /**
-     * @param directory holds the segments, and nothing else
-     * @param store holds the checkpoint, under the group's id
-     */
-    public PartitionStateMachine(
-            GroupId group,
-            Path directory,
-            StorageFiles files,
-            DiskFlusher flusher,
-            StateStore store,
-            PartitionConfig config,
-            PartitionMetrics metrics,
-            ReplicaListener listener) {
-        this(group, directory, files, flusher, store, config, metrics, listener, new PartitionTables(group, store));
-    }
-
     PartitionStateMachine(
+            PartitionMachineFactory disk,
             GroupId group,
             Path directory,
-            StorageFiles files,
-            DiskFlusher flusher,
-            StateStore store,
             PartitionConfig config,
-            PartitionMetrics metrics,
             ReplicaListener listener,
             PartitionTables tables) {
+        this.disk = disk;
         this.group = group;
         this.directory = directory;
-        this.files = files;
-        this.flusher = flusher;
         this.events = new LogEvents(group, this::follow, listener);
         this.tables = tables;
-        this.checkpoints = new CheckpointStore(group, store, tables);
-        this.applied = new AppliedState(group, metrics, tables);
-        this.durable = new DurableState(group, checkpoints, applied, tables, tables.scheduler(), metrics, listener);
+        this.checkpoints = new CheckpointStore(group, disk.store(), tables);
+        this.applied = new AppliedState(group, disk.metrics(), tables);
+        this.durable = new DurableState(group, checkpoints, applied, tables, disk.metrics(), listener);
         this.verification = new TableVerification(applied, tables);
         this.config = config;
     }
@@ -149,8 +125,8 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
         LoggedCommands.checkFollows(tail, position);
         SegmentedLog opened = SegmentedLog.open(
                 directory,
-                files,
-                flusher,
+                disk.files(),
+                disk.flusher(),
                 events,
                 config.log(),
                 loaded.log(),
@@ -490,7 +466,6 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
 
     // ---- the readers' view
 
-    @Override
     public GroupId group() {
         return group;
     }
@@ -522,7 +497,6 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
         return log().bytes();
     }
 
-    @Override
     public List<SegmentInfo> segments() {
         return log().infos();
     }
@@ -558,7 +532,7 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
         return PartitionDigest.of(log(), cleanTo());
     }
 
-    @Override
+    /** Goes through what is committed, a stretch at a time, and reads it from the disk. For one thread, which closes it. */
     public LogScrub scrub() {
         return new LogScrub(log(), LogScrub.Visitor.NONE);
     }

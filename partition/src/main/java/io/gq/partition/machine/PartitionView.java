@@ -1,23 +1,17 @@
 package io.gq.partition.machine;
 
-import io.gq.core.GroupId;
 import io.gq.core.record.RecordBatch;
 import io.gq.partition.log.CleaningProgress;
-import io.gq.partition.log.LogScrub;
 import io.gq.partition.log.LogVerdict;
-import io.gq.partition.log.SegmentInfo;
 import io.gq.partition.log.Slice;
 import io.gq.partition.log.TimestampOffset;
 import io.gq.partition.machine.config.PartitionConfig;
 import java.io.IOException;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 
 /** A replica of a partition as readers see it: what is committed, and nothing else. Safe for use by many threads. */
 public interface PartitionView {
-
-    GroupId group();
 
     /** The first offset that can be read. */
     long logStartOffset();
@@ -33,8 +27,6 @@ public interface PartitionView {
 
     /** Bytes of record batches on this disk. */
     long bytes();
-
-    List<SegmentInfo> segments();
 
     /** The offset below which the leader has released records for compaction; 0 if it never has. */
     long cleanTo();
@@ -68,9 +60,6 @@ public interface PartitionView {
 
     /** Reads everything that is committed and checks every batch's CRC; slow. The log start must not move meanwhile. */
     PartitionDigest digest();
-
-    /** Goes through what is committed, a stretch at a time, and reads it from the disk. For one thread, which closes it. */
-    LogScrub scrub();
 
     /**
      * Reads everything that is committed from the disk and says what is not as it was written; slow.

@@ -4,11 +4,9 @@ import io.gq.core.UnsupportedVersionException;
 import io.gq.core.replication.LogPosition;
 import io.gq.partition.log.CleaningProgress;
 import io.gq.partition.log.StoredEntry;
-import io.gq.partition.state.producer.ProducerState;
 import io.gq.partition.state.producer.StoredProducers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.Map;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -75,10 +73,6 @@ final class SnapshotFrames {
             long cleanTo,
             CleaningProgress cleaning) {
 
-        Manifest(LogPosition position, long startOffset, long highWatermark, long timestampMs, long fromOffset) {
-            this(position, startOffset, highWatermark, timestampMs, fromOffset, 0, CleaningProgress.NONE);
-        }
-
         Manifest from(long offset) {
             return new Manifest(position, startOffset, highWatermark, timestampMs, offset, cleanTo, cleaning);
         }
@@ -126,21 +120,6 @@ final class SnapshotFrames {
     /** A frame of a table. */
     static ByteBuffer table(byte kind, ByteBuffer body) {
         return end(begin(kind, body.remaining()).put(body.duplicate()));
-    }
-
-    /** For snapshots that are made by hand: the frame {@link StoredProducers} has in them. */
-    static ByteBuffer producers(Map<Long, ProducerState> producers) {
-        return table(Kind.PRODUCERS.code, StoredProducers.encode(producers));
-    }
-
-    /** What is behind them is left in the frame. */
-    static Map<Long, ProducerState> producers(Frame frame) throws IOException {
-        return StoredProducers.decode(frame.body());
-    }
-
-    /** For snapshots that are made by hand: the frame {@link AppendTimes} have in them. */
-    static ByteBuffer appendTimes(ByteBuffer times) {
-        return table(Kind.PRODUCERS.code, AppendTimes.body(times));
     }
 
     static ByteBuffer entry(StoredEntry e) {

@@ -51,11 +51,6 @@ public final class RowTable implements Rows, PartitionTable {
     private volatile long unsavedWrites;
     private volatile long changedBytes;
 
-    /** Creates a table with a memory budget of its own. */
-    public RowTable(GroupId group, StateStore store) {
-        this(group, store, TableMemory.standalone());
-    }
-
     public RowTable(GroupId group, StateStore store, TableMemory memory) {
         this.group = group;
         this.store = store;

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gq.core.QueueId;
+import io.gq.core.backup.PauseGate;
 import io.gq.core.queue.LeaseRequest;
 import io.gq.core.queue.Leased;
 import io.gq.core.queue.Settlement;
 import io.gq.core.record.Compression;
+import io.gq.core.service.ByteBudget;
 import io.gq.partition.leader.queue.QueueLeader;
 import java.io.IOException;
 import java.time.Duration;
@@ -80,7 +82,9 @@ class CompactedQueueTest {
                         () -> log.clock.millis() * 1_000_000,
                         new SplittableRandom(1),
                         Runnable::run,
-                        () -> OptionalLong.of(log.clock.millis())));
+                        () -> OptionalLong.of(log.clock.millis()),
+                        new PauseGate(),
+                        new ByteBudget(Long.MAX_VALUE)));
         queue.open(0, 7).join();
         queue.tick();
         return queue;

@@ -78,15 +78,13 @@ class CompactionSimulationTest {
 
         @Override
         public StateMachine create(int replica, SimulatedGroup.Disk disk) {
-            PartitionStateMachine machine = new PartitionStateMachine(
-                    PartitionWorkload.GROUP,
-                    PartitionWorkload.DIRECTORY,
-                    disk.files(),
-                    new DiskFlusher(disk.executor()),
-                    disk.store(),
-                    CONFIG,
-                    PartitionMetrics.NONE,
-                    ReplicaListener.NONE);
+            PartitionStateMachine machine = new PartitionMachineFactory(
+                            disk.files(),
+                            new DiskFlusher(disk.executor()),
+                            disk.store(),
+                            CheckpointScheduler.standalone(),
+                            PartitionMetrics.NONE)
+                    .create(PartitionWorkload.GROUP, PartitionWorkload.DIRECTORY, CONFIG, ReplicaListener.NONE);
             machine.observe(() -> Feature.LEVEL_KNOWN);
             return machine;
         }

@@ -79,13 +79,11 @@ final class DirectGroup implements ReplicatedGroup {
         moreTables = tableMakers.stream().map(maker -> maker.apply(id, store)).toList();
         tables = new PartitionTables(id, store, scheduler, moreTables.toArray(PartitionTable[]::new));
         machine = new PartitionStateMachine(
+                new PartitionMachineFactory(
+                        files, new DiskFlusher(Runnable::run), store, scheduler, PartitionMetrics.NONE),
                 id,
                 DIRECTORY,
-                files,
-                new DiskFlusher(Runnable::run),
-                store,
                 config,
-                PartitionMetrics.NONE,
                 new ReplicaListener() {
                     @Override
                     public void storageFailed(Exception cause) {

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gq.core.Feature;
 import io.gq.core.TopicId;
+import io.gq.core.backup.PauseGate;
 import io.gq.core.queue.QueuePolicy;
 import io.gq.core.record.Compression;
 import io.gq.core.record.RecordBatch;
 import io.gq.core.record.RecordBatches;
+import io.gq.core.service.ByteBudget;
 import io.gq.core.service.LoadService;
 import io.gq.partition.leader.LeaderContext;
 import io.gq.partition.leader.append.AppenderConfig;
@@ -162,7 +164,13 @@ final class LoadedPartition {
                 appender,
                 policy,
                 new QueueLeader.Outside(
-                        clock, () -> clock.millis() * 1_000_000, new Random(1), Runnable::run, this::now));
+                        clock,
+                        () -> clock.millis() * 1_000_000,
+                        new Random(1),
+                        Runnable::run,
+                        this::now,
+                        new PauseGate(),
+                        new ByteBudget(Long.MAX_VALUE)));
     }
 
     private OptionalLong now() {

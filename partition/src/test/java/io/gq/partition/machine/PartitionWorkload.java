@@ -112,15 +112,13 @@ class PartitionWorkload implements SimulatedGroup.Workload {
 
     @Override
     public StateMachine create(int replica, SimulatedGroup.Disk disk) {
-        return new PartitionStateMachine(
-                GROUP,
-                DIRECTORY,
-                disk.files(),
-                new DiskFlusher(disk.executor()),
-                disk.store(),
-                config,
-                PartitionMetrics.NONE,
-                ReplicaListener.NONE);
+        return new PartitionMachineFactory(
+                        disk.files(),
+                        new DiskFlusher(disk.executor()),
+                        disk.store(),
+                        CheckpointScheduler.standalone(),
+                        PartitionMetrics.NONE)
+                .create(GROUP, DIRECTORY, config, ReplicaListener.NONE);
     }
 
     /** The partition behind what {@link #create} made. */

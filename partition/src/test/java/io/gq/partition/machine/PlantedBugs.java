@@ -226,7 +226,7 @@ final class PlantedBugs {
             batch.putLong(0, offset).putInt(12, (int) term);
             CRC32C crc = new CRC32C();
             crc.update(batch.duplicate());
-            BatchDescriptor descriptor = BatchDescriptor.of(RecordBatch.at(batch, 0));
+            BatchDescriptor descriptor = describe(batch);
             var append = new PartitionCommand.Append(
                     1,
                     term,
@@ -325,5 +325,16 @@ final class PlantedBugs {
                 }
             };
         }
+    }
+
+    static BatchDescriptor describe(ByteBuffer bytes) {
+        RecordBatch batch = RecordBatch.at(bytes, 0);
+        return new BatchDescriptor(
+                batch.sizeInBytes(),
+                batch.lastOffsetDelta() + 1,
+                batch.maxTimestamp(),
+                batch.producerId(),
+                batch.producerEpoch(),
+                batch.baseSequence());
     }
 }

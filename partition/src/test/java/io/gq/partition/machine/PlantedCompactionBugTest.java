@@ -62,7 +62,13 @@ class PlantedCompactionBugTest {
         frames.set(
                 0,
                 SnapshotFrames.manifest(new Manifest(
-                        sent.position(), sent.startOffset(), sent.highWatermark(), sent.timestampMs(), 2)));
+                        sent.position(),
+                        sent.startOffset(),
+                        sent.highWatermark(),
+                        sent.timestampMs(),
+                        2,
+                        0,
+                        CleaningProgress.NONE)));
 
         install(frames);
 

@@ -8,7 +8,6 @@ import io.gq.core.replication.ReplicatedGroup;
 import io.gq.core.replication.SnapshotReader;
 import io.gq.core.replication.StateMachine;
 import io.gq.partition.log.StoredEntry;
-import io.gq.partition.machine.command.BatchDescriptor;
 import io.gq.partition.machine.command.CommandCodec;
 import io.gq.partition.machine.command.PartitionCommand;
 import io.gq.testing.SimulatedGroup;
@@ -156,7 +155,6 @@ class PlantedDefectTest {
             batch.putLong(0, offset).putInt(12, (int) term);
             CRC32C crc = new CRC32C();
             crc.update(batch.duplicate());
-            io.gq.core.record.RecordBatch header = io.gq.core.record.RecordBatch.at(batch, 0);
             var append = new PartitionCommand.Append(
                     1,
                     term,
@@ -165,7 +163,7 @@ class PlantedDefectTest {
                     batch.remaining(),
                     (int) crc.getValue(),
                     10,
-                    List.of(BatchDescriptor.of(header)));
+                    List.of(PlantedBugs.describe(batch)));
             StoredEntry stored = append.stored(term, 0);
             return group.propose(CommandCodec.encode(append), batch).isCompletedExceptionally()
                     ? offset

@@ -7,6 +7,7 @@ import static io.gq.partition.machine.DirectQueue.settlement;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gq.core.QueueId;
+import io.gq.core.backup.PauseGate;
 import io.gq.core.queue.LeaseRequest;
 import io.gq.core.queue.Leased;
 import io.gq.core.queue.QueuePolicy;
@@ -20,6 +21,7 @@ import io.gq.core.record.RecordBatches;
 import io.gq.core.record.RecordHeader;
 import io.gq.core.replication.ReplicatedGroup;
 import io.gq.core.replication.StateMachine;
+import io.gq.core.service.ByteBudget;
 import io.gq.partition.leader.append.PartitionAppender;
 import io.gq.partition.leader.queue.Credit;
 import io.gq.partition.leader.queue.QueueLeader;
@@ -332,7 +334,9 @@ final class QueueWorkload extends PartitionWorkload {
                                         () -> clock.millis() * 1_000_000,
                                         random,
                                         Runnable::run,
-                                        () -> OptionalLong.of(clock.millis())));
+                                        () -> OptionalLong.of(clock.millis()),
+                                        new PauseGate(),
+                                        new ByteBudget(Long.MAX_VALUE)));
             }
             for (int i = 0; replica.queue != null && i < 4; i++) {
                 work(replica, random);

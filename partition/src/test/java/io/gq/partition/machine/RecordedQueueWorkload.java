@@ -8,12 +8,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.QueueId;
+import io.gq.core.backup.PauseGate;
 import io.gq.core.queue.LeaseRequest;
 import io.gq.core.queue.Leased;
 import io.gq.core.queue.QueuePolicy;
 import io.gq.core.queue.Settlement;
 import io.gq.core.replication.ReplicatedGroup;
 import io.gq.core.replication.StateMachine;
+import io.gq.core.service.ByteBudget;
 import io.gq.partition.leader.append.PartitionAppender;
 import io.gq.partition.leader.queue.DeadLetter;
 import io.gq.partition.leader.queue.QueueLeader;
@@ -129,7 +131,13 @@ class RecordedQueueWorkload extends RecordedWorkload {
                 replica.appender,
                 POLICY,
                 new QueueLeader.Outside(
-                        clock, () -> clock.millis() * 1_000_000, random, Runnable::run, OptionalLong::empty));
+                        clock,
+                        () -> clock.millis() * 1_000_000,
+                        random,
+                        Runnable::run,
+                        OptionalLong::empty,
+                        new PauseGate(),
+                        new ByteBudget(Long.MAX_VALUE)));
     }
 
     private void work(Leader replica, QueueLeader queue, RandomGenerator random) {

@@ -105,15 +105,13 @@ class RecordedWorkload implements SimulatedGroup.Workload {
     public StateMachine create(int replica, SimulatedGroup.Disk disk) {
         return plant(
                 replica,
-                new PartitionStateMachine(
-                        PartitionWorkload.GROUP,
-                        PartitionWorkload.DIRECTORY,
-                        disk.files(),
-                        new DiskFlusher(disk.executor()),
-                        disk.store(),
-                        CONFIG,
-                        PartitionMetrics.NONE,
-                        ReplicaListener.NONE));
+                new PartitionMachineFactory(
+                                disk.files(),
+                                new DiskFlusher(disk.executor()),
+                                disk.store(),
+                                CheckpointScheduler.standalone(),
+                                PartitionMetrics.NONE)
+                        .create(PartitionWorkload.GROUP, PartitionWorkload.DIRECTORY, CONFIG, ReplicaListener.NONE));
     }
 
     static PartitionStateMachine partition(StateMachine machine) {

@@ -12,6 +12,8 @@ import io.gq.partition.leader.append.Appended;
 import io.gq.partition.leader.append.AppenderConfig;
 import io.gq.partition.leader.append.PartitionAppender;
 import io.gq.partition.log.DiskFlusher;
+import io.gq.partition.machine.CheckpointScheduler;
+import io.gq.partition.machine.PartitionMachineFactory;
 import io.gq.partition.machine.PartitionMetrics;
 import io.gq.partition.machine.PartitionStateMachine;
 import io.gq.partition.machine.ReplicaListener;
@@ -61,15 +63,13 @@ public class AppenderBenchmark {
     @Setup
     public void lead() throws IOException, DamagedReplicaException {
         directory = Files.createTempDirectory("jmh-appender");
-        machine = new PartitionStateMachine(
-                group.id(),
-                directory.resolve("partition"),
-                new NioStorageFiles(),
-                new DiskFlusher(Runnable::run),
-                new MemoryStateStore(),
-                PartitionConfig.DEFAULT,
-                PartitionMetrics.NONE,
-                ReplicaListener.NONE);
+        machine = new PartitionMachineFactory(
+                        new NioStorageFiles(),
+                        new DiskFlusher(Runnable::run),
+                        new MemoryStateStore(),
+                        CheckpointScheduler.standalone(),
+                        PartitionMetrics.NONE)
+                .create(group.id(), directory.resolve("partition"), PartitionConfig.DEFAULT, ReplicaListener.NONE);
         machine.open(LogTail.EMPTY);
         appender = new PartitionAppender(
                 machine, group, AppenderConfig.DEFAULT, InstantSource.system(), PartitionMetrics.NONE);

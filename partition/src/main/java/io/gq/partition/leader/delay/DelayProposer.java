@@ -78,7 +78,7 @@ final class DelayProposer {
     /** Needs feature level 3. */
     <T> CompletableFuture<Committed<T>> commit(Function<DelayDraft, T> plan) {
         return tasks.submit(() -> {
-            long term = leaderTerm();
+            long term = leader.checkLeads();
             if (!machine.level3()) {
                 throw new BrokerException(
                         ErrorCode.UNSUPPORTED_VERSION,
@@ -145,21 +145,12 @@ final class DelayProposer {
 
     private <T> CompletableFuture<T> atLevel2(Function<BatchDelays, CompletableFuture<T>> task) {
         return tasks.submit(() -> {
-            var unused = leaderTerm();
+            leader.checkLeads();
             if (machine.level3()) {
                 throw new BrokerException(ErrorCode.NOT_READY, "The partition is being upgraded; try again.");
             }
             return DecodeGate.call(() -> task.apply(new BatchDelays(machine.delays(), new PayloadReader(machine))));
         });
-    }
-
-    private long leaderTerm() {
-        long term = leader.term();
-        if (term == PartitionStateMachine.NOT_LEADING) {
-            throw new BrokerException(
-                    ErrorCode.NOT_LEADER, "This replica does not lead group " + machine.group() + ".");
-        }
-        return term;
     }
 
     private CompletableFuture<Void> propose(DelayChanges changes) {

@@ -120,10 +120,8 @@ public final class LoadProposer {
         }
         String mismatch = state.mismatch(completion, machine.appliedOffset());
         if (mismatch != null) {
-            throw !leader.leads()
-                    ? new BrokerException(
-                            ErrorCode.NOT_LEADER, "This replica does not lead group " + machine.group() + ".")
-                    : new BrokerException(ErrorCode.LOAD_MISMATCH, mismatch);
+            leader.checkLeads();
+            throw new BrokerException(ErrorCode.LOAD_MISMATCH, mismatch);
         }
         if (audit == null || !audit.state().equals(state) || audit.result().isCompletedExceptionally()) {
             audit = new Audit(state, CompletableFuture.runAsync(this::auditTables, reads));

@@ -96,18 +96,7 @@ public final class QueueLeader {
             Executor reads,
             Supplier<OptionalLong> agreedMs,
             PauseGate pauseGate,
-            ByteBudget fetchBudget) {
-
-        /** For a queue that no backup pauses and no budget limits. */
-        public Outside(
-                InstantSource clock,
-                LongSupplier nanoTime,
-                RandomGenerator random,
-                Executor reads,
-                Supplier<OptionalLong> agreedMs) {
-            this(clock, nanoTime, random, reads, agreedMs, new PauseGate(), new ByteBudget(Long.MAX_VALUE));
-        }
-    }
+            ByteBudget fetchBudget) {}
 
     public QueueLeader(
             QueueId id,

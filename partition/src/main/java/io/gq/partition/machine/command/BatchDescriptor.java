@@ -30,16 +30,6 @@ public record BatchDescriptor(
         return new BatchDescriptor(bytes, offsets, maxTimestampMs, producerId, producerEpoch, baseSequence, tag);
     }
 
-    public static BatchDescriptor of(RecordBatch batch) {
-        return new BatchDescriptor(
-                batch.sizeInBytes(),
-                batch.lastOffsetDelta() + 1,
-                batch.maxTimestamp(),
-                batch.producerId(),
-                batch.producerEpoch(),
-                batch.baseSequence());
-    }
-
     public boolean idempotent() {
         return producerId != RecordBatch.NO_PRODUCER_ID;
     }

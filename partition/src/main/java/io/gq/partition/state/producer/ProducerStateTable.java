@@ -26,10 +26,6 @@ public final class ProducerStateTable {
 
     private final LongPredicate inTransaction;
 
-    public ProducerStateTable() {
-        this(id -> false);
-    }
-
     /** @param inTransaction whether a producer has an open transaction, which keeps it from being forgotten; must take no lock */
     public ProducerStateTable(LongPredicate inTransaction) {
         this.inTransaction = inTransaction;

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class ProducerStateTableTest {
 
-    private final ProducerStateTable table = new ProducerStateTable();
+    private final ProducerStateTable table = new ProducerStateTable(id -> false);
 
     @Test
     void shouldRememberTheLastBatches() {
@@ -60,7 +60,7 @@ class ProducerStateTableTest {
         table.append(3, (short) 0, new AppendedBatch(0, 0, 1, 2));
         table.append(5, (short) 0, new AppendedBatch(1, 1, 2, 3));
         Map<Long, ProducerState> unordered = new HashMap<>(table.all());
-        ProducerStateTable restored = new ProducerStateTable();
+        ProducerStateTable restored = new ProducerStateTable(id -> false);
         restored.restore(unordered);
         assertThat(restored.all().keySet())
                 .containsExactlyElementsOf(table.all().keySet());

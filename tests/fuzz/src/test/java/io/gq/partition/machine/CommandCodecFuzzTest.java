@@ -14,6 +14,7 @@ import io.gq.core.route.RouteDefinition;
 import io.gq.core.route.RouteId;
 import io.gq.fuzz.Bounded;
 import io.gq.fuzz.Input;
+import io.gq.partition.log.CleaningProgress;
 import io.gq.partition.machine.command.AppendEffect;
 import io.gq.partition.machine.command.BatchDescriptor;
 import io.gq.partition.machine.command.CommandCodec;
@@ -195,7 +196,7 @@ public final class CommandCodecFuzzTest {
         try {
             SnapshotProgress held = SnapshotProgress.decode(ByteBuffer.wrap(data));
             assertThat(Input.array(held.encode())).isEqualTo(data);
-            held.copyFrom(new SnapshotFrames.Manifest(LogPosition.NONE, 5, 50, 0, 0));
+            held.copyFrom(new SnapshotFrames.Manifest(LogPosition.NONE, 5, 50, 0, 0, 0, CleaningProgress.NONE));
         } catch (IOException expected) {
             assertThat(expected).hasMessageStartingWith("held: ");
         }

@@ -13,12 +13,14 @@ import io.gq.core.replication.SnapshotReader;
 import io.gq.core.store.StateStore;
 import io.gq.fuzz.Bounded;
 import io.gq.fuzz.Input;
+import io.gq.partition.log.CleaningProgress;
 import io.gq.partition.log.DiskFlusher;
 import io.gq.partition.log.StoredEntry;
 import io.gq.partition.machine.config.PartitionConfig;
 import io.gq.partition.state.producer.AppendedBatch;
 import io.gq.partition.state.producer.ProducerState;
 import io.gq.partition.state.producer.ProducerStateTable;
+import io.gq.partition.state.producer.StoredProducers;
 import io.gq.testing.FaultyFiles;
 import io.gq.testing.MemoryStateStore;
 import java.io.ByteArrayOutputStream;
@@ -42,7 +44,7 @@ public final class SnapshotFuzzTest {
 
     public static Map<String, byte[]> seeds() {
         Map<String, byte[]> seeds = new TreeMap<>();
-        var manifest = new SnapshotFrames.Manifest(new LogPosition(3, 20), 0, 2, 1000, 0);
+        var manifest = new SnapshotFrames.Manifest(new LogPosition(3, 20), 0, 2, 1000, 0, 0, CleaningProgress.NONE);
         var state = new ProducerState((short) 1, List.of(new AppendedBatch(0, 1, 0, 1000)));
         ByteBuffer payload = ByteBuffer.wrap(new byte[] {1, 2, 3, 4});
         CRC32C crc = new CRC32C();
@@ -50,7 +52,7 @@ public final class SnapshotFuzzTest {
         var entry = new StoredEntry(3, 19, 1000, 0, 2, 4, (int) crc.getValue(), 1000);
         List<ByteBuffer> frames = List.of(
                 SnapshotFrames.manifest(manifest),
-                SnapshotFrames.producers(Map.of(42L, state)),
+                producersFrame(StoredProducers.encode(Map.of(42L, state))),
                 SnapshotFrames.entry(entry),
                 SnapshotFrames.chunk(payload),
                 SnapshotFrames.end(1));
@@ -90,7 +92,7 @@ public final class SnapshotFuzzTest {
         byte[] ages =
                 ByteBuffer.allocate(17).put((byte) 1).putLong(2).putLong(1000).array();
         seeds.put("rows/ages", Input.concat(new byte[] {5, 0, 17}, ages));
-        byte[] agesFrame = Input.array(SnapshotFrames.appendTimes(ByteBuffer.wrap(ages)));
+        byte[] agesFrame = Input.array(producersFrame(AppendTimes.body(ByteBuffer.wrap(ages))));
         seeds.put("frame/ages", java.util.Arrays.copyOf(agesFrame, agesFrame.length - CRC_BYTES));
         return seeds;
     }
@@ -104,9 +106,10 @@ public final class SnapshotFuzzTest {
                 ByteBuffer again = switch (frame.kind()) {
                     case MANIFEST -> SnapshotFrames.manifest(SnapshotFrames.manifest(copy(frame)));
                     case PRODUCERS -> {
-                        var producers = SnapshotFrames.producers(copy(frame));
-                        ByteBuffer encoded = SnapshotFrames.producers(producers);
-                        assertThat(SnapshotFrames.producers(SnapshotFrames.decode(encoded)))
+                        var producers = StoredProducers.decode(copy(frame).body());
+                        ByteBuffer encoded = producersFrame(StoredProducers.encode(producers));
+                        assertThat(StoredProducers.decode(
+                                        SnapshotFrames.decode(encoded).body()))
                                 .isEqualTo(producers);
                         yield null;
                     }
@@ -190,15 +193,17 @@ public final class SnapshotFuzzTest {
     }
 
     private static PartitionStateMachine machine(StateStore store) {
-        return new PartitionStateMachine(
-                GROUP,
-                Path.of("/data/group"),
-                new FaultyFiles(1),
-                new DiskFlusher(Runnable::run),
-                store,
-                PartitionConfig.DEFAULT,
-                PartitionMetrics.NONE,
-                ReplicaListener.NONE);
+        return new PartitionMachineFactory(
+                        new FaultyFiles(1),
+                        new DiskFlusher(Runnable::run),
+                        store,
+                        CheckpointScheduler.standalone(),
+                        PartitionMetrics.NONE)
+                .create(GROUP, Path.of("/data/group"), PartitionConfig.DEFAULT, ReplicaListener.NONE);
+    }
+
+    private static ByteBuffer producersFrame(ByteBuffer body) {
+        return SnapshotFrames.table(StoredProducers.FRAME_KIND, body);
     }
 
     private static SnapshotFrames.Frame copy(SnapshotFrames.Frame frame) {
