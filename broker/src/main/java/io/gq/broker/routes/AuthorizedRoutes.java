@@ -12,6 +12,7 @@ import io.gq.core.security.Resource;
 import io.gq.core.security.ResourceType;
 import io.gq.core.service.Principal;
 import io.gq.core.service.RouteService;
+import io.gq.proto.v1.PreviewRouteResponse;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -22,7 +23,8 @@ import java.util.stream.Stream;
  * may alter the source may also see, pause and delete its routes, because they hold back its retention. The owner of any of a route's
  * topics may see and delete it.
  */
-record AuthorizedRoutes(Authorizer authorizer, AuditSink audit, Supplier<ClusterImage> images, RouteService service)
+record AuthorizedRoutes(
+        Authorizer authorizer, AuditSink audit, Supplier<ClusterImage> images, ClusterRouteService service)
         implements RouteService {
 
     @Override
@@ -100,11 +102,10 @@ record AuthorizedRoutes(Authorizer authorizer, AuditSink audit, Supplier<Cluster
         return service.describe(principal, name);
     }
 
-    @Override
-    public CompletableFuture<List<Sample>> preview(
+    CompletableFuture<PreviewRouteResponse> preview(
             Principal principal, String source, RouteDefinition definition, int recordsMax) {
         checkFlow(principal, source, definition);
-        return service.preview(principal, source, definition, recordsMax);
+        return service.preview(source, definition, recordsMax);
     }
 
     /** The denial names no topic, since the caller may not know which ones the route uses. */

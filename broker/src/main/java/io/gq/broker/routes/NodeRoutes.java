@@ -46,7 +46,7 @@ public final class NodeRoutes {
                         RuleSet::new),
                 state.led());
         RouteMeters.register(runtime.metrics(), led);
-        RouteService service = new AuthorizedRoutes(
+        AuthorizedRoutes service = new AuthorizedRoutes(
                 node.permissions().authorizer(),
                 runtime.audit(),
                 cluster.images()::current,

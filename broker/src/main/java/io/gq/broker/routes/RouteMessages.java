@@ -1,12 +1,9 @@
 package io.gq.broker.routes;
 
 import io.gq.core.route.RouteProgress;
-import io.gq.core.service.RouteService;
 import io.gq.proto.v1.RoutePartition;
-import io.gq.proto.v1.RoutedSample;
-import java.util.Optional;
 
-/** Converts the progress and samples of routes to and from their protocol messages. */
+/** Converts the progress of routes to and from its protocol message. */
 final class RouteMessages {
     private RouteMessages() {}
 
@@ -29,30 +26,5 @@ final class RouteMessages {
                 partition.getRevision(),
                 partition.getCopying(),
                 partition.getError());
-    }
-
-    public static RoutedSample toProto(RouteService.Sample sample) {
-        RoutedSample.Builder message = RoutedSample.newBuilder()
-                .setPartition(sample.partition())
-                .setOffset(sample.offset())
-                .setTimestampMs(sample.timestampMs())
-                .addAllTargets(sample.targets())
-                .setUnparsable(sample.unparsable())
-                .setRejection(sample.rejection());
-        Optional.ofNullable(sample.key()).ifPresent(message::setKey);
-        Optional.ofNullable(sample.value()).ifPresent(message::setValue);
-        return message.build();
-    }
-
-    static RouteService.Sample fromProto(RoutedSample sample) {
-        return new RouteService.Sample(
-                sample.getPartition(),
-                sample.getOffset(),
-                sample.getTimestampMs(),
-                sample.hasKey() ? sample.getKey() : null,
-                sample.hasValue() ? sample.getValue() : null,
-                sample.getTargetsList(),
-                sample.getUnparsable(),
-                sample.getRejection());
     }
 }

@@ -14,8 +14,6 @@ import io.gq.core.record.Record;
 import io.gq.core.record.RecordBatch;
 import io.gq.core.record.RecordBatches;
 import io.gq.core.route.RouteDefinition;
-import io.gq.core.service.RouteService;
-import io.gq.core.service.RouteService.Sample;
 import io.gq.core.service.TopicSpec;
 import io.gq.partition.leader.route.RouteMatcher;
 import io.gq.partition.leader.route.RoutedRecords;
@@ -23,7 +21,9 @@ import io.gq.partition.log.Slice;
 import io.gq.partition.machine.PartitionView;
 import io.gq.partition.state.route.RouteVersion;
 import io.gq.proto.v1.PreviewRouteRequest;
+import io.gq.proto.v1.PreviewRouteResponse;
 import io.gq.proto.v1.RouteSpec;
+import io.gq.proto.v1.RoutedSample;
 import io.gq.proto.v1.SampleRouteRequest;
 import io.gq.proto.v1.SampleRouteResponse;
 import java.nio.ByteBuffer;
@@ -32,13 +32,13 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Evaluates a definition on the most recent records of a topic, at the leaders of its partitions. Thread-safe.
@@ -46,13 +46,14 @@ import org.jspecify.annotations.Nullable;
  * @param reads runs the evaluation, which blocks on the disk
  */
 record RouteSampler(RouteCluster cluster, Executor reads) {
+    private static final int RECORDS_MAX = 1_000;
     private static final int READ_BYTES = 1 << 20;
     private static final int SHOWN_BYTES = 200;
-    private static final Comparator<Sample> OLDEST_FIRST = Comparator.comparingLong(Sample::timestampMs)
-            .thenComparingInt(Sample::partition)
-            .thenComparingLong(Sample::offset);
+    private static final Comparator<RoutedSample> OLDEST_FIRST = Comparator.comparingLong(RoutedSample::getTimestampMs)
+            .thenComparingInt(RoutedSample::getPartition)
+            .thenComparingLong(RoutedSample::getOffset);
 
-    CompletableFuture<List<Sample>> preview(String source, RouteDefinition definition, int recordsMax) {
+    CompletableFuture<PreviewRouteResponse> preview(String source, RouteDefinition definition, int recordsMax) {
         checkCount(recordsMax);
         TopicImage topic = cluster.router().topic(TopicSpec.named(TopicName.check(source)));
         SampleRouteRequest request = SampleRouteRequest.newBuilder()
@@ -71,12 +72,13 @@ record RouteSampler(RouteCluster cluster, Executor reads) {
                                 request.toBuilder().addAllPartitions(partitions).build(),
                                 cluster.timeout())));
         return CompletableFuture.allOf(calls.toArray(CompletableFuture[]::new)).thenApply(done -> {
-            List<Sample> all = calls.stream()
+            List<RoutedSample> all = calls.stream()
                     .flatMap(call -> call.join().getRecordsList().stream())
-                    .map(RouteMessages::fromProto)
                     .sorted(OLDEST_FIRST)
                     .toList();
-            return all.subList(Math.max(0, all.size() - recordsMax), all.size());
+            return PreviewRouteResponse.newBuilder()
+                    .addAllRecords(all.subList(Math.max(0, all.size() - recordsMax), all.size()))
+                    .build();
         });
     }
 
@@ -97,27 +99,22 @@ record RouteSampler(RouteCluster cluster, Executor reads) {
                                 response::isCancelled);
                     }
                     return SampleRouteResponse.newBuilder()
-                            .addAllRecords(newest.samples.stream()
-                                    .map(RouteMessages::toProto)
-                                    .toList())
+                            .addAllRecords(newest.samples)
                             .build();
                 },
                 reads);
     }
 
     private static int checkCount(int recordsMax) {
-        if (recordsMax < 1 || recordsMax > RouteService.PREVIEW_RECORDS_MAX) {
+        if (recordsMax < 1 || recordsMax > RECORDS_MAX) {
             throw new BrokerException(
-                    ErrorCode.INVALID_REQUEST,
-                    "records: " + recordsMax + " (expected: 1 to " + RouteService.PREVIEW_RECORDS_MAX + ")");
+                    ErrorCode.INVALID_REQUEST, "records: " + recordsMax + " (expected: 1 to " + RECORDS_MAX + ")");
         }
         return recordsMax;
     }
 
-    private static @Nullable String shown(@Nullable ByteBuffer bytes) {
-        return bytes == null
-                ? null
-                : BrokerHeaders.text(bytes.slice(bytes.position(), Math.min(SHOWN_BYTES, bytes.remaining())));
+    private static String shown(ByteBuffer bytes) {
+        return BrokerHeaders.text(bytes.slice(bytes.position(), Math.min(SHOWN_BYTES, bytes.remaining())));
     }
 
     /** The newest samples of the partitions read so far. */
@@ -125,7 +122,7 @@ record RouteSampler(RouteCluster cluster, Executor reads) {
         /** How far back to look for each record wanted, since markers, aborted and delayed records also take offsets. */
         private static final int OFFSETS_PER_RECORD = 4;
 
-        private final PriorityQueue<Sample> samples = new PriorityQueue<>(OLDEST_FIRST);
+        private final PriorityQueue<RoutedSample> samples = new PriorityQueue<>(OLDEST_FIRST);
         private final Map<String, RouteVersion.Destination> destinations = new HashMap<>();
         private final RuleSet rules;
         private final int recordsMax;
@@ -164,44 +161,39 @@ record RouteSampler(RouteCluster cluster, Executor reads) {
                     }
                 }
             } catch (CorruptBatchException e) {
-                keep(new Sample(
-                        partition,
-                        batch.lastOffset(),
-                        batch.maxTimestamp(),
-                        null,
-                        null,
-                        List.of(),
-                        false,
-                        "The batch cannot be decoded: " + e.getMessage()));
+                keep(RoutedSample.newBuilder()
+                        .setPartition(partition)
+                        .setOffset(batch.lastOffset())
+                        .setTimestampMs(batch.maxTimestamp())
+                        .setRejection("The batch cannot be decoded: " + e.getMessage())
+                        .build());
             }
         }
 
-        private Sample evaluate(int partition, Record record, Compression codec) {
+        private RoutedSample evaluate(int partition, Record record, Compression codec) {
             RouteMatcher.Match match = rules.match(record);
-            List<String> targets = new ArrayList<>();
+            RoutedSample.Builder sample = RoutedSample.newBuilder()
+                    .setPartition(partition)
+                    .setOffset(record.offset())
+                    .setTimestampMs(record.timestampMs())
+                    .setUnparsable(match.unparsable());
+            Optional.ofNullable(record.key()).map(RouteSampler::shown).ifPresent(sample::setKey);
+            Optional.ofNullable(record.value()).map(RouteSampler::shown).ifPresent(sample::setValue);
             List<String> rejections = new ArrayList<>();
             for (String target : match.targets()) {
                 RouteVersion.Destination destination = destinations.get(target);
                 String rejection =
                         destination == null ? null : RoutedRecords.rejection(record, codec, target, destination);
                 if (rejection == null) {
-                    targets.add(target);
+                    sample.addTargets(target);
                 } else {
                     rejections.add(rejection);
                 }
             }
-            return new Sample(
-                    partition,
-                    record.offset(),
-                    record.timestampMs(),
-                    shown(record.key()),
-                    shown(record.value()),
-                    targets,
-                    match.unparsable(),
-                    String.join(" ", rejections));
+            return sample.setRejection(String.join(" ", rejections)).build();
         }
 
-        private void keep(Sample sample) {
+        private void keep(RoutedSample sample) {
             samples.add(sample);
             if (samples.size() > recordsMax) {
                 samples.remove();

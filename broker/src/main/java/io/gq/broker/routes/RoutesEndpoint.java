@@ -22,9 +22,9 @@ import java.util.List;
 
 /** Translates the gRPC service {@code Routes} into calls of {@link RouteService}. */
 final class RoutesEndpoint extends RoutesGrpc.RoutesImplBase {
-    private final RouteService routes;
+    private final AuthorizedRoutes routes;
 
-    RoutesEndpoint(RouteService routes) {
+    RoutesEndpoint(AuthorizedRoutes routes) {
         this.routes = routes;
     }
 
@@ -93,11 +93,7 @@ final class RoutesEndpoint extends RoutesGrpc.RoutesImplBase {
                         caller,
                         request.getSpec().getSource(),
                         RouteWire.definition(request.getSpec()),
-                        request.getRecordsMax()),
-                samples -> PreviewRouteResponse.newBuilder()
-                        .addAllRecords(
-                                samples.stream().map(RouteMessages::toProto).toList())
-                        .build());
+                        request.getRecordsMax()));
     }
 
     private static RouteReport report(RouteService.Status status) {

@@ -6,7 +6,6 @@ import io.gq.core.route.RouteDefinition;
 import io.gq.core.route.RouteProgress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Manages content routes. Any broker serves these calls, and none of them blocks. Thread-safe.
@@ -15,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  * TIMEOUT if they were recorded but a source partition has not confirmed them; they then take effect when it has a leader again.
  */
 public interface RouteService {
-    int PREVIEW_RECORDS_MAX = 1_000;
 
     /**
      * Creates a route, and its dead-letter topic if that is missing. Completes once every source partition has started the route. A
@@ -39,10 +37,6 @@ public interface RouteService {
     CompletableFuture<List<Status>> list(Principal principal);
 
     CompletableFuture<Status> describe(Principal principal, String name);
-
-    /** Evaluates a definition on the most recent committed records of a topic, and returns them oldest first. Changes nothing. */
-    CompletableFuture<List<Sample>> preview(
-            Principal principal, String source, RouteDefinition definition, int recordsMax);
 
     record NewRoute(String name, String source, RouteDefinition definition, boolean fromStart) {
         public NewRoute {
@@ -78,25 +72,6 @@ public interface RouteService {
         /** Returns the lag of the partitions that reported. */
         public long lag() {
             return partitions.stream().mapToLong(RouteProgress::lag).sum();
-        }
-    }
-
-    /**
-     * @param key the start of the key as text, like {@code value}
-     * @param unparsable whether a condition needed JSON but the value is not valid JSON
-     * @param rejection why the record would become a dead letter; empty if it would not
-     */
-    record Sample(
-            int partition,
-            long offset,
-            long timestampMs,
-            @Nullable String key,
-            @Nullable String value,
-            List<String> targets,
-            boolean unparsable,
-            String rejection) {
-        public Sample {
-            targets = List.copyOf(targets);
         }
     }
 }
