@@ -6,7 +6,6 @@ import io.gq.core.security.Operation;
 import io.gq.core.security.Resource;
 import io.gq.core.service.MoveService;
 import io.gq.core.service.Principal;
-import java.lang.annotation.Target;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -25,7 +25,6 @@ import io.gq.proto.v1.ControllerCommand;
 import io.gq.proto.v1.ReplicaStatus;
 import io.gq.proto.v1.SetReplicaTargets;
 import io.gq.raft.RatisGroup;
-import java.lang.annotation.Target;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

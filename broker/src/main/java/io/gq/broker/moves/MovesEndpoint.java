@@ -1,5 +1,7 @@
 package io.gq.broker.moves;
 
+import static io.gq.controller.image.AssignmentCodec.ids;
+
 import io.gq.broker.grpc.Answers;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
@@ -124,9 +126,5 @@ final class MovesEndpoint extends MovesGrpc.MovesImplBase {
         } catch (IllegalArgumentException e) {
             throw new BrokerException(ErrorCode.INVALID_REQUEST, e.getMessage(), e);
         }
-    }
-
-    private static List<Integer> ids(List<NodeId> nodes) {
-        return nodes.stream().map(NodeId::value).toList();
     }
 }

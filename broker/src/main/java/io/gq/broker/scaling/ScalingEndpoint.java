@@ -1,5 +1,7 @@
 package io.gq.broker.scaling;
 
+import static io.gq.controller.image.AssignmentCodec.ids;
+
 import io.gq.broker.grpc.Answers;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
@@ -20,7 +22,6 @@ import io.gq.proto.v1.ScalingPlanResponse;
 import io.gq.proto.v1.UndrainRequest;
 import io.gq.proto.v1.UndrainResponse;
 import io.grpc.stub.StreamObserver;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Translates the gRPC service {@code Scaling} into calls of {@link ScalingService}. */
@@ -126,9 +127,5 @@ final class ScalingEndpoint extends ScalingGrpc.ScalingImplBase {
             throw new BrokerException(ErrorCode.INVALID_REQUEST, "node: " + id + " (expected: >= 1)");
         }
         return new NodeId(id);
-    }
-
-    private static List<Integer> ids(List<NodeId> nodes) {
-        return nodes.stream().map(NodeId::value).toList();
     }
 }
