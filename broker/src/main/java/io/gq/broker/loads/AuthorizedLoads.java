@@ -1,15 +1,20 @@
 package io.gq.broker.loads;
 
 import io.gq.broker.security.Permissions;
-import io.gq.core.route.Route;
+import io.gq.controller.image.RouteWire;
 import io.gq.core.security.Operation;
 import io.gq.core.security.Resource;
-import io.gq.core.service.LoadService;
 import io.gq.core.service.Principal;
 import io.gq.core.service.TopicDescription;
 import io.gq.core.service.TopicService;
 import io.gq.core.service.TopicSpec;
-import io.gq.partition.table.Rows;
+import io.gq.partition.leader.load.LoadProposer.Progress;
+import io.gq.partition.leader.load.LoadProposer.Records;
+import io.gq.partition.state.load.RowTranslation.SourceRows;
+import io.gq.proto.v1.OpenTopicRequest.Queue;
+import io.gq.proto.v1.RouteRecord;
+import io.gq.proto.v1.ValidateLoadRequest;
+import io.gq.proto.v1.ValidateLoadResponse;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -28,19 +33,19 @@ record AuthorizedLoads(Permissions permissions, LoadService service) implements 
     }
 
     @Override
-    public List<Validated> validate(Principal principal, List<Accepted> earlier, List<Planned> topics) {
-        earlier.forEach(topic -> checkLoad(principal, TopicSpec.named(topic.name())));
-        for (Planned planned : topics) {
-            TopicSpec topic = TopicSpec.named(planned.topic().name());
-            if (planned.exists()) {
-                checkSettings(principal, topic, planned.topic().config(), planned.unset());
+    public ValidateLoadResponse validate(Principal principal, ValidateLoadRequest request) {
+        request.getEarlierList().forEach(topic -> checkLoad(principal, TopicSpec.named(topic.getName())));
+        for (ValidateLoadRequest.Topic planned : request.getTopicsList()) {
+            TopicSpec topic = TopicSpec.named(planned.getName());
+            if (planned.getExists()) {
+                checkSettings(principal, topic, planned.getConfigMap(), planned.getUnsetList());
             } else {
                 permissions.checkCreate(principal, topic.name());
             }
             checkLoad(principal, topic);
-            checkRestored(principal, Resource.topic(topic.name()), planned.restored());
+            checkRestored(principal, Resource.topic(topic.name()), planned.getRestored());
         }
-        return service.validate(principal, earlier, topics);
+        return service.validate(principal, request);
     }
 
     @Override
@@ -75,7 +80,7 @@ record AuthorizedLoads(Permissions permissions, LoadService service) implements 
     }
 
     @Override
-    public CompletableFuture<Progress> putRows(Principal principal, TopicSpec topic, int partition, Rows rows) {
+    public CompletableFuture<Progress> putRows(Principal principal, TopicSpec topic, int partition, SourceRows rows) {
         checkLoad(principal, topic);
         if (rows.rows().hasRemaining()
                 && (rows.firstRow() == 0
@@ -107,24 +112,23 @@ record AuthorizedLoads(Permissions permissions, LoadService service) implements 
     }
 
     /** Checks the permissions of the calls that the load will make. */
-    private void checkRestored(Principal principal, Resource topic, Restored restored) {
-        if (restored.hasRows()
-                || !restored.queues().isEmpty()
-                || !restored.routes().isEmpty()) {
+    private void checkRestored(Principal principal, Resource topic, ValidateLoadRequest.Restored restored) {
+        if (restored.getHasRows() || restored.getQueuesCount() > 0 || restored.getRoutesCount() > 0) {
             require(principal, Operation.ALTER, Resource.CLUSTER);
         }
-        for (Route route : restored.routes()) {
-            require(principal, Operation.READ, Resource.topic(route.source()));
-            route.definition()
+        for (RouteRecord route : restored.getRoutesList()) {
+            require(principal, Operation.READ, Resource.topic(route.getSpec().getSource()));
+            RouteWire.definition(route.getSpec())
                     .destinations()
                     .forEach(target -> require(principal, Operation.WRITE, Resource.topic(target)));
         }
-        if (restored.readsBack() || !restored.offsetGroups().isEmpty()) {
+        if (restored.getReadsBack() || restored.getOffsetGroupsCount() > 0) {
             require(principal, Operation.READ, topic);
         }
-        restored.offsetGroups().forEach(group -> require(principal, Operation.READ, Resource.group(group)));
-        restored.settingsGroups().forEach(group -> require(principal, Operation.ALTER_CONFIGS, Resource.group(group)));
-        for (String name : restored.deadLetterTopics()) {
+        restored.getOffsetGroupsList().forEach(group -> require(principal, Operation.READ, Resource.group(group)));
+        restored.getSettingsGroupsList()
+                .forEach(group -> require(principal, Operation.ALTER_CONFIGS, Resource.group(group)));
+        for (String name : restored.getDeadLetterTopicsList()) {
             require(principal, Operation.WRITE, Resource.topic(name));
             permissions.checkCreate(principal, name);
         }

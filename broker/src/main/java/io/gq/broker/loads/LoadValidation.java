@@ -1,5 +1,8 @@
 package io.gq.broker.loads;
 
+import io.gq.broker.grpc.Requests;
+import io.gq.broker.grpc.Responses;
+import io.gq.broker.wire.ErrorMapping;
 import io.gq.controller.image.Assignment;
 import io.gq.controller.image.ClusterImage;
 import io.gq.controller.image.ClusterImageDelta;
@@ -12,12 +15,14 @@ import io.gq.core.ErrorCode;
 import io.gq.core.GroupId;
 import io.gq.core.NodeId;
 import io.gq.core.TopicId;
+import io.gq.core.TopicName;
 import io.gq.core.route.Route;
 import io.gq.core.security.Tenant;
-import io.gq.core.service.LoadService.Accepted;
-import io.gq.core.service.LoadService.Planned;
-import io.gq.core.service.LoadService.Validated;
 import io.gq.proto.v1.ChangeRoute;
+import io.gq.proto.v1.RouteRecord;
+import io.gq.proto.v1.ValidateLoadRequest;
+import io.gq.proto.v1.ValidateLoadRequest.Accepted;
+import io.gq.proto.v1.ValidateLoadResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -47,18 +52,35 @@ final class LoadValidation {
         this.image = image;
     }
 
-    List<Validated> run(List<Accepted> earlier, List<Planned> topics) {
-        assume(earlier);
-        List<Validated> results = new ArrayList<>();
-        for (Planned planned : topics) {
-            String name = planned.topic().name();
+    /** Rejects a malformed request as a whole, before it is authorized. {@link #run} relies on this. */
+    static ValidateLoadRequest checkWellFormed(ValidateLoadRequest request) {
+        for (Accepted topic : request.getEarlierList()) {
+            TopicName.check(topic.getName());
+            for (Accepted.Partition partition : topic.getPartitionsList()) {
+                List<Integer> replicas = partition.getReplicasList();
+                if (replicas.isEmpty()
+                        || replicas.stream().filter(id -> id > 0).distinct().count() < replicas.size()) {
+                    throw Requests.invalid("replicas", replicas, "distinct node ids");
+                }
+            }
+            topic.getRoutesList().forEach(RouteWire::fromRecord);
+        }
+        request.getTopicsList()
+                .forEach(topic -> topic.getRestored().getRoutesList().forEach(RouteWire::fromRecord));
+        return request;
+    }
+
+    ValidateLoadResponse run(ValidateLoadRequest request) {
+        assume(request.getEarlierList());
+        ValidateLoadResponse.Builder response = ValidateLoadResponse.newBuilder();
+        for (ValidateLoadRequest.Topic planned : request.getTopicsList()) {
             try {
-                results.add(new Validated(name, env.topics().describe(rehearse(planned)), null));
+                response.addTopics(Responses.topic(env.topics().describe(rehearse(planned))));
             } catch (BrokerException e) {
-                results.add(new Validated(name, null, e));
+                response.addTopicsBuilder().setName(planned.getName()).setError(ErrorMapping.toProto(e));
             }
         }
-        return results;
+        return response.build();
     }
 
     /** Adds the topics in one step and without checks, so that the work grows only with their number. */
@@ -66,35 +88,39 @@ final class LoadValidation {
         ClusterImageDelta next = image.change(0);
         Set<String> names = new HashSet<>();
         for (Accepted topic : earlier) {
-            if (!names.add(topic.name())) {
+            if (!names.add(topic.getName())) {
                 throw new BrokerException(
-                        ErrorCode.INVALID_REQUEST, "Topic '" + topic.name() + "' is listed more than once.");
+                        ErrorCode.INVALID_REQUEST, "Topic '" + topic.getName() + "' is listed more than once.");
             }
             next.topic(assumed(topic));
-            topic.routes().forEach(next::route);
-            for (Accepted.Partition partition : topic.partitions()) {
+            topic.getRoutesList().forEach(route -> next.route(RouteWire.fromRecord(route)));
+            for (Accepted.Partition partition : topic.getPartitionsList()) {
                 image.security()
-                        .tenantOf(topic.name())
-                        .ifPresent(tenant -> added.byTenant().merge(tenant.name(), partition.bytes(), Long::sum));
-                partition.replicas().forEach(node -> added.byBroker().merge(node, partition.bytes(), Long::sum));
+                        .tenantOf(topic.getName())
+                        .ifPresent(tenant -> added.byTenant().merge(tenant.name(), partition.getBytes(), Long::sum));
+                replicas(partition).forEach(node -> added.byBroker().merge(node, partition.getBytes(), Long::sum));
             }
         }
         image = next.build();
     }
 
     private TopicImage assumed(Accepted accepted) {
-        String name = accepted.name();
+        String name = accepted.getName();
         TopicImage topic = image.topic(name)
                 .orElseGet(() -> new TopicImage(new TopicId(placeholder(name)), name, 0, Map.of(), List.of()));
         List<PartitionImage> partitions = new ArrayList<>(topic.partitions());
-        for (int i = partitions.size(); i < accepted.partitions().size(); i++) {
+        for (int i = partitions.size(); i < accepted.getPartitionsCount(); i++) {
             partitions.add(new PartitionImage(
                     i,
                     new GroupId(placeholder(name + "/" + i)),
                     List.of(),
-                    Assignment.initial(accepted.partitions().get(i).replicas())));
+                    Assignment.initial(replicas(accepted.getPartitions(i)))));
         }
         return topic.withPartitions(partitions);
+    }
+
+    private static List<NodeId> replicas(Accepted.Partition partition) {
+        return partition.getReplicasList().stream().map(NodeId::new).toList();
     }
 
     private static UUID placeholder(String name) {
@@ -102,24 +128,24 @@ final class LoadValidation {
     }
 
     /** A rejected topic leaves nothing behind that would count against the next one. */
-    private TopicImage rehearse(Planned planned) {
+    private TopicImage rehearse(ValidateLoadRequest.Topic planned) {
         ClusterImage next = env.topics().previewLoad(image, planned);
-        TopicImage topic = next.topic(planned.topic().name()).orElseThrow();
-        if (planned.hasRecords()) {
+        TopicImage topic = next.topic(planned.getName()).orElseThrow();
+        if (planned.getHasRecords()) {
             env.tenants().checkRoom(topic.name());
         }
-        Added nextAdded = store(topic, planned.restored().partitionBytes());
-        List<QueueImage> queues = planned.restored().queues().stream()
+        Added nextAdded = store(topic, planned.getRestored().getPartitionBytesList());
+        List<QueueImage> queues = planned.getRestored().getQueuesList().stream()
                 .map(queue -> PartitionLoadService.restored(image, queue, topic.id()))
                 .toList();
         if (!queues.isEmpty()) {
-            ClusterImage loading = planned.exists()
+            ClusterImage loading = planned.getExists()
                     ? next
                     : next.change(0).topic(topic.withSource("validation", true)).build();
             next = env.proposals().openTopic(loading, topic.id(), queues).preview();
         }
-        for (Route route : planned.restored().routes()) {
-            next = withRoute(next, route);
+        for (RouteRecord route : planned.getRestored().getRoutesList()) {
+            next = withRoute(next, RouteWire.fromRecord(route));
         }
         image = next;
         added = nextAdded;

@@ -6,16 +6,14 @@ import io.gq.broker.grpc.Answers;
 import io.gq.broker.grpc.Connection;
 import io.gq.broker.grpc.Requests;
 import io.gq.broker.grpc.Responses;
-import io.gq.broker.wire.ErrorMapping;
-import io.gq.controller.image.RouteWire;
-import io.gq.core.NodeId;
 import io.gq.core.TopicId;
-import io.gq.core.TopicName;
 import io.gq.core.service.ByteBudget;
-import io.gq.core.service.LoadService;
 import io.gq.core.service.TopicDescription;
 import io.gq.core.service.TopicService;
 import io.gq.core.service.TopicSpec;
+import io.gq.partition.leader.load.LoadProposer.Progress;
+import io.gq.partition.leader.load.LoadProposer.Records;
+import io.gq.partition.state.load.RowTranslation.SourceRows;
 import io.gq.proto.v1.AdvanceStartRequest;
 import io.gq.proto.v1.CreateLoadingTopicRequest;
 import io.gq.proto.v1.DiscardTopicRequest;
@@ -30,7 +28,6 @@ import io.gq.proto.v1.LoadedTopicResponse;
 import io.gq.proto.v1.LoadingPartition;
 import io.gq.proto.v1.LoadsGrpc;
 import io.gq.proto.v1.OpenTopicRequest;
-import io.gq.proto.v1.TopicInfo;
 import io.gq.proto.v1.UpdateLoadingTopicRequest;
 import io.gq.proto.v1.ValidateLoadRequest;
 import io.gq.proto.v1.ValidateLoadResponse;
@@ -80,17 +77,8 @@ final class LoadsEndpoint implements LoadsGrpc.AsyncService, BindableService {
     public void validate(ValidateLoadRequest request, StreamObserver<ValidateLoadResponse> out) {
         Answers.respond(
                 out,
-                caller -> CompletableFuture.completedFuture(service.validate(
-                        caller,
-                        request.getEarlierList().stream()
-                                .map(LoadsEndpoint::accepted)
-                                .toList(),
-                        request.getTopicsList().stream()
-                                .map(LoadsEndpoint::planned)
-                                .toList())),
-                results -> ValidateLoadResponse.newBuilder()
-                        .addAllTopics(results.stream().map(LoadsEndpoint::info).toList())
-                        .build());
+                caller -> CompletableFuture.completedFuture(
+                        service.validate(caller, LoadValidation.checkWellFormed(request))));
     }
 
     @Override
@@ -124,7 +112,7 @@ final class LoadsEndpoint implements LoadsGrpc.AsyncService, BindableService {
                         connection.principal(),
                         topic(request.getPartition()),
                         request.getPartition().getPartition(),
-                        new LoadService.Records(
+                        new Records(
                                 request.getExpectedEnd(),
                                 AliasingMarshaller.writable(request.getBatches()),
                                 request.getEndOffset())));
@@ -164,10 +152,9 @@ final class LoadsEndpoint implements LoadsGrpc.AsyncService, BindableService {
 
     @Override
     public void open(OpenTopicRequest request, StreamObserver<LoadedTopicResponse> out) {
-        List<LoadService.Queue> queues = queues(request.getQueuesList());
         Answers.respond(
                 out,
-                caller -> service.open(caller, Requests.topic(request.getTopic()), queues),
+                caller -> service.open(caller, Requests.topic(request.getTopic()), request.getQueuesList()),
                 LoadsEndpoint::response);
     }
 
@@ -179,55 +166,10 @@ final class LoadsEndpoint implements LoadsGrpc.AsyncService, BindableService {
                 done -> DiscardTopicResponse.getDefaultInstance());
     }
 
-    private static LoadService.Planned planned(ValidateLoadRequest.Topic topic) {
-        ValidateLoadRequest.Restored restored = topic.getRestored();
-        return new LoadService.Planned(
-                new TopicService.NewTopic(
-                        topic.getName(), topic.getPartitions(), topic.getReplicas(), topic.getConfigMap()),
-                topic.getExists(),
-                topic.getUnsetList(),
-                topic.getHasRecords(),
-                new LoadService.Restored(
-                        restored.getPartitionBytesList(),
-                        restored.getHasRows(),
-                        queues(restored.getQueuesList()),
-                        restored.getRoutesList().stream()
-                                .map(RouteWire::fromRecord)
-                                .toList(),
-                        restored.getOffsetGroupsList(),
-                        restored.getSettingsGroupsList(),
-                        restored.getDeadLetterTopicsList(),
-                        restored.getReadsBack()));
-    }
-
-    private static LoadService.Accepted accepted(ValidateLoadRequest.Accepted topic) {
-        return new LoadService.Accepted(
-                TopicName.check(topic.getName()),
-                topic.getPartitionsList().stream().map(LoadsEndpoint::accepted).toList(),
-                topic.getRoutesList().stream().map(RouteWire::fromRecord).toList());
-    }
-
-    private static LoadService.Accepted.Partition accepted(ValidateLoadRequest.Accepted.Partition partition) {
-        List<Integer> replicas = partition.getReplicasList();
-        if (replicas.isEmpty()
-                || replicas.stream().filter(id -> id > 0).distinct().count() < replicas.size()) {
-            throw Requests.invalid("replicas", replicas.toString(), "distinct node ids");
-        }
-        return new LoadService.Accepted.Partition(
-                replicas.stream().map(NodeId::new).toList(), partition.getBytes());
-    }
-
-    private static List<LoadService.Queue> queues(List<OpenTopicRequest.Queue> queues) {
-        return queues.stream()
-                .map(queue -> new LoadService.Queue(
-                        queue.getDefinition().asReadOnlyByteBuffer(), queue.getName(), queue.getDeadLetterTopic()))
-                .toList();
-    }
-
-    private static LoadService.Rows rows(LoadRowsRequest request) {
+    private static SourceRows rows(LoadRowsRequest request) {
         Map<TopicId, TopicId> topicIds = new HashMap<>();
         request.getTopicIdsList().forEach(change -> topicIds.put(id(change.getFrom()), id(change.getTo())));
-        return new LoadService.Rows(
+        return new SourceRows(
                 request.getEndOffset(),
                 request.getFirstRow(),
                 request.getRows().asReadOnlyByteBuffer(),
@@ -243,20 +185,11 @@ final class LoadsEndpoint implements LoadsGrpc.AsyncService, BindableService {
         return Requests.topic(partition.getTopic());
     }
 
-    private static TopicInfo info(LoadService.Validated result) {
-        return result.topic() != null
-                ? Responses.topic(result.topic())
-                : TopicInfo.newBuilder()
-                        .setName(result.name())
-                        .setError(ErrorMapping.toProto(result.error()))
-                        .build();
-    }
-
     private static LoadedTopicResponse response(TopicDescription topic) {
         return LoadedTopicResponse.newBuilder().setTopic(Responses.topic(topic)).build();
     }
 
-    private static LoadProgress response(LoadService.Progress progress) {
+    private static LoadProgress response(Progress progress) {
         return LoadProgress.newBuilder()
                 .setStartOffset(progress.startOffset())
                 .setEndOffset(progress.endOffset())

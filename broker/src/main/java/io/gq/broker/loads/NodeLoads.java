@@ -24,8 +24,7 @@ public final class NodeLoads {
                 node.state().tenants(),
                 roomBytes,
                 node.requestTimeout());
-        return new LoadsEndpoint(
-                new AuthorizedLoads(node.permissions(), new PartitionLoadService(env)),
-                node.budgets().produce());
+        LoadService service = new AuthorizedLoads(node.permissions(), new PartitionLoadService(env));
+        return new LoadsEndpoint(service, node.budgets().produce());
     }
 }

@@ -22,15 +22,19 @@ import io.gq.core.Feature;
 import io.gq.core.NodeId;
 import io.gq.core.TopicId;
 import io.gq.core.TopicName;
-import io.gq.core.service.LoadService;
 import io.gq.core.service.Principal;
 import io.gq.core.service.TopicDescription;
 import io.gq.core.service.TopicService.NewTopic;
 import io.gq.core.service.TopicSpec;
 import io.gq.partition.leader.append.LoadChecks;
+import io.gq.partition.leader.load.LoadProposer.Progress;
+import io.gq.partition.leader.load.LoadProposer.Records;
 import io.gq.partition.state.load.RowTranslation;
-import io.gq.partition.table.Rows;
+import io.gq.partition.state.load.RowTranslation.SourceRows;
+import io.gq.proto.v1.OpenTopicRequest.Queue;
 import io.gq.proto.v1.QueueRecord;
+import io.gq.proto.v1.ValidateLoadRequest;
+import io.gq.proto.v1.ValidateLoadResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -89,13 +93,13 @@ final class PartitionLoadService implements LoadService {
     }
 
     @Override
-    public List<Validated> validate(Principal principal, List<Accepted> earlier, List<Planned> topics) {
-        if (topics.size() > VALIDATED_TOPICS_MAX) {
+    public ValidateLoadResponse validate(Principal principal, ValidateLoadRequest request) {
+        if (request.getTopicsCount() > VALIDATED_TOPICS_MAX) {
             throw new BrokerException(
                     ErrorCode.INVALID_REQUEST,
-                    "topics: " + topics.size() + " (expected: <= " + VALIDATED_TOPICS_MAX + ")");
+                    "topics: " + request.getTopicsCount() + " (expected: <= " + VALIDATED_TOPICS_MAX + ")");
         }
-        return new LoadValidation(env, image()).run(earlier, topics);
+        return new LoadValidation(env, image()).run(request);
     }
 
     @Override
@@ -152,7 +156,7 @@ final class PartitionLoadService implements LoadService {
     }
 
     @Override
-    public CompletableFuture<Progress> putRows(Principal principal, TopicSpec topic, int partition, Rows rows) {
+    public CompletableFuture<Progress> putRows(Principal principal, TopicSpec topic, int partition, SourceRows rows) {
         HostedPartition replica = leader(topic, partition);
         if (rows.rows().hasRemaining()) {
             checkRoom(topic, partition);
@@ -188,15 +192,15 @@ final class PartitionLoadService implements LoadService {
     static QueueImage restored(ClusterImage image, Queue queue, TopicId topic) {
         QueueImage original;
         try {
-            original = Wire.queue(QueueRecord.parseFrom(queue.definition().duplicate()));
+            original = Wire.queue(QueueRecord.parseFrom(queue.getDefinition()));
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
             throw new BrokerException(ErrorCode.INVALID_REQUEST, "A queue definition is invalid: " + e.getMessage(), e);
         }
         String letters =
-                queue.deadLetterTopic().isEmpty() ? original.policy().deadLetterTopic() : queue.deadLetterTopic();
+                queue.getDeadLetterTopic().isEmpty() ? original.policy().deadLetterTopic() : queue.getDeadLetterTopic();
         return new QueueImage(
                 RowTranslation.queueId(original.id(), topic),
-                queue.name().isEmpty() ? original.name() : queue.name(),
+                queue.getName().isEmpty() ? original.name() : queue.getName(),
                 original.firstPartitions(),
                 original.fromStart(),
                 original.policy().withDeadLetterTopic(TopicName.check(letters)).validated(),

@@ -19,11 +19,11 @@ import io.gq.core.NodeId;
 import io.gq.core.TopicId;
 import io.gq.core.TopicName;
 import io.gq.core.TopicPartition;
-import io.gq.core.service.LoadService;
 import io.gq.core.service.Principal;
 import io.gq.core.service.TopicDescription;
 import io.gq.core.service.TopicService;
 import io.gq.core.service.TopicSpec;
+import io.gq.proto.v1.ValidateLoadRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -100,14 +100,15 @@ public final class ControllerTopicService implements TopicService {
     }
 
     /** Returns the image that would result if the topic were created or changed in this one. */
-    public ClusterImage previewLoad(ClusterImage image, LoadService.Planned planned) {
-        NewTopic topic = planned.topic();
-        if (!planned.exists()) {
+    public ClusterImage previewLoad(ClusterImage image, ValidateLoadRequest.Topic planned) {
+        NewTopic topic =
+                new NewTopic(planned.getName(), planned.getPartitions(), planned.getReplicas(), planned.getConfigMap());
+        if (!planned.getExists()) {
             return creation(image, loads.get(), topic).preview();
         }
         TopicSpec spec = TopicSpec.named(TopicName.check(topic.name()));
         ClusterImage altered = proposals
-                .alterTopic(image, spec, topic.config(), planned.unset())
+                .alterTopic(image, spec, topic.config(), planned.getUnsetList())
                 .preview();
         if (altered.topic(topic.name()).orElseThrow().partitions().size() >= topic.partitions()) {
             return altered;

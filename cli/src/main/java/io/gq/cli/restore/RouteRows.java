@@ -1,6 +1,6 @@
 package io.gq.cli.restore;
 
-import io.gq.core.service.LoadService;
+import io.gq.core.route.Route;
 import java.nio.ByteBuffer;
 
 /**
@@ -21,7 +21,7 @@ final class RouteRows {
                 return kept.put(rows.slice(at, rows.limit() - at)).flip();
             }
             int keyStart = at + Integer.BYTES;
-            if (keyStart == keyEnd || rows.get(keyStart) != LoadService.ROUTE_ROW_PREFIX) {
+            if (keyStart == keyEnd || rows.get(keyStart) != Route.ROW_PREFIX) {
                 kept.put(rows.slice(at, end - at));
             }
             at = end;

@@ -27,6 +27,9 @@ public record Route(
         long revision,
         boolean paused,
         SortedSet<String> formerDestinations) {
+    /** The first byte of the keys of the rows that hold the state of routes. */
+    public static final byte ROW_PREFIX = 'R';
+
     private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9._-]{1,200}");
     private static final int SHOWN_MAX = 64;
 

@@ -1,6 +1,6 @@
 package io.gq.partition.table;
 
-import io.gq.core.service.LoadService;
+import io.gq.core.route.Route;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -25,7 +25,7 @@ public enum RowPrefix {
     ID_EXPIRY('x', Owner.IDS),
     SKIPPED_OFFSETS('g', Owner.IDS),
     TRANSACTIONS('T', Owner.TRANSACTIONS),
-    ROUTES(LoadService.ROUTE_ROW_PREFIX, Owner.ROUTES);
+    ROUTES(Route.ROW_PREFIX, Owner.ROUTES);
 
     /** The {@link FeatureTable} that reads and writes the rows, unless they describe the Raft group itself. */
     public enum Owner {

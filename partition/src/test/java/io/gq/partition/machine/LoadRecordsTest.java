@@ -10,10 +10,10 @@ import io.gq.core.record.BatchThinning;
 import io.gq.core.record.RecordBatch;
 import io.gq.core.record.RecordBatches;
 import io.gq.core.replication.SnapshotReader;
-import io.gq.core.service.LoadService;
 import io.gq.core.time.ClockAgreement;
 import io.gq.partition.leader.LeaderContext;
 import io.gq.partition.leader.append.Appended;
+import io.gq.partition.leader.load.LoadProposer;
 import io.gq.partition.leader.log.CompactionProposer;
 import io.gq.partition.leader.log.RetentionProposer;
 import io.gq.partition.log.RetentionPolicy;
@@ -51,7 +51,7 @@ class LoadRecordsTest {
         partition.restart();
 
         assertThat(partition.records()).isEqualTo(Map.of(FAR, "a=1", FAR + 1, "b=2", FAR + 9, "c=3"));
-        assertThat(partition.loads.progress()).isEqualTo(new LoadService.Progress(FAR, FAR + 20, 0, false));
+        assertThat(partition.loads.progress()).isEqualTo(new LoadProposer.Progress(FAR, FAR + 20, 0, false));
         assertThat(partition.machine().offsetForTimestamp(0))
                 .map(TimestampOffset::offset)
                 .contains(FAR);

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gq.core.replication.ReplicatedGroup;
 import io.gq.core.replication.StateMachine;
-import io.gq.core.service.LoadService;
 import io.gq.partition.leader.LeaderContext;
 import io.gq.partition.leader.load.LoadProposer;
 import io.gq.partition.state.load.RowTranslation;
@@ -75,7 +74,7 @@ class LoadSimulationTest {
         @Override
         public void act(RandomGenerator random) {
             for (LoadProposer loader : List.copyOf(loaders.values())) {
-                LoadService.Progress progress = loader.progress();
+                LoadProposer.Progress progress = loader.progress();
                 if (progress.endOffset() < 2 * BATCHES) {
                     for (int i = 0; i < 3; i++) {
                         append(loader, Math.max(0, progress.endOffset() + 2L * random.nextInt(-1, 4)));
@@ -84,7 +83,7 @@ class LoadSimulationTest {
                     int from = (int) Math.min(rows.size(), Math.max(0, progress.rows() + random.nextInt(-1, 2)));
                     int to = Math.min(rows.size(), from + 2);
                     var unused = loader.putRows(
-                                    new LoadService.Rows(
+                                    new RowTranslation.SourceRows(
                                             2 * BATCHES,
                                             from,
                                             LoadedPartition.frame(rows.subList(from, to)),
@@ -100,7 +99,7 @@ class LoadSimulationTest {
             if (offset < 2 * BATCHES) {
                 ByteBuffer batch = LoadedPartition.join(
                         List.of(source.group.machine.read(offset, 1).batches()));
-                var unused = loader.append(new LoadService.Records(offset, batch, offset + 2))
+                var unused = loader.append(new LoadProposer.Records(offset, batch, offset + 2))
                         .thenRun(() -> acknowledgedEnd = Math.max(acknowledgedEnd, offset + 2));
             }
         }

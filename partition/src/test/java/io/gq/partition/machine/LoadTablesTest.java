@@ -13,9 +13,9 @@ import io.gq.core.queue.LeaseRequest;
 import io.gq.core.queue.LetterId;
 import io.gq.core.queue.Settlement;
 import io.gq.core.record.Compression;
-import io.gq.core.service.LoadService;
 import io.gq.partition.leader.LeaderContext;
 import io.gq.partition.leader.half.HalfMessageLeader;
+import io.gq.partition.leader.load.LoadProposer;
 import io.gq.partition.leader.log.RetentionProposer;
 import io.gq.partition.leader.queue.QueueLeader;
 import io.gq.partition.machine.command.CommandCodec;
@@ -143,7 +143,8 @@ class LoadTablesTest {
         assertFails(target.put(0, List.of(), true), ErrorCode.LOAD_MISMATCH);
         assertFails(
                 target.loads.putRows(
-                        new LoadService.Rows(4, 1, ByteBuffer.allocate(0), true, Map.of()), LoadedPartition.TOPIC),
+                        new RowTranslation.SourceRows(4, 1, ByteBuffer.allocate(0), true, Map.of()),
+                        LoadedPartition.TOPIC),
                 ErrorCode.LOAD_MISMATCH);
         assertFails(target.load(3, 4), ErrorCode.LOAD_MISMATCH);
         assertThat(new RetentionProposer(new LeaderContext(target.machine(), target.group, target.clock), 0)
@@ -173,7 +174,7 @@ class LoadTablesTest {
         target.machine().checkpoint();
         target.restart();
 
-        assertThat(target.loads.progress()).isEqualTo(new LoadService.Progress(0, 1, 0, false));
+        assertThat(target.loads.progress()).isEqualTo(new LoadProposer.Progress(0, 1, 0, false));
         assertThat(target.machine().upgraded()).isTrue();
     }
 

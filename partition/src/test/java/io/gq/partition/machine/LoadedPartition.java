@@ -11,7 +11,6 @@ import io.gq.core.record.Compression;
 import io.gq.core.record.RecordBatch;
 import io.gq.core.record.RecordBatches;
 import io.gq.core.service.ByteBudget;
-import io.gq.core.service.LoadService;
 import io.gq.partition.leader.LeaderContext;
 import io.gq.partition.leader.append.AppenderConfig;
 import io.gq.partition.leader.append.PartitionAppender;
@@ -99,13 +98,13 @@ final class LoadedPartition {
     }
 
     CompletableFuture<Void> load(long from, long to, ByteBuffer... batches) {
-        return loads.append(new LoadService.Records(from, join(List.of(batches)), to));
+        return loads.append(new LoadProposer.Records(from, join(List.of(batches)), to));
     }
 
     CompletableFuture<Void> put(long firstRow, List<Row> rows, boolean last) {
         Map<TopicId, TopicId> topicIds = Map.of(DirectQueue.letter(0).topic(), LETTERS);
         return loads.putRows(
-                new LoadService.Rows(machine().highWatermark(), firstRow, frame(rows), last, topicIds), TOPIC);
+                new RowTranslation.SourceRows(machine().highWatermark(), firstRow, frame(rows), last, topicIds), TOPIC);
     }
 
     void copyRecords(PartitionStateMachine source) {

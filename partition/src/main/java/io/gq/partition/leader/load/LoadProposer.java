@@ -7,7 +7,6 @@ import io.gq.core.record.BatchLimit;
 import io.gq.core.record.LoadedBatches;
 import io.gq.core.record.RecordBatch;
 import io.gq.core.record.RecordBatches;
-import io.gq.core.service.LoadService;
 import io.gq.partition.leader.LeaderContext;
 import io.gq.partition.leader.append.Appended;
 import io.gq.partition.leader.append.AppenderConfig;
@@ -37,6 +36,19 @@ public final class LoadProposer {
     private final Executor reads;
     private @Nullable Audit audit; // guarded by this
 
+    /**
+     * The offsets from {@code expectedEnd} to {@code endOffset}. Those that no batch covers become empty batches.
+     *
+     * @param batches end to end and writable; owned by the proposer from the call on
+     */
+    public record Records(long expectedEnd, ByteBuffer batches, long endOffset) {}
+
+    /**
+     * @param rows how many table rows were received
+     * @param complete whether the partition accepts no further records or rows
+     */
+    public record Progress(long startOffset, long endOffset, long rows, boolean complete) {}
+
     /** The check of the tables as they were in one state. A large one can outlast a request, whose retry then shares it. */
     private record Audit(LoadState state, CompletableFuture<Void> result) {}
 
@@ -49,11 +61,11 @@ public final class LoadProposer {
     }
 
     /**
-     * As {@link LoadService#append}.
+     * Appends records and completes when they are committed.
      *
      * @throws BrokerException if the batches are invalid, in which case none is appended
      */
-    public CompletableFuture<Void> append(LoadService.Records records) {
+    public CompletableFuture<Void> append(Records records) {
         ByteBuffer batches = LoadedBatches.contiguous(
                 records.batches(),
                 records.expectedEnd(),
@@ -90,11 +102,11 @@ public final class LoadProposer {
     }
 
     /**
-     * As {@link LoadService#putRows}.
+     * Stores table rows, after all records. Rows that are already stored are ignored.
      *
      * @param topic the partition's own
      */
-    public CompletableFuture<Void> putRows(LoadService.Rows rows, TopicId topic) {
+    public CompletableFuture<Void> putRows(RowTranslation.SourceRows rows, TopicId topic) {
         if (machine.loadState().complete()) {
             return CompletableFuture.completedFuture(null);
         }
@@ -149,9 +161,9 @@ public final class LoadProposer {
         return machine;
     }
 
-    public LoadService.Progress progress() {
+    public Progress progress() {
         LoadState state = machine.loadState();
-        return new LoadService.Progress(
+        return new Progress(
                 machine.logStartOffset(),
                 machine.appliedOffset(),
                 state.rows(),

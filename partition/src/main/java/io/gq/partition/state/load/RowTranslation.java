@@ -6,7 +6,6 @@ import io.gq.core.Feature;
 import io.gq.core.QueueId;
 import io.gq.core.TopicId;
 import io.gq.core.UnsupportedVersionException;
-import io.gq.core.service.LoadService;
 import io.gq.partition.state.content.IdTable;
 import io.gq.partition.state.queue.QueueRestore;
 import io.gq.partition.state.transaction.TransactionTable;
@@ -14,9 +13,11 @@ import io.gq.partition.table.Decoder;
 import io.gq.partition.table.Row;
 import io.gq.partition.table.RowPrefix;
 import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
 
@@ -25,6 +26,16 @@ public final class RowTranslation {
 
     /** Raft allows 256 KB for a command. */
     public static final int BYTES_MAX = 240 << 10;
+
+    /**
+     * @param endOffset the end of the log that the rows describe
+     * @param firstRow how many rows precede these
+     * @param rows for each row: key length i32, key, value length i32, value
+     * @param last whether these complete the partition
+     * @param topicIds the new ids of the topics to which rows may refer, by their old ids
+     */
+    public record SourceRows(
+            long endOffset, long firstRow, ByteBuffer rows, boolean last, Map<TopicId, TopicId> topicIds) {}
 
     private RowTranslation() {}
 
@@ -38,7 +49,7 @@ public final class RowTranslation {
     }
 
     /** @throws BrokerException INVALID_REQUEST, or UNSUPPORTED_VERSION for rows of a newer version */
-    public static LoadRows translate(LoadService.Rows request, TopicId topic) {
+    public static LoadRows translate(SourceRows request, TopicId topic) {
         if (request.rows().remaining() > BYTES_MAX) {
             throw new BrokerException(
                     ErrorCode.INVALID_REQUEST,

@@ -11,7 +11,6 @@ import io.gq.core.record.LoadedBatches;
 import io.gq.core.record.RecordBatch;
 import io.gq.core.record.RecordBatchBuilder;
 import io.gq.core.record.RecordBatches;
-import io.gq.core.service.LoadService;
 import io.gq.fuzz.Bounded;
 import io.gq.fuzz.Input;
 import io.gq.partition.table.Decoder;
@@ -79,7 +78,7 @@ public final class LoadFuzzTest {
             LoadRows rows;
             try {
                 rows = RowTranslation.translate(
-                        new LoadService.Rows(1, 2, ByteBuffer.wrap(data), true, Map.of()), TOPIC);
+                        new RowTranslation.SourceRows(1, 2, ByteBuffer.wrap(data), true, Map.of()), TOPIC);
             } catch (BrokerException rejected) {
                 return;
             }
