@@ -5,6 +5,7 @@ import io.gq.raft.internals.ServerProperties;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.RaftServerConfigKeys.Read;
@@ -100,166 +101,61 @@ public record RaftConfig(
 
     /** Defaults for the server of the controller group. */
     public static RaftConfig controller() {
-        return new RaftConfig(
-                Duration.ofMillis(1000),
-                Duration.ofMillis(2000),
-                Duration.ofMillis(150),
-                Duration.ofMillis(900),
-                Duration.ofSeconds(1),
-                STANDARD_ENTRY_BYTES,
-                1 << 20,
-                2_000,
-                10_000,
-                4096,
-                32 << 20,
-                Duration.ofSeconds(30),
-                1000,
-                true,
-                true,
-                STANDARD_ENTRY_BYTES);
+        return partitions().copy(draft -> {
+            draft.entryBytesMax = STANDARD_ENTRY_BYTES;
+            draft.headerBytesMax = STANDARD_ENTRY_BYTES;
+            draft.segmentBytes = 1 << 20;
+            draft.laggingEntriesMax = 10_000;
+            draft.pendingEntriesMax = 4096;
+            draft.commitEntries = true;
+        });
     }
 
     /** Acknowledged means written by a majority, not yet synced: for groups that rejoin when their machine may have forgotten. */
     public RaftConfig withoutSyncedLog() {
-        return new RaftConfig(
-                electionTimeoutMin,
-                electionTimeoutMax,
-                firstElectionTimeoutMin,
-                firstElectionTimeoutMax,
-                requestTimeout,
-                entryBytesMax,
-                segmentBytes,
-                checkpointEntries,
-                laggingEntriesMax,
-                pendingEntriesMax,
-                pendingBytesMax,
-                stagingTimeout,
-                stagingGapEntries,
-                commitEntries,
-                false,
-                headerBytesMax);
+        return copy(draft -> draft.syncedLog = false);
     }
 
     public RaftConfig withElectionTimeout(Duration min, Duration max) {
-        return new RaftConfig(
-                min,
-                max,
-                firstElectionTimeoutMin,
-                firstElectionTimeoutMax,
-                requestTimeout,
-                entryBytesMax,
-                segmentBytes,
-                checkpointEntries,
-                laggingEntriesMax,
-                pendingEntriesMax,
-                pendingBytesMax,
-                stagingTimeout,
-                stagingGapEntries,
-                commitEntries,
-                syncedLog,
-                headerBytesMax);
+        return copy(draft -> {
+            draft.electionTimeoutMin = min;
+            draft.electionTimeoutMax = max;
+        });
     }
 
     public RaftConfig withFirstElectionTimeout(Duration min, Duration max) {
-        return new RaftConfig(
-                electionTimeoutMin,
-                electionTimeoutMax,
-                min,
-                max,
-                requestTimeout,
-                entryBytesMax,
-                segmentBytes,
-                checkpointEntries,
-                laggingEntriesMax,
-                pendingEntriesMax,
-                pendingBytesMax,
-                stagingTimeout,
-                stagingGapEntries,
-                commitEntries,
-                syncedLog,
-                headerBytesMax);
+        return copy(draft -> {
+            draft.firstElectionTimeoutMin = min;
+            draft.firstElectionTimeoutMax = max;
+        });
     }
 
     public RaftConfig withEntryBytesMax(int bytes) {
-        return new RaftConfig(
-                electionTimeoutMin,
-                electionTimeoutMax,
-                firstElectionTimeoutMin,
-                firstElectionTimeoutMax,
-                requestTimeout,
-                bytes,
-                segmentBytes,
-                checkpointEntries,
-                laggingEntriesMax,
-                pendingEntriesMax,
-                pendingBytesMax,
-                stagingTimeout,
-                stagingGapEntries,
-                commitEntries,
-                syncedLog,
-                headerBytesMax);
+        return copy(draft -> draft.entryBytesMax = bytes);
     }
 
     /** Sizes of the Raft log: how soon it rolls, is checkpointed and forgets. */
     public RaftConfig withLog(int newSegmentBytes, int newCheckpointEntries, int newLaggingEntriesMax) {
-        return new RaftConfig(
-                electionTimeoutMin,
-                electionTimeoutMax,
-                firstElectionTimeoutMin,
-                firstElectionTimeoutMax,
-                requestTimeout,
-                entryBytesMax,
-                newSegmentBytes,
-                newCheckpointEntries,
-                newLaggingEntriesMax,
-                pendingEntriesMax,
-                pendingBytesMax,
-                stagingTimeout,
-                stagingGapEntries,
-                commitEntries,
-                syncedLog,
-                headerBytesMax);
+        return copy(draft -> {
+            draft.segmentBytes = newSegmentBytes;
+            draft.checkpointEntries = newCheckpointEntries;
+            draft.laggingEntriesMax = newLaggingEntriesMax;
+        });
     }
 
     /** How long calls between members, and the catching up of a new one, may take. */
     public RaftConfig withTimeouts(Duration newRequestTimeout, Duration newStagingTimeout) {
-        return new RaftConfig(
-                electionTimeoutMin,
-                electionTimeoutMax,
-                firstElectionTimeoutMin,
-                firstElectionTimeoutMax,
-                newRequestTimeout,
-                entryBytesMax,
-                segmentBytes,
-                checkpointEntries,
-                laggingEntriesMax,
-                pendingEntriesMax,
-                pendingBytesMax,
-                newStagingTimeout,
-                stagingGapEntries,
-                commitEntries,
-                syncedLog,
-                headerBytesMax);
+        return copy(draft -> {
+            draft.requestTimeout = newRequestTimeout;
+            draft.stagingTimeout = newStagingTimeout;
+        });
     }
 
     public RaftConfig withPending(int entriesMax, int bytesMax) {
-        return new RaftConfig(
-                electionTimeoutMin,
-                electionTimeoutMax,
-                firstElectionTimeoutMin,
-                firstElectionTimeoutMax,
-                requestTimeout,
-                entryBytesMax,
-                segmentBytes,
-                checkpointEntries,
-                laggingEntriesMax,
-                entriesMax,
-                bytesMax,
-                stagingTimeout,
-                stagingGapEntries,
-                commitEntries,
-                syncedLog,
-                headerBytesMax);
+        return copy(draft -> {
+            draft.pendingEntriesMax = entriesMax;
+            draft.pendingBytesMax = bytesMax;
+        });
     }
 
     /** A stored entry that claims to be larger is corrupt. Large payloads are stored outside the log. */
@@ -342,5 +238,46 @@ public record RaftConfig(
         if (value < least) {
             throw new IllegalArgumentException(name + ": " + value + " (expected: >= " + least + ")");
         }
+    }
+
+    private RaftConfig copy(Consumer<Draft> change) {
+        Draft draft = new Draft();
+        change.accept(draft);
+        return new RaftConfig(
+                draft.electionTimeoutMin,
+                draft.electionTimeoutMax,
+                draft.firstElectionTimeoutMin,
+                draft.firstElectionTimeoutMax,
+                draft.requestTimeout,
+                draft.entryBytesMax,
+                draft.segmentBytes,
+                draft.checkpointEntries,
+                draft.laggingEntriesMax,
+                draft.pendingEntriesMax,
+                draft.pendingBytesMax,
+                draft.stagingTimeout,
+                stagingGapEntries,
+                draft.commitEntries,
+                draft.syncedLog,
+                draft.headerBytesMax);
+    }
+
+    /** The components of a copy, which start with the values of the original. */
+    private final class Draft {
+        Duration electionTimeoutMin = electionTimeoutMin();
+        Duration electionTimeoutMax = electionTimeoutMax();
+        Duration firstElectionTimeoutMin = firstElectionTimeoutMin();
+        Duration firstElectionTimeoutMax = firstElectionTimeoutMax();
+        Duration requestTimeout = requestTimeout();
+        int entryBytesMax = entryBytesMax();
+        int segmentBytes = segmentBytes();
+        int checkpointEntries = checkpointEntries();
+        int laggingEntriesMax = laggingEntriesMax();
+        int pendingEntriesMax = pendingEntriesMax();
+        int pendingBytesMax = pendingBytesMax();
+        Duration stagingTimeout = stagingTimeout();
+        boolean commitEntries = commitEntries();
+        boolean syncedLog = syncedLog();
+        int headerBytesMax = headerBytesMax();
     }
 }

@@ -5,6 +5,7 @@ import io.gq.core.ErrorCode;
 import io.gq.core.QueueLimits;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * How a queue delivers its records. The constructor checks nothing, because the controller has to read whatever an earlier version stored;
@@ -97,119 +98,78 @@ public record QueuePolicy(
     }
 
     public QueuePolicy withAttempts(Duration newLease, int newAttemptsMax) {
-        return new QueuePolicy(
-                newLease,
-                newAttemptsMax,
-                retryFirst,
-                retryMax,
-                deadLetterTopic,
-                byKey,
-                priorities,
-                retries,
-                hold,
-                jobs,
-                limits,
-                paused);
+        return copy(draft -> {
+            draft.lease = newLease;
+            draft.attemptsMax = newAttemptsMax;
+        });
     }
 
     public QueuePolicy withBackoff(Duration first, Duration max, List<Duration> each) {
-        return new QueuePolicy(
-                lease, attemptsMax, first, max, deadLetterTopic, byKey, priorities, each, hold, jobs, limits, paused);
+        return copy(draft -> {
+            draft.retryFirst = first;
+            draft.retryMax = max;
+            draft.retries = each;
+        });
     }
 
     public QueuePolicy withOrder(boolean newByKey, boolean newPriorities) {
-        return new QueuePolicy(
-                lease,
-                attemptsMax,
-                retryFirst,
-                retryMax,
-                deadLetterTopic,
-                newByKey,
-                newPriorities,
-                retries,
-                hold,
-                jobs,
-                limits,
-                paused);
+        return copy(draft -> {
+            draft.byKey = newByKey;
+            draft.priorities = newPriorities;
+        });
     }
 
     public QueuePolicy withDeadLetterTopic(String topic) {
-        return new QueuePolicy(
-                lease,
-                attemptsMax,
-                retryFirst,
-                retryMax,
-                topic,
-                byKey,
-                priorities,
-                retries,
-                hold,
-                jobs,
-                limits,
-                paused);
+        return copy(draft -> draft.deadLetterTopic = topic);
     }
 
     public QueuePolicy withJobs(boolean newJobs) {
-        return new QueuePolicy(
-                lease,
-                attemptsMax,
-                retryFirst,
-                retryMax,
-                deadLetterTopic,
-                byKey,
-                priorities,
-                retries,
-                hold,
-                newJobs,
-                limits,
-                paused);
+        return copy(draft -> draft.jobs = newJobs);
     }
 
     public QueuePolicy withHold(Duration newHold) {
-        return new QueuePolicy(
-                lease,
-                attemptsMax,
-                retryFirst,
-                retryMax,
-                deadLetterTopic,
-                byKey,
-                priorities,
-                retries,
-                newHold,
-                jobs,
-                limits,
-                paused);
+        return copy(draft -> draft.hold = newHold);
     }
 
     public QueuePolicy withLimits(QueueLimits newLimits) {
-        return new QueuePolicy(
-                lease,
-                attemptsMax,
-                retryFirst,
-                retryMax,
-                deadLetterTopic,
-                byKey,
-                priorities,
-                retries,
-                hold,
-                jobs,
-                newLimits,
-                paused);
+        return copy(draft -> draft.limits = newLimits);
     }
 
     public QueuePolicy withPaused(boolean newPaused) {
+        return copy(draft -> draft.paused = newPaused);
+    }
+
+    private QueuePolicy copy(Consumer<Draft> change) {
+        Draft draft = new Draft();
+        change.accept(draft);
         return new QueuePolicy(
-                lease,
-                attemptsMax,
-                retryFirst,
-                retryMax,
-                deadLetterTopic,
-                byKey,
-                priorities,
-                retries,
-                hold,
-                jobs,
-                limits,
-                newPaused);
+                draft.lease,
+                draft.attemptsMax,
+                draft.retryFirst,
+                draft.retryMax,
+                draft.deadLetterTopic,
+                draft.byKey,
+                draft.priorities,
+                draft.retries,
+                draft.hold,
+                draft.jobs,
+                draft.limits,
+                draft.paused);
+    }
+
+    /** The components of a copy, which start with the values of the original. */
+    private final class Draft {
+        Duration lease = lease();
+        int attemptsMax = attemptsMax();
+        Duration retryFirst = retryFirst();
+        Duration retryMax = retryMax();
+        String deadLetterTopic = deadLetterTopic();
+        boolean byKey = byKey();
+        boolean priorities = priorities();
+        List<Duration> retries = retries();
+        Duration hold = hold();
+        boolean jobs = jobs();
+        QueueLimits limits = limits();
+        boolean paused = paused();
     }
 }
