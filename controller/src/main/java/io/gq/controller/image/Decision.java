@@ -1,6 +1,8 @@
 package io.gq.controller.image;
 
+import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +24,15 @@ public record Decision(
 
     public static Decision refused(ClusterImage image, ErrorCode error, String message) {
         return new Decision(error, message, image, 0, 0);
+    }
+
+    /** Accepts the image that {@code next} returns, or refuses with the {@link BrokerException} that it throws. */
+    public static Decision of(ClusterImage image, Supplier<ClusterImage> next) {
+        try {
+            return accepted(next.get());
+        } catch (BrokerException e) {
+            return refused(image, e.code(), String.valueOf(e.getMessage()));
+        }
     }
 
     public static Decision block(ClusterImage image, long producerIdStart, int producerIdCount) {

@@ -41,18 +41,16 @@ public final class SecurityControl {
         if (!before.secret().isEmpty() && command.getRequestId() == before.lastRequestId()) {
             return Decision.accepted(image);
         }
-        try {
+        return Decision.of(image, () -> {
             SecurityImage after = change(image, command, timestampMs);
             if (after == before) {
-                return Decision.accepted(image);
+                return image;
             }
             checkLimits(after);
-            return Decision.accepted(image.change(timestampMs)
+            return image.change(timestampMs)
                     .security(after.withRequest(command.getRequestId(), command.getSecret()))
-                    .build());
-        } catch (BrokerException e) {
-            return Decision.refused(image, e.code(), String.valueOf(e.getMessage()));
-        }
+                    .build();
+        });
     }
 
     private static SecurityImage change(ClusterImage image, SecurityCommand command, long timestampMs) {

@@ -29,25 +29,18 @@ public final class RouteControl {
 
     /** Every command is harmless when it is repeated. */
     public static Decision decide(ClusterImage image, ChangeRoute command, long timestampMs) {
-        try {
-            return Decision.accepted(
-                    switch (command.getChangeCase()) {
-                        case CREATE -> create(image, RouteWire.fromRecord(command.getCreate()), timestampMs);
-                        case ALTER ->
-                            alter(image, find(image, command), RouteWire.definition(command.getAlter()), timestampMs);
-                        case PAUSED -> store(image, find(image, command).withPaused(command.getPaused()), timestampMs);
-                        case DELETE ->
-                            present(image, command)
-                                    .map(route -> image.change(timestampMs)
-                                            .deleteRoute(route.name())
-                                            .build())
-                                    .orElse(image);
-                        case CHANGE_NOT_SET ->
-                            throw new BrokerException(ErrorCode.INVALID_REQUEST, "The route command is empty.");
-                    });
-        } catch (BrokerException e) {
-            return Decision.refused(image, e.code(), e.getMessage());
-        }
+        return Decision.of(image, () -> switch (command.getChangeCase()) {
+            case CREATE -> create(image, RouteWire.fromRecord(command.getCreate()), timestampMs);
+            case ALTER -> alter(image, find(image, command), RouteWire.definition(command.getAlter()), timestampMs);
+            case PAUSED -> store(image, find(image, command).withPaused(command.getPaused()), timestampMs);
+            case DELETE ->
+                present(image, command)
+                        .map(route -> image.change(timestampMs)
+                                .deleteRoute(route.name())
+                                .build())
+                        .orElse(image);
+            case CHANGE_NOT_SET -> throw new BrokerException(ErrorCode.INVALID_REQUEST, "The route command is empty.");
+        });
     }
 
     /** Returns why the topic cannot be deleted, if a route writes to it. */
