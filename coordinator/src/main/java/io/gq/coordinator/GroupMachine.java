@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -238,15 +239,10 @@ public final class GroupMachine implements GroupLookup {
         if (!before.members().isEmpty() && before.classic() != member.hasClassic()) {
             return Refusals.otherKind(before);
         }
-        GroupEditor editor = new GroupEditor(before, timeMs);
         GroupMember holder = before.holder(member.getInstanceId());
-        if (holder != null && !holder.getMemberId().equals(member.getMemberId())) {
-            editor.replace(holder, member);
-        } else {
-            editor.put(member);
-        }
-        groups.put(command.getGroup(), editor.build());
-        return Applied.DONE;
+        return holder != null && !holder.getMemberId().equals(member.getMemberId())
+                ? edit(command.getGroup(), before, editor -> editor.replace(holder, member))
+                : edit(command.getGroup(), before, editor -> editor.put(member));
     }
 
     private Applied remove(RemoveMember command) {
@@ -254,10 +250,7 @@ public final class GroupMachine implements GroupLookup {
         if (before == null || !before.members().containsKey(command.getMemberId())) {
             return Refusals.unknownMember(command.getGroup(), command.getMemberId());
         }
-        GroupEditor editor = new GroupEditor(before, timeMs);
-        editor.remove(command.getMemberId());
-        groups.put(command.getGroup(), editor.build());
-        return Applied.DONE;
+        return edit(command.getGroup(), before, editor -> editor.remove(command.getMemberId()));
     }
 
     private Applied assign(AssignPartitions command) {
@@ -270,10 +263,7 @@ public final class GroupMachine implements GroupLookup {
                     ErrorCode.INVALID_REQUEST,
                     "Group '" + command.getGroup() + "' changed after the assignment was computed.");
         }
-        GroupEditor editor = new GroupEditor(before, timeMs);
-        editor.assign(command);
-        groups.put(command.getGroup(), editor.build());
-        return Applied.DONE;
+        return edit(command.getGroup(), before, editor -> editor.assign(command));
     }
 
     private Applied release(ReleasePartitions command) {
@@ -281,10 +271,10 @@ public final class GroupMachine implements GroupLookup {
         if (before == null || !before.members().containsKey(command.getMemberId())) {
             return Refusals.unknownMember(command.getGroup(), command.getMemberId());
         }
-        GroupEditor editor = new GroupEditor(before, timeMs);
-        editor.release(command.getMemberId(), command.getEpoch(), command.getTopicsList());
-        groups.put(command.getGroup(), editor.build());
-        return Applied.DONE;
+        return edit(
+                command.getGroup(),
+                before,
+                editor -> editor.release(command.getMemberId(), command.getEpoch(), command.getTopicsList()));
     }
 
     private Applied begin(BeginGeneration command) {
@@ -295,10 +285,7 @@ public final class GroupMachine implements GroupLookup {
         if (before.membersEpoch() != command.getMembersEpoch()) {
             return Refusals.rebalancing(command.getGroup());
         }
-        GroupEditor editor = new GroupEditor(before, timeMs);
-        editor.begin(command);
-        groups.put(command.getGroup(), editor.build());
-        return Applied.DONE;
+        return edit(command.getGroup(), before, editor -> editor.begin(command));
     }
 
     private Applied assign(AssignGeneration command) {
@@ -306,11 +293,15 @@ public final class GroupMachine implements GroupLookup {
         if (before == null || !before.classic() || before.generation().getNumber() != command.getGeneration()) {
             return Refusals.staleGeneration(command.getGroup(), command.getGeneration());
         }
-        if (!before.generation().getAssigned()) {
-            GroupEditor editor = new GroupEditor(before, timeMs);
-            editor.assign(command);
-            groups.put(command.getGroup(), editor.build());
-        }
+        return before.generation().getAssigned()
+                ? Applied.DONE
+                : edit(command.getGroup(), before, editor -> editor.assign(command));
+    }
+
+    private Applied edit(String name, Group before, Consumer<GroupEditor> change) {
+        GroupEditor editor = new GroupEditor(before, timeMs);
+        change.accept(editor);
+        groups.put(name, editor.build());
         return Applied.DONE;
     }
 

@@ -195,13 +195,7 @@ final class OpenGroups {
         } catch (CompletionException e) {
             LOG.debug("group was not in the server group={}", hosted.id(), e);
         }
-        hosted.proposals().abandon();
-        try {
-            hosted.machine().close();
-        } catch (IOException | RuntimeException e) {
-            LOG.warn("cannot close state machine group={}", hosted.id(), e);
-        }
-        forget(hosted);
+        release(hosted);
     }
 
     /** Closes all groups and the server. */
@@ -215,14 +209,16 @@ final class OpenGroups {
         } catch (IOException e) {
             LOG.warn("raft server did not close kind={}", node.kind().label(), e);
         }
-        for (HostedGroup hosted : all()) {
-            hosted.proposals().abandon();
-            try {
-                hosted.machine().close();
-            } catch (IOException | RuntimeException e) {
-                LOG.warn("cannot close state machine group={}", hosted.id(), e);
-            }
-            forget(hosted);
+        all().forEach(this::release);
+    }
+
+    private void release(HostedGroup hosted) {
+        hosted.proposals().abandon();
+        try {
+            hosted.machine().close();
+        } catch (IOException | RuntimeException e) {
+            LOG.warn("cannot close state machine group={}", hosted.id(), e);
         }
+        forget(hosted);
     }
 }

@@ -9,6 +9,7 @@ import io.gq.cli.store.format.GroupOffset;
 import io.gq.cli.store.format.Manifest;
 import io.gq.cli.store.format.ManifestCodec;
 import io.gq.cli.store.format.ObjectRef;
+import io.gq.cli.support.Parallel;
 import io.gq.cli.support.UsageException;
 import io.gq.client.GqException;
 import io.gq.client.backup.CapturedPartition;
@@ -133,8 +134,8 @@ final class PointWriter {
      */
     Manifest write(RestorePoint point, LongConsumer progress) throws IOException {
         checkCluster(point);
-        ExecutorService copiers = Executors.newFixedThreadPool(settings.parallel(), WriterLock::daemon);
-        ExecutorService uploads = Executors.newCachedThreadPool(WriterLock::daemon);
+        ExecutorService copiers = Executors.newFixedThreadPool(settings.parallel(), Parallel.daemons("gq-backup"));
+        ExecutorService uploads = Executors.newCachedThreadPool(Parallel.daemons("gq-backup"));
         String id = Long.toHexString(ThreadLocalRandom.current().nextLong());
         ObjectWriter writer = new ObjectWriter(store, uploads, sequence, id, settings);
         Manifest manifest;

@@ -3,6 +3,7 @@ package io.gq.cli.backup;
 import io.gq.cli.store.ArchivedObjectException;
 import io.gq.cli.store.ObjectStore;
 import io.gq.cli.store.format.BackupLayout;
+import io.gq.cli.support.Parallel;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
@@ -39,7 +40,8 @@ public final class WriterLock implements AutoCloseable {
     private final Duration lease;
     private final String machine;
     private final String name = BackupLayout.lock(UUID.randomUUID());
-    private final ScheduledExecutorService renewals = Executors.newSingleThreadScheduledExecutor(WriterLock::daemon);
+    private final ScheduledExecutorService renewals =
+            Executors.newSingleThreadScheduledExecutor(Parallel.daemons("gq-backup"));
     private long counter;
     private boolean closed;
 
@@ -156,12 +158,6 @@ public final class WriterLock implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("The wait for the backup's lock was interrupted.");
         }
-    }
-
-    static Thread daemon(Runnable task) {
-        Thread thread = new Thread(task, "gq-backup");
-        thread.setDaemon(true);
-        return thread;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.gq.cli.mirror;
 
+import io.gq.cli.support.Parallel;
 import io.gq.core.TopicPartition;
 import io.gq.core.source.SourceCluster;
 import java.util.ArrayList;
@@ -18,7 +19,7 @@ final class Copier implements AutoCloseable {
     private final Clusters clusters;
     private final boolean follow;
     private final List<Lane> lanes = new ArrayList<>();
-    private final ExecutorService threads = Executors.newCachedThreadPool(Copier::daemon);
+    private final ExecutorService threads = Executors.newCachedThreadPool(Parallel.daemons("gq-import"));
     private int assigned;
 
     /** @param follow whether to continue past the last stable offset that a partition has when it is added */
@@ -28,12 +29,6 @@ final class Copier implements AutoCloseable {
         for (int i = 0; i < clusters.options().parallel; i++) {
             lanes.add(new Lane(clusters));
         }
-    }
-
-    static Thread daemon(Runnable task) {
-        Thread thread = new Thread(task, "gq-import");
-        thread.setDaemon(true);
-        return thread;
     }
 
     /** Starts the partitions that are not yet being copied, and tells the others where the source's log starts. */

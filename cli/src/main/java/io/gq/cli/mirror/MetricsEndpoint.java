@@ -2,6 +2,7 @@ package io.gq.cli.mirror;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.gq.cli.support.Parallel;
 import io.gq.client.BrokerAddress;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
@@ -16,7 +17,7 @@ import java.util.function.Supplier;
 final class MetricsEndpoint implements AutoCloseable {
 
     private final HttpServer server;
-    private final ExecutorService threads = Executors.newFixedThreadPool(4, Copier::daemon);
+    private final ExecutorService threads = Executors.newFixedThreadPool(4, Parallel.daemons("gq-import"));
 
     MetricsEndpoint(String address, Supplier<String> metrics) {
         // Without a limit, clients that never finish their requests would occupy all threads.

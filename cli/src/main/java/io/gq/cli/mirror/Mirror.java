@@ -1,5 +1,6 @@
 package io.gq.cli.mirror;
 
+import io.gq.cli.support.Parallel;
 import io.gq.client.admin.TopicDescription;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
@@ -30,7 +31,8 @@ final class Mirror implements AutoCloseable {
     private final Copier copier;
     private final MirroredOffsets offsets;
     private final TombstoneAudit audit;
-    private final ScheduledExecutorService tasks = Executors.newScheduledThreadPool(TASKS, Copier::daemon);
+    private final ScheduledExecutorService tasks =
+            Executors.newScheduledThreadPool(TASKS, Parallel.daemons("gq-import"));
     private final Map<String, TopicCopy> copies = new ConcurrentHashMap<>();
     private final Set<String> promoted = ConcurrentHashMap.newKeySet();
 

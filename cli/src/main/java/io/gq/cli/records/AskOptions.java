@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.TypeConversionException;
 
 /** What every record of {@code gq produce} asks of the broker. */
 final class AskOptions {
@@ -57,11 +56,7 @@ final class AskOptions {
                     "--priority: " + priority + " (expected: 0 to " + BrokerHeaders.PRIORITY_MAX + ")");
         }
         if (deliverAt != null) {
-            try {
-                deliverAtMs = Values.time(deliverAt, System.currentTimeMillis());
-            } catch (TypeConversionException e) {
-                throw new UsageException("--deliver-at: " + e.getMessage());
-            }
+            deliverAtMs = Values.time("--deliver-at", deliverAt);
         }
     }
 

@@ -35,7 +35,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.TypeConversionException;
 
 /** {@code gq consume}: records to stdout. */
 @Command(
@@ -316,17 +315,9 @@ public final class ConsumeCommand implements ClusterCommand, Callable<Integer> {
                     "specify only one of --from-beginning, --offset and --from-time (" + given + " given)");
         }
         if (fromTime != null) {
-            return Start.atTime(timeMs(fromTime));
+            return Start.atTime(Values.time("--from-time", fromTime));
         }
         return offset == null || offset.equals("start") || offset.equals("end") ? Start.asConsumer() : Start.at(offset);
-    }
-
-    private static long timeMs(String text) {
-        try {
-            return Values.time(text, System.currentTimeMillis());
-        } catch (TypeConversionException e) {
-            throw new UsageException("--from-time: " + e.getMessage());
-        }
     }
 
     private boolean fromStart() {

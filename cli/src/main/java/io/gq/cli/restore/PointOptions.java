@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.TypeConversionException;
 
 /** Selects a restore point. */
 final class PointOptions {
@@ -41,7 +40,7 @@ final class PointOptions {
         if (at == null) {
             return reader.manifest(point == null ? newest : point);
         }
-        int index = reader.lastIndexAt(points, timeMs(at));
+        int index = reader.lastIndexAt(points, Values.time("--at", at));
         if (index + 1 < points.size()) {
             // If this manifest is corrupt, its time is unknown, and it may be the point that was asked for.
             var unused = reader.manifest(points.get(index + 1));
@@ -51,13 +50,5 @@ final class PointOptions {
                     + BackupText.point(reader.manifest(points.get(0))) + ".");
         }
         return reader.manifest(points.get(index));
-    }
-
-    private static long timeMs(String text) {
-        try {
-            return Values.time(text, System.currentTimeMillis());
-        } catch (TypeConversionException e) {
-            throw new UsageException("--at: " + e.getMessage());
-        }
     }
 }

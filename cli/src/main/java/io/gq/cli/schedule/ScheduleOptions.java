@@ -10,7 +10,6 @@ import java.time.Instant;
 import java.time.ZoneId;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.TypeConversionException;
 
 /** The options of {@code gq schedule create} that define when it fires and what it delivers. */
 final class ScheduleOptions {
@@ -69,7 +68,8 @@ final class ScheduleOptions {
                 : ProducerRecord.ofText(topic, recordKey, value);
         record = id == null ? record : record.header(BrokerHeaders.ID, id);
         record = jobType == null ? record : record.header(BrokerHeaders.JOB_TYPE, jobType);
-        return repeating(start == null ? record : record.deliverAt(time(start)));
+        return repeating(
+                start == null ? record : record.deliverAt(Instant.ofEpochMilli(Values.time("--start", start))));
     }
 
     private ProducerRecord repeating(ProducerRecord record) {
@@ -82,14 +82,6 @@ final class ScheduleOptions {
                     : record.cron(String.valueOf(cron), zone == null ? ZoneId.systemDefault() : ZoneId.of(zone));
         } catch (DateTimeException e) {
             throw new UsageException("--zone: " + zone + " (expected: a time zone, such as Europe/Berlin)");
-        }
-    }
-
-    private static Instant time(String text) {
-        try {
-            return Instant.ofEpochMilli(Values.time(text, System.currentTimeMillis()));
-        } catch (TypeConversionException e) {
-            throw new UsageException("--start: " + e.getMessage());
         }
     }
 }

@@ -12,6 +12,7 @@ import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.ThreadFactory;
 
 /** Runs blocking work on a few threads. */
 public final class Parallel {
@@ -45,11 +46,16 @@ public final class Parallel {
     }
 
     public static ExecutorService threads() {
-        return Executors.newCachedThreadPool(task -> {
-            Thread thread = new Thread(task, "gq-worker");
+        return Executors.newCachedThreadPool(daemons("gq-worker"));
+    }
+
+    /** Creates threads that do not keep the command from exiting. */
+    public static ThreadFactory daemons(String name) {
+        return task -> {
+            Thread thread = new Thread(task, name);
             thread.setDaemon(true);
             return thread;
-        });
+        };
     }
 
     /** Waits for a task, and throws its failure unwrapped. */

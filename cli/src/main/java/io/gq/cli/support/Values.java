@@ -63,6 +63,15 @@ public final class Values {
         return (int) size.bytes();
     }
 
+    /** Like {@link #time(String, long)} at the current time, with the option's name in the error. */
+    public static long time(String option, String text) {
+        try {
+            return time(text, System.currentTimeMillis());
+        } catch (TypeConversionException e) {
+            throw new UsageException(option + ": " + e.getMessage());
+        }
+    }
+
     /**
      * Milliseconds or seconds since 1970, a date, a date and time (local where no zone is given), or a duration with a minus sign: so
      * long ago.
