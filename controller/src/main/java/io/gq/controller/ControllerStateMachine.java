@@ -3,7 +3,6 @@ package io.gq.controller;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.gq.controller.CheckpointFormat.Checkpoint;
 import io.gq.controller.image.ClusterImage;
-import io.gq.controller.image.ClusterImageCodec;
 import io.gq.controller.image.Decision;
 import io.gq.core.ErrorCode;
 import io.gq.core.GroupId;
@@ -214,11 +213,6 @@ public final class ControllerStateMachine implements StateMachine {
         LOG.info("controller snapshot installed position={} image={}", installed.position(), installed.image());
         publish(installed.image());
         return installed.position();
-    }
-
-    /** The bytes of the present state, equal on every replica that stands at the same position. For comparing replicas. */
-    public byte[] encodedImage() {
-        return ClusterImageCodec.encode(state.image);
     }
 
     @Override

@@ -87,7 +87,7 @@ class ControllerGoldenTest {
     @Test
     void shouldWriteEveryCommandAsEver() throws IOException {
         Map<String, String> written = new LinkedHashMap<>();
-        commands().forEach((name, command) -> written.put(name, hex(Proposal.encode(command))));
+        commands().forEach((name, command) -> written.put(name, hex(Encoded.command(command))));
         written.put("IMAGE", HexFormat.of().formatHex(ClusterImageCodec.encode(image())));
         written.put("CHECKPOINT", hex(CheckpointFormat.encode(GROUP, POSITION, image())));
         if (Boolean.getBoolean("golden.rewrite")) {

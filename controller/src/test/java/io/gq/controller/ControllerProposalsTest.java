@@ -58,7 +58,7 @@ class ControllerProposalsTest {
 
         ClusterImage before = cluster.image;
         assertThat(before.topic("orders")).isEmpty();
-        ControllerCommand command = ControllerCommand.parseFrom(proposal.bytes());
+        ControllerCommand command = ControllerCommand.parseFrom(Encoded.command(proposal.command()));
         assertThat(command).isEqualTo(proposal.command());
         assertThat(cluster.decide(command).isAccepted()).isTrue();
         TopicImage topic = cluster.topic("orders");

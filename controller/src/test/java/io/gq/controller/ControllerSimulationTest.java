@@ -197,7 +197,7 @@ class ControllerSimulationTest {
                 assertThat(installed).isEqualTo(from.machine.applied()).isEqualTo(to.machine.checkpointed());
                 to.logStart = installed.index() + 1;
             }
-            assertThat(to.machine.encodedImage()).isEqualTo(from.machine.encodedImage());
+            assertThat(Encoded.image(to.machine)).isEqualTo(Encoded.image(from.machine));
         }
 
         /** Everybody applies everything, crashes once more and is still the same. */
@@ -207,8 +207,7 @@ class ControllerSimulationTest {
                 replica.machine.checkpoint();
                 crash(replica);
                 assertThat(replica.machine.applied().index()).isEqualTo(log.size() - 1L);
-                assertThat(replica.machine.encodedImage())
-                        .isEqualTo(replicas.get(0).machine.encodedImage());
+                assertThat(Encoded.image(replica.machine)).isEqualTo(Encoded.image(replicas.get(0).machine));
             }
             ClusterImage image = replicas.get(0).machine.image();
             byte[] bytes = ClusterImageCodec.encode(image);

@@ -106,7 +106,7 @@ class ControllerStateMachineTest {
         openWithBrokers(1);
         LogPosition checkpointed = machine.checkpoint();
         byte[] stored = files.bytes(CHECKPOINT);
-        byte[] before = machine.encodedImage();
+        byte[] before = Encoded.image(machine);
         byte[] unknownKind = ControllerCommand.newBuilder()
                 .setUnknownFields(UnknownFieldSet.newBuilder()
                         .addField(
@@ -132,7 +132,7 @@ class ControllerStateMachineTest {
             Entry entry = new Entry(1, index + 1, ByteBuffer.wrap(command));
             assertThatThrownBy(() -> machine.apply(entry)).isInstanceOf(UnsupportedVersionException.class);
             assertThat(machine.applied()).isEqualTo(checkpointed);
-            assertThat(machine.encodedImage()).isEqualTo(before);
+            assertThat(Encoded.image(machine)).isEqualTo(before);
 
             LogTail tail = new LogTail(0, entry.index() + 1, List.of(entry));
             assertThatThrownBy(() -> machine(files).open(tail)).isInstanceOf(UnsupportedVersionException.class);
@@ -197,23 +197,23 @@ class ControllerStateMachineTest {
     void shouldSkipAnEntryItHasApplied() throws Exception {
         openWithBrokers(1);
         Proposal ids = leader.proposals.allocateProducerIds(machine.image(), new NodeId(1), 5);
-        Entry entry = new Entry(1, index + 1, ids.bytes());
+        Entry entry = new Entry(1, index + 1, Encoded.command(ids.command()));
         machine.apply(entry);
-        byte[] after = machine.encodedImage();
+        byte[] after = Encoded.image(machine);
 
         machine.apply(entry);
         machine.skip(new LogPosition(1, 0));
 
-        assertThat(machine.encodedImage()).isEqualTo(after);
+        assertThat(Encoded.image(machine)).isEqualTo(after);
         assertThat(machine.applied()).isEqualTo(entry.position());
     }
 
     @Test
     void shouldNotMoveTheBufferItIsGiven() throws Exception {
         machine.open(LogTail.EMPTY);
-        ByteBuffer command = leader.proposals
+        ByteBuffer command = Encoded.command(leader.proposals
                 .foundCluster(machine.image(), TestCluster.CLUSTER_ID, Feature.LEVEL_FIRST)
-                .bytes();
+                .command());
         int remaining = command.remaining();
 
         apply(command);
@@ -250,7 +250,7 @@ class ControllerStateMachineTest {
         openWithBrokers(3);
         propose(leader.proposals.createTopic(machine.image(), Map.of(), new NewTopic("orders", 3, 2, Map.of())));
         machine.skip(new LogPosition(2, ++index));
-        byte[] image = machine.encodedImage();
+        byte[] image = Encoded.image(machine);
         LogPosition position = machine.checkpoint();
         assertThat(position).isEqualTo(new LogPosition(2, index)).isEqualTo(machine.checkpointed());
         propose(leader.proposals.allocateProducerIds(machine.image(), new NodeId(1), 5));
@@ -262,7 +262,7 @@ class ControllerStateMachineTest {
         assertThat(machine.open(new LogTail(position.index() + 1, position.index() + 2, List.of())))
                 .isEqualTo(position);
 
-        assertThat(machine.encodedImage()).isEqualTo(image);
+        assertThat(Encoded.image(machine)).isEqualTo(image);
         assertThat(machine.applied()).isEqualTo(position);
         assertThat(machine.checkpointed()).isEqualTo(position);
         assertThat(published).hasSize(1);
@@ -288,9 +288,9 @@ class ControllerStateMachineTest {
                 index = -1;
                 openWithBrokers(2);
                 LogPosition first = machine.checkpoint();
-                byte[] firstImage = machine.encodedImage();
+                byte[] firstImage = Encoded.image(machine);
                 propose(leader.proposals.allocateProducerIds(machine.image(), new NodeId(1), 5));
-                byte[] secondImage = machine.encodedImage();
+                byte[] secondImage = Encoded.image(machine);
                 disk.powerOffAt(cut);
                 boolean written = false;
                 try {
@@ -306,7 +306,7 @@ class ControllerStateMachineTest {
                 LogPosition opened = restored.open(new LogTail(first.index() + 1, second.index() + 1, List.of()));
 
                 assertThat(opened).isIn(first, second);
-                assertThat(restored.encodedImage()).isEqualTo(opened.equals(first) ? firstImage : secondImage);
+                assertThat(Encoded.image(restored)).isEqualTo(opened.equals(first) ? firstImage : secondImage);
                 if (written) {
                     assertThat(opened).isEqualTo(second);
                 }
@@ -386,7 +386,7 @@ class ControllerStateMachineTest {
         disk.crash();
         ControllerStateMachine again = machine(disk);
         again.open(new LogTail(machine.applied().index() + 1, machine.applied().index() + 1, List.of()));
-        assertThat(again.encodedImage()).isEqualTo(machine.encodedImage());
+        assertThat(Encoded.image(again)).isEqualTo(Encoded.image(machine));
     }
 
     @Test
@@ -402,7 +402,7 @@ class ControllerStateMachineTest {
         behind.open(LogTail.EMPTY);
         behind.install(new Frames(machine.applied(), frames));
 
-        assertThat(behind.encodedImage()).isEqualTo(machine.encodedImage());
+        assertThat(Encoded.image(behind)).isEqualTo(Encoded.image(machine));
         List<ByteBuffer> missing = frames.subList(0, frames.size() - 1);
         List<ByteBuffer> disordered = new ArrayList<>(frames);
         Collections.swap(disordered, 0, 1);
@@ -462,12 +462,12 @@ class ControllerStateMachineTest {
     @Test
     void shouldBeUnmovedByLeadership() throws Exception {
         openWithBrokers(1);
-        byte[] before = machine.encodedImage();
+        byte[] before = Encoded.image(machine);
 
         machine.lead(3);
         machine.follow();
 
-        assertThat(machine.encodedImage()).isEqualTo(before);
+        assertThat(Encoded.image(machine)).isEqualTo(before);
         assertThat(machine.verify(3, ByteBuffer.allocate(0))).isNull();
     }
 
@@ -503,7 +503,7 @@ class ControllerStateMachineTest {
     }
 
     private Outcome propose(Proposal proposal) {
-        return apply(proposal.bytes());
+        return apply(Encoded.command(proposal.command()));
     }
 
     private Outcome apply(ByteBuffer command) {

@@ -71,7 +71,7 @@ final class RandomCommands {
             return ByteBuffer.wrap(seeds.bytes(0, 60));
         }
         ControllerCommand command = seeds.oneIn(4) ? wild(image) : sound(image);
-        ByteBuffer bytes = Proposal.encode(command);
+        ByteBuffer bytes = Encoded.command(command);
         if (bytes.hasRemaining() && seeds.oneIn(12)) {
             byte[] damaged = new byte[bytes.remaining()];
             bytes.get(damaged);

@@ -299,10 +299,6 @@ public final class GroupCoordinator {
         return answer;
     }
 
-    CompletableFuture<ByteBuffer> sync(Membership member, Map<String, ByteBuffer> assignments) {
-        return sync(member, "", "", assignments);
-    }
-
     /** @throws BrokerException if the member has to join again */
     public void heartbeat(Membership member) {
         requireLeading();

@@ -165,7 +165,7 @@ class ClassicConsumersTest {
         Membership member = new Membership("g", joined.member(), join.instance(), joined.generation());
         ByteBuffer assignment =
                 oneTopic("logs").putInt(3).putInt(-1).putInt(1).putInt(99).flip();
-        shard.await(shard.leader().sync(member, Map.of(joined.member(), assignment)));
+        shard.await(shard.leader().sync(member, "", "", Map.of(joined.member(), assignment)));
         return member;
     }
 

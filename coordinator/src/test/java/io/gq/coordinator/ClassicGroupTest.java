@@ -193,15 +193,17 @@ class ClassicGroupTest {
         CompletableFuture<Joined> leader = join("", "", "range");
         CompletableFuture<Joined> follower = join("", "", "range");
         shard.scheduler.advance(SOON);
-        CompletableFuture<ByteBuffer> early = shard.leader().sync(membership(follower.join()), Map.of());
+        CompletableFuture<ByteBuffer> early = shard.leader().sync(membership(follower.join()), "", "", Map.of());
 
         shard.changeLeader();
         assertRefused(ErrorCode.NOT_LEADER, early::join);
-        CompletableFuture<ByteBuffer> late = shard.leader().sync(membership(follower.join()), Map.of());
+        CompletableFuture<ByteBuffer> late = shard.leader().sync(membership(follower.join()), "", "", Map.of());
         shard.leader().heartbeat(membership(follower.join()));
         CompletableFuture<ByteBuffer> assigned = shard.leader()
                 .sync(
                         membership(leader.join()),
+                        "",
+                        "",
                         SimulatedClassicMember.assignments(leader.join().members()));
         shard.scheduler.advance(SOON);
         assertThat(SimulatedClassicMember.partitions(late.join()))
@@ -210,7 +212,9 @@ class ClassicGroupTest {
 
         shard.changeLeader();
         shard.leader().heartbeat(membership(leader.join()));
-        assertThat(shard.leader().sync(membership(follower.join()), Map.of()).join())
+        assertThat(shard.leader()
+                        .sync(membership(follower.join()), "", "", Map.of())
+                        .join())
                 .isEqualTo(late.join());
         assertThat(shard.records()).isEqualTo(2);
     }
@@ -365,8 +369,8 @@ class ClassicGroupTest {
 
         assertThat(first).isCompleted();
         assertRefused(ErrorCode.MESSAGE_TOO_LARGE, second::join);
-        assertThatThrownBy(() ->
-                        shard.leader().sync(membership(first.join()), Map.of("a", ByteBuffer.allocate(500 << 10))))
+        assertThatThrownBy(() -> shard.leader()
+                        .sync(membership(first.join()), "", "", Map.of("a", ByteBuffer.allocate(500 << 10))))
                 .hasMessageContaining("assignments of 512000 bytes (expected: <= 409600)");
     }
 

@@ -42,13 +42,13 @@ class LargeGroupsTest {
             assignments.put(member.member(), ByteBuffer.allocate(MB).putInt(MB - 4, assignments.size()));
         }
 
-        var leader = shard.leader().sync(membership(members.get(0)), assignments);
+        var leader = shard.leader().sync(membership(members.get(0)), "", "", assignments);
         settle();
         shard.changeLeader();
 
         assertThat(leader).isCompleted();
         for (Joined member : members) {
-            assertThat(shard.await(shard.leader().sync(membership(member), Map.of())))
+            assertThat(shard.await(shard.leader().sync(membership(member), "", "", Map.of())))
                     .isEqualTo(assignments.get(member.member()));
         }
         assertThat(shard.logStart()).isPositive();

@@ -126,10 +126,12 @@ final class SimulatedClassicMember {
     }
 
     private void sync() {
-        ask(() -> shard.leader().sync(membership(), leads() ? assignments(joined().members()) : Map.of()), answer -> {
-            reading.addAll(partitions(answer));
-            shard.scheduler.after(Duration.ofSeconds(1), this::beat);
-        });
+        ask(
+                () -> shard.leader().sync(membership(), "", "", leads() ? assignments(joined().members()) : Map.of()),
+                answer -> {
+                    reading.addAll(partitions(answer));
+                    shard.scheduler.after(Duration.ofSeconds(1), this::beat);
+                });
     }
 
     /** A byte each. */

@@ -155,10 +155,6 @@ public final class RaftHost implements AutoCloseable {
         return server().getServerRpc().getInetSocketAddress().getPort();
     }
 
-    public PeerId self() {
-        return node.self();
-    }
-
     public RaftHostKind kind() {
         return node.kind();
     }

@@ -20,9 +20,4 @@ public record RaftNode(
             throw new IllegalArgumentException("bindPort: " + bindPort + " (expected: 0 to 65535)");
         }
     }
-
-    /** A server that talks in plaintext. */
-    public RaftNode(RaftHostKind kind, PeerId self, Path directory, String bindHost, int bindPort) {
-        this(kind, self, directory, bindHost, bindPort, Optional.empty());
-    }
 }

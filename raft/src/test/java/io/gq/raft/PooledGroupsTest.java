@@ -52,7 +52,7 @@ class PooledGroupsTest {
                     .filter(host -> host != first)
                     .findFirst()
                     .orElseThrow();
-            cluster.get(first.group(group).transferLeadership(second.raft.self().node(), TestCluster.LONG));
+            cluster.get(first.group(group).transferLeadership(second.self.node(), TestCluster.LONG));
             cluster.write(group, "b");
             await().until(() -> first.machine(group).words().contains("b"));
             assertThat(Files.getLastModifiedTime(members)).isEqualTo(written[0]);
@@ -68,13 +68,12 @@ class PooledGroupsTest {
                 groups.add(cluster.create());
             }
             TestCluster.Host from = cluster.host(1);
-            NodeId to = cluster.host(2).raft.self().node();
+            NodeId to = cluster.host(2).self.node();
             for (GroupId group : groups) {
                 cluster.write(group, "a");
                 TestCluster.Host leader = cluster.awaitLeader(group);
                 if (leader != from) {
-                    cluster.get(leader.group(group)
-                            .transferLeadership(from.raft.self().node(), TestCluster.LONG));
+                    cluster.get(leader.group(group).transferLeadership(from.self.node(), TestCluster.LONG));
                 }
                 cluster.write(group, "b");
             }

@@ -8,6 +8,7 @@ import io.gq.core.PeerId;
 import io.gq.core.record.BatchLimit;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.server.RaftServerConfigKeys;
@@ -68,7 +69,8 @@ final class RaftConfigTest {
                         new PeerId(new NodeId(1), TestCluster.incarnation(1)),
                         Path.of("x"),
                         "localhost",
-                        70_000))
+                        70_000,
+                        Optional.empty()))
                 .hasMessageContaining("bindPort: 70000");
     }
 

@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -212,7 +213,8 @@ final class RaftHostTest {
                     new PeerId(new NodeId(9), TestCluster.incarnation(9)),
                     directory.resolve("twin"),
                     "127.0.0.1",
-                    port);
+                    port,
+                    Optional.empty());
 
             assertThatThrownBy(() -> RaftHost.start(
                             twin, TestCluster.quickConfig(), cluster.host(1).environment()))

@@ -17,7 +17,9 @@ import io.gq.core.security.AuditSink;
 import io.gq.core.security.Authorizer;
 import io.gq.core.security.SecurityMode;
 import io.gq.core.service.Address;
+import io.gq.core.service.ByteBudget;
 import io.gq.core.service.GroupProtocols;
+import io.gq.core.service.PartitionBudgets;
 import io.gq.core.service.ProcessBudgets;
 import io.gq.core.service.Services;
 import io.grpc.BindableService;
@@ -85,10 +87,15 @@ public final class FrontDoorFixture implements AutoCloseable {
                                 null,
                                 null,
                                 null,
-                                ProcessBudgets.limited(
-                                        config.produce().processBytesMax().bytes(),
-                                        config.produce().partitionBytesMax().bytes(),
-                                        config.fetch().processBytesMax().bytes()))),
+                                new ProcessBudgets(
+                                        new ByteBudget(config.produce()
+                                                .processBytesMax()
+                                                .bytes()),
+                                        new PartitionBudgets(config.produce()
+                                                .partitionBytesMax()
+                                                .bytes()),
+                                        new ByteBudget(
+                                                config.fetch().processBytesMax().bytes())))),
                 FrontDoorMetrics.NONE);
         door = new GrpcFrontDoor(
                 System::nanoTime,

@@ -99,7 +99,13 @@ final class RaftTrio implements MemberChanges, AutoCloseable {
             }
         };
         RaftHost host = RaftHost.start(
-                new RaftNode(RaftHostKind.PARTITIONS, peer(node), home(node).resolve("raft"), "127.0.0.1", 0),
+                new RaftNode(
+                        RaftHostKind.PARTITIONS,
+                        peer(node),
+                        home(node).resolve("raft"),
+                        "127.0.0.1",
+                        0,
+                        Optional.empty()),
                 config.withElectionTimeout(Duration.ofMillis(1000), Duration.ofMillis(1600))
                         .withFirstElectionTimeout(Duration.ofMillis(100), Duration.ofMillis(500)),
                 new RaftEnvironment(

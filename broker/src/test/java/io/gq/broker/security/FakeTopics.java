@@ -29,7 +29,7 @@ public final class FakeTopics implements TopicService {
     /** A topic without partitions; its id follows from its name. */
     public static TopicDescription topic(String name) {
         TopicId id = new TopicId(UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)));
-        return new TopicDescription(id, name, Map.of(), Map.of(), List.of());
+        return new TopicDescription(id, name, Map.of(), Map.of(), List.of(), false, "", Map.of());
     }
 
     @Override

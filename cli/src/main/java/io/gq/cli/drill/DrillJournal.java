@@ -45,10 +45,6 @@ final class DrillJournal {
         return acked.size();
     }
 
-    synchronized long ackedCount() {
-        return acked.stream().mapToLong(List::size).sum();
-    }
-
     synchronized long refusedCount() {
         return refused;
     }

@@ -112,10 +112,6 @@ public final class ClusterImage {
         return parts.topics.values();
     }
 
-    public int topicCount() {
-        return parts.topics.size();
-    }
-
     public Optional<TopicImage> topic(String name) {
         return Optional.ofNullable(parts.topics.get(name));
     }
@@ -186,11 +182,6 @@ public final class ClusterImage {
     /** True where both images hold the very same topics and tombstones, so that nobody need compare them. Costs nothing. */
     public boolean sharesTopics(ClusterImage other) {
         return parts.topics == other.parts.topics && parts.deleted == other.parts.deleted;
-    }
-
-    /** True where both images hold the very same brokers. Costs nothing. */
-    public boolean sharesBrokers(ClusterImage other) {
-        return parts.brokers == other.parts.brokers;
     }
 
     /**

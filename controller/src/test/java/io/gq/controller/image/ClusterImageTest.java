@@ -24,7 +24,6 @@ class ClusterImageTest {
         TopicImage audit = cluster.create("audit", 2, 1);
 
         assertThat(cluster.image.topics()).containsExactly(audit, orders);
-        assertThat(cluster.image.topicCount()).isEqualTo(2);
         assertThat(cluster.image.topic("orders")).contains(orders);
         assertThat(cluster.image.topic(orders.id())).contains(orders);
         PartitionImage third = orders.partition(2).orElseThrow();
@@ -54,18 +53,16 @@ class ClusterImageTest {
     }
 
     @Test
-    void shouldTellWhichPartsTwoImagesShare() {
+    void shouldTellWhetherTwoImagesShareTheirTopics() {
         cluster.create("orders", 1, 1);
         ClusterImage before = cluster.image;
 
         cluster.register(1, 2);
         assertThat(cluster.image.sharesTopics(before)).isTrue();
-        assertThat(cluster.image.sharesBrokers(before)).isFalse();
 
         ClusterImage registered = cluster.image;
         cluster.create("audit", 1, 1);
         assertThat(cluster.image.sharesTopics(registered)).isFalse();
-        assertThat(cluster.image.sharesBrokers(registered)).isTrue();
     }
 
     @Test

@@ -23,12 +23,10 @@ public final class SyncGate {
     private final LongSupplier nanoClock;
     private final LongConsumer durations;
 
-    /** @param syncsMax under way at a time, at least 1 */
-    public SyncGate(int syncsMax) {
-        this(syncsMax, () -> 0, nanos -> {});
-    }
-
-    /** @param durations receives the nanoseconds of each sync, without its wait for a turn */
+    /**
+     * @param syncsMax syncs in flight, at least 1
+     * @param durations receives the nanoseconds of each sync, without its wait for a turn
+     */
     public SyncGate(int syncsMax, LongSupplier nanoClock, LongConsumer durations) {
         this.nanoClock = nanoClock;
         this.durations = durations;

@@ -23,24 +23,6 @@ public final class RecordBatches {
     }
 
     /**
-     * Bytes, from the position on, of whole and valid batches without a gap: where it is less than remains, the rest is cut off,
-     * damaged, or was never written (zeros).
-     */
-    public static int validBytes(ByteBuffer buffer, int sizeMax) {
-        int at = buffer.position();
-        while (at < buffer.limit()) {
-            RecordBatch batch = RecordBatch.at(buffer, at);
-            try {
-                batch.validate(sizeMax);
-            } catch (CorruptBatchException e) {
-                break;
-            }
-            at += batch.sizeInBytes();
-        }
-        return at - buffer.position();
-    }
-
-    /**
      * Checks what a client sent: exactly one valid batch, position to limit, with at least one record, of an idempotent producer or
      * of none.
      *

@@ -37,15 +37,6 @@ public record TopicDescription(
         annotations = Map.copyOf(annotations);
     }
 
-    public TopicDescription(
-            TopicId id,
-            String name,
-            Map<String, String> config,
-            Map<String, String> overrides,
-            List<Partition> partitions) {
-        this(id, name, config, overrides, partitions, false, "", Map.of());
-    }
-
     /**
      * @param group its Raft group
      * @param leader null if none is known

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class GatedFilesTest {
 
-    private final SyncGate gate = new SyncGate(1);
+    private final SyncGate gate = new SyncGate(1, () -> 0, nanos -> {});
     private final StorageFiles files = new GatedFiles(new NioStorageFiles(), gate);
 
     @TempDir

@@ -19,7 +19,7 @@ class SyncGateTest {
 
     @Test
     void shouldLetNoMoreThanSoManyThroughAtATime() throws Exception {
-        SyncGate gate = new SyncGate(2);
+        SyncGate gate = untimed(2);
         AtomicInteger inside = new AtomicInteger();
         AtomicInteger most = new AtomicInteger();
         CountDownLatch two = new CountDownLatch(2);
@@ -48,7 +48,7 @@ class SyncGateTest {
 
     @Test
     void shouldLetTheNextThroughWhenASyncFailed() throws Exception {
-        SyncGate gate = new SyncGate(1);
+        SyncGate gate = untimed(1);
         assertThatThrownBy(() -> gate.pass(() -> {
                     throw new IOException("no space left");
                 }))
@@ -60,7 +60,7 @@ class SyncGateTest {
 
     @Test
     void shouldSayWhichNumberIsWrong() {
-        assertThatThrownBy(() -> new SyncGate(0)).hasMessage("syncsMax: 0 (expected: >= 1)");
+        assertThatThrownBy(() -> untimed(0)).hasMessage("syncsMax: 0 (expected: >= 1)");
     }
 
     private static void await(CountDownLatch latch) throws IOException {
@@ -79,5 +79,9 @@ class SyncGateTest {
         List<Long> durations = new ArrayList<>();
         new SyncGate(1, nanos::get, durations::add).pass(() -> nanos.addAndGet(7));
         assertThat(durations).containsExactly(7L);
+    }
+
+    private static SyncGate untimed(int syncsMax) {
+        return new SyncGate(syncsMax, () -> 0, nanos -> {});
     }
 }

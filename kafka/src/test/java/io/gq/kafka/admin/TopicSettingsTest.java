@@ -83,7 +83,7 @@ class TopicSettingsTest {
     }
 
     private static List<Setting> describe(Map<String, String> overrides) {
-        return TopicSettings.describe(
-                new TopicDescription(new TopicId(UUID.randomUUID()), "orders", Map.of(), overrides, List.of()));
+        return TopicSettings.describe(new TopicDescription(
+                new TopicId(UUID.randomUUID()), "orders", Map.of(), overrides, List.of(), false, "", Map.of()));
     }
 }

@@ -11,6 +11,7 @@ import io.gq.core.security.QuotaEntity;
 import io.gq.core.security.SecurityMode;
 import io.gq.core.service.Address;
 import io.gq.core.service.ByteBudget;
+import io.gq.core.service.PartitionBudgets;
 import io.gq.core.service.ProcessBudgets;
 import io.gq.kafka.api.ApiRegistry;
 import io.gq.kafka.api.KafkaMetrics;
@@ -64,7 +65,8 @@ class ConnectionSecurityTest {
     private final FakeLogins logins = new FakeLogins();
     private final PendingLogins pending = new PendingLogins();
     private final Quotas quotas = Quotas.unmetered(this::nanos);
-    private final ProcessBudgets budgets = ProcessBudgets.limited(1 << 20, 1 << 20, 1 << 20);
+    private final ProcessBudgets budgets =
+            new ProcessBudgets(new ByteBudget(1 << 20), new PartitionBudgets(1 << 20), new ByteBudget(1 << 20));
     private final List<Client> clients = new ArrayList<>();
     private final List<RequestContext> served = new ArrayList<>();
 

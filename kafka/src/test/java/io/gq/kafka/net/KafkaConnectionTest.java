@@ -7,6 +7,7 @@ import io.gq.core.record.Compression;
 import io.gq.core.record.RecordBatchBuilder;
 import io.gq.core.service.Address;
 import io.gq.core.service.ByteBudget;
+import io.gq.core.service.PartitionBudgets;
 import io.gq.core.service.ProcessBudgets;
 import io.gq.kafka.api.ApiRegistry;
 import io.gq.kafka.api.KafkaMetrics;
@@ -50,7 +51,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class KafkaConnectionTest {
     private static final int LARGE = 200_000;
 
-    private final ProcessBudgets budgets = ProcessBudgets.limited(1 << 20, 1 << 20, 1 << 20);
+    private final ProcessBudgets budgets =
+            new ProcessBudgets(new ByteBudget(1 << 20), new PartitionBudgets(1 << 20), new ByteBudget(1 << 20));
     private final ByteBudget largeFrames = new ByteBudget(LARGE);
     private final Deque<Runnable> workerTasks = new ArrayDeque<>();
     private final List<Call> calls = new ArrayList<>();
