@@ -222,8 +222,16 @@ final class PartitionGroupTest {
     }
 
     private TestCluster cluster(RaftConfig config, DiskFlusher flusher) throws IOException {
-        PartitionConfig partition =
-                PartitionConfig.DEFAULT.withLog(new LogConfig(64 << 10, 1L << 40, 0, 8 << 20, true));
+        PartitionConfig partition = new PartitionConfig(
+                new LogConfig(64 << 10, 1L << 40, 0, 8 << 20, true),
+                PartitionConfig.DEFAULT.retention(),
+                PartitionConfig.DEFAULT.batchBytesMax(),
+                PartitionConfig.DEFAULT.producerExpiryMs(),
+                PartitionConfig.DEFAULT.producersMax(),
+                PartitionConfig.DEFAULT.timestampType(),
+                PartitionConfig.DEFAULT.deduplicationMs(),
+                PartitionConfig.DEFAULT.compaction(),
+                PartitionConfig.DEFAULT.loading());
         return new TestCluster(directory, config, 3, (host, group, machineDirectory) -> {
             Files.createDirectories(machineDirectory);
             return new PartitionMachineFactory(

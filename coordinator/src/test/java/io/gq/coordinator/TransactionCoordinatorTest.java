@@ -63,7 +63,7 @@ class TransactionCoordinatorTest {
         Producer producer = init();
         join(producer, 0);
         join(producer, 2);
-        assertThat(shard.cluster.pauseGate().pause()).isCompleted();
+        assertThat(shard.cluster.pauseGate().pause(topic -> false)).isCompleted();
 
         CompletableFuture<ProducerIdentity> ending = coordinator().end(producer, true, true);
         shard.scheduler.advance(Duration.ofSeconds(1));
@@ -83,7 +83,7 @@ class TransactionCoordinatorTest {
         var unused = coordinator().end(producer, true, true);
         shard.scheduler.advance(Duration.ofMillis(500));
 
-        CompletableFuture<Void> drained = shard.cluster.pauseGate().pause();
+        CompletableFuture<Void> drained = shard.cluster.pauseGate().pause(topic -> false);
         shard.scheduler.advance(Duration.ofMillis(500));
         assertThat(drained).isNotDone();
         shard.cluster.reachable = true;
@@ -104,7 +104,7 @@ class TransactionCoordinatorTest {
         shard.leader().follow();
         shard.scheduler.advance(Duration.ofSeconds(1));
 
-        assertThat(shard.cluster.pauseGate().pause()).isCompleted();
+        assertThat(shard.cluster.pauseGate().pause(topic -> false)).isCompleted();
     }
 
     @Test

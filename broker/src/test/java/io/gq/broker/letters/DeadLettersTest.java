@@ -120,7 +120,17 @@ class DeadLettersTest {
     @EnumSource(BatchLimit.class)
     void shouldCopyAndRedriveTheLargestRecords(BatchLimit limit) {
         lead(4);
-        source.machine.reconfigure(PartitionConfig.DEFAULT.withBatchBytesMax(limit.producedBytesMax()));
+        PartitionConfig base = PartitionConfig.DEFAULT;
+        source.machine.reconfigure(new PartitionConfig(
+                base.log(),
+                base.retention(),
+                limit.producedBytesMax(),
+                base.producerExpiryMs(),
+                base.producersMax(),
+                base.timestampType(),
+                base.deduplicationMs(),
+                base.compaction(),
+                base.loading()));
         ByteBuffer incompressible = random(limit.producedBytesMax() - 80);
         ByteBuffer compressible = ByteBuffer.allocate(3 << 20);
         appendValue(incompressible, Compression.NONE);

@@ -84,11 +84,6 @@ public final class PauseGate {
         }
     }
 
-    /** Starts a pause for a backup of all topics. */
-    public @Nullable CompletableFuture<Void> pause() {
-        return pause(topic -> false);
-    }
-
     /**
      * Starts a pause.
      *

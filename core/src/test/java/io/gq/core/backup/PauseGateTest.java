@@ -16,7 +16,7 @@ class PauseGateTest {
         CompletableFuture<String> inFlight = new CompletableFuture<>();
         CompletableFuture<String> early = gate.run(() -> inFlight);
 
-        CompletableFuture<Void> drained = gate.pause();
+        CompletableFuture<Void> drained = gate.pause(topic -> false);
         CompletableFuture<String> late = gate.run(() -> CompletableFuture.completedFuture("late"));
         assertThat(drained).isNotDone();
         inFlight.complete("early");
@@ -36,22 +36,22 @@ class PauseGateTest {
         });
 
         assertThat(failed).isCompletedExceptionally();
-        assertThat(gate.pause()).isCompleted();
+        assertThat(gate.pause(topic -> false)).isCompleted();
     }
 
     @Test
     void shouldKeepWaitingForAStepWhoseCallerCancelled() {
         gate.run(CompletableFuture::new).cancel(false);
 
-        assertThat(gate.pause()).isNotDone();
+        assertThat(gate.pause(topic -> false)).isNotDone();
     }
 
     @Test
     void shouldRejectASecondPauseAndCancelADrainThatNeverFinished() {
         var unused = gate.run(CompletableFuture::new);
-        CompletableFuture<Void> drained = gate.pause();
+        CompletableFuture<Void> drained = gate.pause(topic -> false);
 
-        assertThat(gate.pause()).isNull();
+        assertThat(gate.pause(topic -> false)).isNull();
         gate.resume();
         assertThat(drained).isCancelled();
     }
@@ -60,8 +60,8 @@ class PauseGateTest {
     void shouldMakeTheNextPauseWaitForStepsThatAreReleasedButNotYetStarted() {
         List<CompletableFuture<Void>> next = new ArrayList<>();
         CompletableFuture<Void> second = new CompletableFuture<>();
-        var unused = gate.pause();
-        gate.whenResumed(() -> next.add(gate.pause()));
+        var unused = gate.pause(topic -> false);
+        gate.whenResumed(() -> next.add(gate.pause(topic -> false)));
         unused = gate.run(() -> second);
 
         gate.resume();

@@ -10,6 +10,7 @@ import io.gq.partition.leader.log.CompactionProposer;
 import io.gq.partition.log.CleanerMetrics;
 import io.gq.partition.log.LogCleaner;
 import io.gq.partition.machine.config.CompactionPolicy;
+import io.gq.partition.machine.config.ConfigBuilder;
 import io.gq.testing.ManualClock;
 import java.io.IOException;
 import java.time.Duration;
@@ -56,7 +57,7 @@ final class CompactedPartition {
     }
 
     void policy(CompactionPolicy policy) {
-        group.config = group.config.withCompaction(policy);
+        group.config = new ConfigBuilder(group.config).compaction(policy).build();
         machine().reconfigure(group.config);
     }
 

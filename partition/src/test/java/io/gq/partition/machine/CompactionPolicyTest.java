@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gq.partition.leader.log.CompactionProposer;
 import io.gq.partition.machine.config.CompactionPolicy;
+import io.gq.partition.machine.config.ConfigBuilder;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.OptionalLong;
@@ -92,7 +93,9 @@ class CompactionPolicyTest {
         assertThat(lookAfter(0)).isZero();
 
         log.group.lead();
-        log.machine().reconfigure(log.group.config.withCompaction(null));
+        log.machine()
+                .reconfigure(
+                        new ConfigBuilder(log.group.config).compaction(null).build());
         assertThat(lookAfter(0)).isZero();
     }
 

@@ -16,6 +16,7 @@ import io.gq.partition.log.CleanerMetrics;
 import io.gq.partition.log.DiskFlusher;
 import io.gq.partition.log.LogCleaner;
 import io.gq.partition.machine.config.CompactionPolicy;
+import io.gq.partition.machine.config.ConfigBuilder;
 import io.gq.partition.machine.config.PartitionConfig;
 import io.gq.testing.ManualClock;
 import io.gq.testing.PowerLostException;
@@ -56,8 +57,9 @@ class CompactionSimulationTest {
 
     private static final class Workload implements SimulatedGroup.Workload {
 
-        private static final PartitionConfig CONFIG = PartitionWorkload.CONFIG.withCompaction(
-                new CompactionPolicy(OptionalLong.of(100), 0, Long.MAX_VALUE, 0));
+        private static final PartitionConfig CONFIG = new ConfigBuilder(PartitionWorkload.CONFIG)
+                .compaction(new CompactionPolicy(OptionalLong.of(100), 0, Long.MAX_VALUE, 0))
+                .build();
 
         private final ManualClock clock = new ManualClock();
         private final Map<Integer, Replica> replicas = new HashMap<>();

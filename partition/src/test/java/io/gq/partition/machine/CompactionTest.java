@@ -18,6 +18,7 @@ import io.gq.partition.log.LogVerdict;
 import io.gq.partition.machine.command.CommandCodec;
 import io.gq.partition.machine.command.PartitionCommand;
 import io.gq.partition.machine.config.CompactionPolicy;
+import io.gq.partition.machine.config.ConfigBuilder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -314,7 +315,10 @@ class CompactionTest {
     @Test
     void shouldGiveReplicasWithOtherSegmentsAndPassesTheSameDigest() throws IOException {
         CompactedPartition other = new CompactedPartition();
-        other.machine().reconfigure(other.group.config.withLog(new LogConfig(1 << 20, 60_000, 0, 0, true)));
+        other.machine()
+                .reconfigure(new ConfigBuilder(other.group.config)
+                        .log(new LogConfig(1 << 20, 60_000, 0, 0, true))
+                        .build());
         for (int i = 0; i < 80; i++) {
             String record = "k" + i % 11 + (i % 5 == 0 ? "" : "=" + i);
             log.append(record, "j" + i % 3 + "=" + i);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gq.core.record.Compression;
 import io.gq.partition.leader.append.Appended;
+import io.gq.partition.machine.config.ConfigBuilder;
 import io.gq.partition.machine.config.PartitionConfig;
 import java.util.List;
 import java.util.UUID;
@@ -13,7 +14,11 @@ class DeadLetterIdentityTest {
     @Test
     void shouldDeduplicateABurstOfDeadLettersWithoutEvictingAProducer() {
         CompactedPartition partition = RoutedPartitions.plain();
-        partition.machine().reconfigure(PartitionConfig.DEFAULT.withProducers(3_600_000, 10));
+        partition
+                .machine()
+                .reconfigure(new ConfigBuilder(PartitionConfig.DEFAULT)
+                        .producers(3_600_000, 10)
+                        .build());
         partition.appender.append(PartitionWorkload.batch(1, 1, 7, 0)).join();
 
         for (int i = 1; i <= 100; i++) {

@@ -12,6 +12,7 @@ import io.gq.partition.leader.append.AppenderConfig;
 import io.gq.partition.leader.append.PartitionAppender;
 import io.gq.partition.machine.command.CommandCodec;
 import io.gq.partition.machine.command.PartitionCommand;
+import io.gq.partition.machine.config.ConfigBuilder;
 import io.gq.testing.ManualClock;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -34,7 +35,9 @@ class DeduplicationTest {
     }
 
     private void lead() {
-        group.config = PartitionWorkload.CONFIG.withDeduplication(WINDOW_MS);
+        group.config = new ConfigBuilder(PartitionWorkload.CONFIG)
+                .deduplicationMs(WINDOW_MS)
+                .build();
         group.machine.reconfigure(group.config);
         group.lead();
         appender = new PartitionAppender(group.machine, group, AppenderConfig.DEFAULT, clock, PartitionMetrics.NONE);

@@ -16,6 +16,7 @@ import io.gq.partition.leader.delay.DelayedDispatcher;
 import io.gq.partition.leader.delay.SchedulePage;
 import io.gq.partition.leader.delay.WaitingRecords;
 import io.gq.partition.log.RetentionPolicy;
+import io.gq.partition.machine.config.ConfigBuilder;
 import io.gq.partition.state.delay.TimedBatch;
 import io.gq.testing.ManualClock;
 import java.nio.ByteBuffer;
@@ -62,7 +63,9 @@ final class DelayWorkload extends PartitionWorkload {
     private long outlivedRetention;
 
     DelayWorkload(Level level) {
-        super(CONFIG.withRetention(new RetentionPolicy(1_500, RetentionPolicy.UNLIMITED)));
+        super(new ConfigBuilder(CONFIG)
+                .retention(new RetentionPolicy(1_500, RetentionPolicy.UNLIMITED))
+                .build());
         this.level = level;
     }
 

@@ -21,6 +21,7 @@ import io.gq.partition.leader.append.PartitionAppender;
 import io.gq.partition.leader.delay.DelayedDispatcher;
 import io.gq.partition.leader.delay.Firings;
 import io.gq.partition.leader.delay.SchedulePage;
+import io.gq.partition.machine.config.ConfigBuilder;
 import io.gq.partition.state.delay.DelayTable;
 import io.gq.partition.state.delay.TimedBatch;
 import io.gq.testing.ManualClock;
@@ -80,7 +81,8 @@ final class DelayedPartition {
     }
 
     void deduplicate() throws IOException {
-        group.config = group.config.withDeduplication(3_600_000);
+        group.config =
+                new ConfigBuilder(group.config).deduplicationMs(3_600_000).build();
         restart();
     }
 

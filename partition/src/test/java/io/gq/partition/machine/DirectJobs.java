@@ -21,6 +21,7 @@ import io.gq.partition.leader.append.Appended;
 import io.gq.partition.leader.content.IdMaintenance;
 import io.gq.partition.leader.queue.DeadLetter;
 import io.gq.partition.leader.queue.LetterLedger;
+import io.gq.partition.machine.config.ConfigBuilder;
 import io.gq.partition.state.delay.TimedBatch;
 import io.gq.partition.state.queue.OffsetRange;
 import java.nio.ByteBuffer;
@@ -43,7 +44,9 @@ final class DirectJobs {
 
     DirectJobs(int level) {
         direct = new DirectQueue(level);
-        direct.group.config = PartitionWorkload.CONFIG.withDeduplication(WINDOW.toMillis());
+        direct.group.config = new ConfigBuilder(PartitionWorkload.CONFIG)
+                .deduplicationMs(WINDOW.toMillis())
+                .build();
         direct.group.machine.reconfigure(direct.group.config);
         direct.serve(JOBS);
     }

@@ -14,6 +14,7 @@ import io.gq.core.replication.StateMachine;
 import io.gq.partition.leader.LeaderContext;
 import io.gq.partition.leader.half.HalfMessageLeader;
 import io.gq.partition.log.RetentionPolicy;
+import io.gq.partition.machine.config.ConfigBuilder;
 import io.gq.partition.state.half.HalfState.Phase;
 import io.gq.partition.state.half.PreparedRow;
 import io.gq.testing.ManualClock;
@@ -68,7 +69,9 @@ class HalfMessageSimulationTest {
         private int checks;
 
         Workload() {
-            super(CONFIG.withRetention(new RetentionPolicy(1_500, RetentionPolicy.UNLIMITED)));
+            super(new ConfigBuilder(CONFIG)
+                    .retention(new RetentionPolicy(1_500, RetentionPolicy.UNLIMITED))
+                    .build());
         }
 
         @Override

@@ -11,6 +11,7 @@ import io.gq.core.queue.Settlement;
 import io.gq.core.record.Compression;
 import io.gq.core.record.RecordBatchBuilder;
 import io.gq.core.service.ByteBudget;
+import io.gq.partition.machine.config.ConfigBuilder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -33,7 +34,8 @@ class LeaseBudgetTest {
 
     @BeforeEach
     void allowLargeBatches() throws IOException {
-        direct.group.config = direct.group.config.withBatchBytesMax(2 * LARGE);
+        direct.group.config =
+                new ConfigBuilder(direct.group.config).batchBytesMax(2 * LARGE).build();
         direct.restart();
     }
 

@@ -19,6 +19,7 @@ import io.gq.partition.leader.log.RetentionProposer;
 import io.gq.partition.log.RetentionPolicy;
 import io.gq.partition.log.TimestampOffset;
 import io.gq.partition.machine.command.PartitionCommand;
+import io.gq.partition.machine.config.ConfigBuilder;
 import io.gq.partition.machine.config.TimestampType;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -42,7 +43,9 @@ class LoadRecordsTest {
 
     @Test
     void shouldKeepOffsetsAndTimestampsAcrossGapsOfAnySize() throws IOException {
-        partition.configure(partition.group.config.withTimestampType(TimestampType.APPEND));
+        partition.configure(new ConfigBuilder(partition.group.config)
+                .timestampType(TimestampType.APPEND)
+                .build());
         partition.load(0, FAR + 20, at(FAR, "a=1", "b=2"), at(FAR + 9, "c=3")).join();
         new RetentionProposer(new LeaderContext(partition.machine(), partition.group, partition.clock), 0)
                 .deleteRecords(FAR)
@@ -127,7 +130,8 @@ class LoadRecordsTest {
 
     @Test
     void shouldNeverLoadIntoAnOrdinaryTopic() {
-        partition.configure(partition.group.config.withLoading(false));
+        partition.configure(
+                new ConfigBuilder(partition.group.config).loading(false).build());
 
         assertFails(partition.load(0, 1, at(0, "a=1")), ErrorCode.TOPIC_NOT_LOADING);
         assertThatThrownBy(() -> partition.put(0, List.of(), true)).hasMessageContaining("is open");
@@ -153,11 +157,10 @@ class LoadRecordsTest {
 
     @Test
     void shouldRetainAndCompactOnlyAfterOpening() throws IOException {
-        partition.configure(partition
-                .group
-                .config
-                .withRetention(new RetentionPolicy(RetentionPolicy.UNLIMITED, 1))
-                .withCompaction(CompactedPartition.POLICY));
+        partition.configure(new ConfigBuilder(partition.group.config)
+                .retention(new RetentionPolicy(RetentionPolicy.UNLIMITED, 1))
+                .compaction(CompactedPartition.POLICY)
+                .build());
         ByteBuffer thinned = Objects.requireNonNull(BatchThinning.retain(
                 RecordBatch.at(at(FAR, "a=2", "x=1", "b=2"), 0), record -> record.offset() != FAR + 1));
         partition.load(0, 10, at(3, "a=1", "b=1", "c=" + "x".repeat(1000))).join();

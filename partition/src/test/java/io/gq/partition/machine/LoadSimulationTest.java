@@ -6,6 +6,7 @@ import io.gq.core.replication.ReplicatedGroup;
 import io.gq.core.replication.StateMachine;
 import io.gq.partition.leader.LeaderContext;
 import io.gq.partition.leader.load.LoadProposer;
+import io.gq.partition.machine.config.ConfigBuilder;
 import io.gq.partition.state.load.RowTranslation;
 import io.gq.partition.state.queue.Delivery;
 import io.gq.partition.table.Row;
@@ -44,7 +45,7 @@ class LoadSimulationTest {
         private boolean completed;
 
         Workload() {
-            super(CONFIG.withLoading(true));
+            super(new ConfigBuilder(CONFIG).loading(true).build());
             source.append(BATCHES, 2);
             source.acknowledge(source.lease("a", 3));
             for (int i = 0; i < 6; i++) {

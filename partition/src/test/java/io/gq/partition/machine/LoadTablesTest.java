@@ -20,6 +20,7 @@ import io.gq.partition.leader.log.RetentionProposer;
 import io.gq.partition.leader.queue.QueueLeader;
 import io.gq.partition.machine.command.CommandCodec;
 import io.gq.partition.machine.command.PartitionCommand;
+import io.gq.partition.machine.config.ConfigBuilder;
 import io.gq.partition.state.load.LoadRows;
 import io.gq.partition.state.load.RowTranslation;
 import io.gq.partition.table.Row;
@@ -52,7 +53,8 @@ class LoadTablesTest {
                 .redrive(DirectJobs.redriven(2, "redriven"))
                 .join();
         LoadedPartition target = new LoadedPartition(new DirectGroup(), source.direct.clock);
-        target.configure(source.direct.group.config.withLoading(true));
+        target.configure(
+                new ConfigBuilder(source.direct.group.config).loading(true).build());
 
         target.restore(source.direct.group);
         target.open();
@@ -152,7 +154,7 @@ class LoadTablesTest {
                         .join()
                         .error())
                 .isEqualTo(ErrorCode.TOPIC_LOADING);
-        target.configure(target.group.config.withLoading(false));
+        target.configure(new ConfigBuilder(target.group.config).loading(false).build());
         assertFails(target.appender.append(PartitionWorkload.batch(1, 1, -1, -1)), ErrorCode.TOPIC_LOADING);
     }
 

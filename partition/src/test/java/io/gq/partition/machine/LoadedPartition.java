@@ -18,6 +18,7 @@ import io.gq.partition.leader.delay.DelayedDispatcher;
 import io.gq.partition.leader.load.LoadProposer;
 import io.gq.partition.leader.queue.QueueLeader;
 import io.gq.partition.log.Slice;
+import io.gq.partition.machine.config.ConfigBuilder;
 import io.gq.partition.machine.config.PartitionConfig;
 import io.gq.partition.state.load.LoadRows;
 import io.gq.partition.state.load.RowTranslation;
@@ -51,7 +52,7 @@ final class LoadedPartition {
     LoadedPartition(DirectGroup group, ManualClock clock) {
         this.group = group;
         this.clock = clock;
-        configure(group.config.withLoading(true));
+        configure(new ConfigBuilder(group.config).loading(true).build());
         lead();
     }
 
@@ -140,7 +141,7 @@ final class LoadedPartition {
 
     void open() {
         put(0, List.of(), true).join();
-        configure(group.config.withLoading(false));
+        configure(new ConfigBuilder(group.config).loading(false).build());
     }
 
     DelayedDispatcher dispatcher() {

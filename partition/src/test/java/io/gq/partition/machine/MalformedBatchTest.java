@@ -13,6 +13,7 @@ import io.gq.core.record.RecordHeader;
 import io.gq.partition.leader.queue.QueueLeader;
 import io.gq.partition.machine.command.CommandCodec;
 import io.gq.partition.machine.command.PartitionCommand;
+import io.gq.partition.machine.config.ConfigBuilder;
 import io.gq.partition.state.delay.DelayedBatch;
 import io.gq.partition.state.delay.TimedBatch;
 import io.gq.partition.state.queue.KeyLimits;
@@ -86,7 +87,9 @@ class MalformedBatchTest {
                 .load(0, far + 1, claiming(1, BILLIONS), LoadedPartition.at(far, "k=v"))
                 .join();
         partition.open();
-        partition.configure(partition.group.config.withDeduplication(60_000));
+        partition.configure(new ConfigBuilder(partition.group.config)
+                .deduplicationMs(60_000)
+                .build());
         QueueLeader queue = partition.queue(DirectQueue.POLICY);
         queue.open(0, 1).join();
 

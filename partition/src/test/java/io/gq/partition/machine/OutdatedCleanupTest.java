@@ -12,6 +12,7 @@ import io.gq.partition.log.RetentionPolicy;
 import io.gq.partition.machine.command.CommandCodec;
 import io.gq.partition.machine.command.PartitionCommand;
 import io.gq.partition.machine.config.CompactionPolicy;
+import io.gq.partition.machine.config.ConfigBuilder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -121,7 +122,9 @@ class OutdatedCleanupTest {
         partition
                 .machine()
                 .reconfigure(
-                        partition.group.config.withRetention(new RetentionPolicy(RetentionPolicy.UNLIMITED, 1)),
+                        new ConfigBuilder(partition.group.config)
+                                .retention(new RetentionPolicy(RetentionPolicy.UNLIMITED, 1))
+                                .build(),
                         version);
         ClockAgreement time = new ClockAgreement(
                 partition.clock, () -> 0, Set::of, node -> Optional.empty(), Duration.ofSeconds(1), Duration.ZERO);
@@ -131,8 +134,9 @@ class OutdatedCleanupTest {
     private Outcome compactUnder(long version) {
         log.machine()
                 .reconfigure(
-                        log.group.config.withCompaction(
-                                new CompactionPolicy(OptionalLong.empty(), 0, Long.MAX_VALUE, 0)),
+                        new ConfigBuilder(log.group.config)
+                                .compaction(new CompactionPolicy(OptionalLong.empty(), 0, Long.MAX_VALUE, 0))
+                                .build(),
                         version);
         return log.proposer()
                 .run(OptionalLong.empty(), offset -> {})

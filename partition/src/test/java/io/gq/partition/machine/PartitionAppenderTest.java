@@ -14,6 +14,7 @@ import io.gq.partition.leader.append.Appended;
 import io.gq.partition.leader.append.AppenderConfig;
 import io.gq.partition.leader.append.PartitionAppender;
 import io.gq.partition.machine.command.PartitionCommand;
+import io.gq.partition.machine.config.ConfigBuilder;
 import io.gq.partition.machine.config.PartitionConfig;
 import io.gq.partition.machine.config.TimestampType;
 import io.gq.testing.ManualClock;
@@ -102,7 +103,9 @@ class PartitionAppenderTest {
 
     @Test
     void shouldProposeNothingAtFeatureLevel3ThatItsBrokersCannotReplicate() {
-        group.machine.reconfigure(PartitionConfig.DEFAULT.withBatchBytesMax(16 << 20));
+        group.machine.reconfigure(new ConfigBuilder(PartitionConfig.DEFAULT)
+                .batchBytesMax(16 << 20)
+                .build());
         group.machine.observe(() -> 3);
         group.lead();
 
@@ -120,7 +123,9 @@ class PartitionAppenderTest {
         appender.close();
         appender = new PartitionAppender(
                 group.machine, group, new AppenderConfig(500, 0, 100, 4, 0, 32 << 20), clock, PartitionMetrics.NONE);
-        group.machine.reconfigure(PartitionConfig.DEFAULT.withBatchBytesMax(16 << 20));
+        group.machine.reconfigure(new ConfigBuilder(PartitionConfig.DEFAULT)
+                .batchBytesMax(16 << 20)
+                .build());
         group.machine.observe(() -> 4);
         group.lead();
         group.applyAtOnce = false;
@@ -177,7 +182,8 @@ class PartitionAppenderTest {
     void shouldAnswerARepeatedBatchAlthoughTheTopicTakesLessSince() {
         group.lead();
         appender.append(idempotent(0)).join();
-        group.machine.reconfigure(PartitionWorkload.CONFIG.withBatchBytesMax(10));
+        group.machine.reconfigure(
+                new ConfigBuilder(PartitionWorkload.CONFIG).batchBytesMax(10).build());
         assertThat(appender.append(idempotent(0)).join().duplicate()).isTrue();
         assertThat(code(appender.append(idempotent(1)))).isEqualTo(ErrorCode.MESSAGE_TOO_LARGE);
         assertThat(code(appender.append(idempotent(2)))).isEqualTo(ErrorCode.MESSAGE_TOO_LARGE);
@@ -211,7 +217,8 @@ class PartitionAppenderTest {
 
     @Test
     void shouldRefuseWhatIsTooLargeOrTooMuch() {
-        group.machine.reconfigure(PartitionWorkload.CONFIG.withBatchBytesMax(600));
+        group.machine.reconfigure(
+                new ConfigBuilder(PartitionWorkload.CONFIG).batchBytesMax(600).build());
         group.lead();
         group.applyAtOnce = false;
         assertThat(code(appender.append(batch(100)))).isEqualTo(ErrorCode.MESSAGE_TOO_LARGE);
@@ -290,7 +297,9 @@ class PartitionAppenderTest {
 
     @Test
     void shouldLabelRecordsWithTheLeadersTime() {
-        group.machine.reconfigure(PartitionWorkload.CONFIG.withTimestampType(TimestampType.APPEND));
+        group.machine.reconfigure(new ConfigBuilder(PartitionWorkload.CONFIG)
+                .timestampType(TimestampType.APPEND)
+                .build());
         group.lead();
         Appended appended = appender.append(batch(2)).join();
         assertThat(appended.logAppendTimeMs()).isEqualTo(clock.millis());

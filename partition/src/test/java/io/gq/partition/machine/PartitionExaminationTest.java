@@ -7,8 +7,8 @@ import io.gq.core.replication.DamagedReplicaException;
 import io.gq.core.replication.LogPosition;
 import io.gq.core.replication.LogTail;
 import io.gq.core.replication.PayloadExtent;
-import io.gq.partition.leader.append.AppenderConfig;
 import io.gq.partition.leader.append.PartitionAppender;
+import io.gq.partition.machine.config.ConfigBuilder;
 import io.gq.testing.ManualClock;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -24,11 +24,7 @@ class PartitionExaminationTest {
 
     private PartitionAppender appender(int inlineBytesMax) {
         return new PartitionAppender(
-                group.machine,
-                group,
-                AppenderConfig.DEFAULT.withInlineBytesMax(inlineBytesMax),
-                new ManualClock(),
-                PartitionMetrics.NONE);
+                group.machine, group, ConfigBuilder.inlining(inlineBytesMax), new ManualClock(), PartitionMetrics.NONE);
     }
 
     @Test

@@ -122,7 +122,7 @@ class PartitionExportTest {
         DirectQueue direct = new DirectQueue(Feature.LEVEL_KNOWN);
         direct.append(1, 1);
         Leased leased = direct.lease("worker", 1).get(0);
-        assertThat(direct.pauseGate.pause()).isCompleted();
+        assertThat(direct.pauseGate.pause(topic -> false)).isCompleted();
 
         CompletableFuture<?> acknowledged = direct.queue.settle(
                 List.of(DirectQueue.settlement(

@@ -17,6 +17,7 @@ import io.gq.core.record.RecordBatchBuilder;
 import io.gq.core.record.RecordHeader;
 import io.gq.partition.leader.append.Appended;
 import io.gq.partition.leader.queue.QueueLeader;
+import io.gq.partition.machine.config.ConfigBuilder;
 import io.gq.partition.state.delay.TimedBatch;
 import io.gq.partition.state.queue.OffsetRange;
 import io.gq.testing.ManualClock;
@@ -54,7 +55,9 @@ class PartitionJobsTest {
     }
 
     private QueueLeader lead(boolean priorities) {
-        group.config = PartitionWorkload.CONFIG.withDeduplication(DAY_MS);
+        group.config = new ConfigBuilder(PartitionWorkload.CONFIG)
+                .deduplicationMs(DAY_MS)
+                .build();
         group.machine.reconfigure(group.config);
         group.lead();
         QueuePolicy policy = QueuePolicy.DEFAULT

@@ -2,9 +2,9 @@ package io.gq.partition.machine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gq.partition.leader.append.AppenderConfig;
 import io.gq.partition.leader.append.PartitionAppender;
 import io.gq.partition.machine.command.CommandCodec;
+import io.gq.partition.machine.config.ConfigBuilder;
 import io.gq.testing.ManualClock;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
@@ -33,7 +33,7 @@ class PartitionPayloadsTest {
         new PartitionAppender(
                         group.machine,
                         group,
-                        AppenderConfig.DEFAULT.withInlineBytesMax(inlineBytesMax),
+                        ConfigBuilder.inlining(inlineBytesMax),
                         new ManualClock(),
                         PartitionMetrics.NONE)
                 .append(batch.duplicate())

@@ -12,7 +12,6 @@ import io.gq.core.replication.LogTail;
 import io.gq.core.replication.Outcome;
 import io.gq.core.replication.SnapshotReader;
 import io.gq.partition.leader.LeaderContext;
-import io.gq.partition.leader.append.AppenderConfig;
 import io.gq.partition.leader.append.PartitionAppender;
 import io.gq.partition.leader.log.RetentionProposer;
 import io.gq.partition.log.DiskFlusher;
@@ -20,6 +19,7 @@ import io.gq.partition.log.LogConfig;
 import io.gq.partition.machine.command.BatchDescriptor;
 import io.gq.partition.machine.command.CommandCodec;
 import io.gq.partition.machine.command.PartitionCommand;
+import io.gq.partition.machine.config.ConfigBuilder;
 import io.gq.testing.ManualClock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -46,7 +46,7 @@ class PartitionStateMachineTest {
         return new PartitionAppender(
                 source.machine,
                 source,
-                AppenderConfig.DEFAULT.withInlineBytesMax(inlineBytesMax),
+                ConfigBuilder.inlining(inlineBytesMax),
                 new ManualClock(),
                 PartitionMetrics.NONE);
     }
@@ -220,7 +220,9 @@ class PartitionStateMachineTest {
 
     @Test
     void shouldTakeNewSettingsWhileItRuns() {
-        source.machine.reconfigure(source.config.withLog(new LogConfig(100, 1000, 0, 0, true)));
+        source.machine.reconfigure(new ConfigBuilder(source.config)
+                .log(new LogConfig(100, 1000, 0, 0, true))
+                .build());
         append(6);
         assertThat(source.machine.segments()).hasSizeGreaterThan(4);
         assertThat(source.machine.config().log().segmentBytes()).isEqualTo(100);
@@ -368,7 +370,9 @@ class PartitionStateMachineTest {
 
     @Test
     void shouldHandOutNoDamagedPayload() throws Exception {
-        source.machine.reconfigure(source.config.withLog(new LogConfig(1 << 20, 1000, 0, 0, true)));
+        source.machine.reconfigure(new ConfigBuilder(source.config)
+                .log(new LogConfig(1 << 20, 1000, 0, 0, true))
+                .build());
         append(3);
         var file = source.files.list(DirectGroup.DIRECTORY).stream()
                 .filter(p -> p.toString().endsWith(".log"))

@@ -19,6 +19,7 @@ import io.gq.partition.log.Slice;
 import io.gq.partition.machine.command.BatchDescriptor;
 import io.gq.partition.machine.command.CommandCodec;
 import io.gq.partition.machine.command.PartitionCommand;
+import io.gq.partition.machine.config.ConfigBuilder;
 import io.gq.partition.state.transaction.CommittedReader;
 import io.gq.partition.state.transaction.TransactionTag;
 import io.gq.testing.ManualClock;
@@ -166,7 +167,8 @@ class PartitionTransactionTest {
 
     @Test
     void shouldKeepTheSequenceOfAnOpenTransactionWhenProducersAreEvicted() {
-        group.machine.reconfigure(group.config.withProducers(1_000, 2));
+        group.machine.reconfigure(
+                new ConfigBuilder(group.config).producers(1_000, 2).build());
         write(A, 1, 0, 1).join();
         for (long other = 100; other < 110; other++) {
             appender.append(PartitionWorkload.batch(1, 1_000, other, 0)).join();

@@ -21,6 +21,7 @@ import io.gq.partition.log.DiskFlusher;
 import io.gq.partition.log.LogConfig;
 import io.gq.partition.log.RetentionPolicy;
 import io.gq.partition.log.Slice;
+import io.gq.partition.machine.config.ConfigBuilder;
 import io.gq.partition.machine.config.PartitionConfig;
 import io.gq.testing.ManualClock;
 import io.gq.testing.SimulatedGroup;
@@ -49,10 +50,11 @@ class PartitionWorkload implements SimulatedGroup.Workload {
 
     static final GroupId GROUP = new GroupId(new UUID(1, 1));
     static final Path DIRECTORY = Path.of("/data/group");
-    static final PartitionConfig CONFIG = PartitionConfig.DEFAULT
-            .withLog(new LogConfig(700, 60_000, 256, 1 << 20, true))
-            .withRetention(new RetentionPolicy(10_000, RetentionPolicy.UNLIMITED))
-            .withProducers(3_600_000, 100);
+    static final PartitionConfig CONFIG = new ConfigBuilder(PartitionConfig.DEFAULT)
+            .log(new LogConfig(700, 60_000, 256, 1 << 20, true))
+            .retention(new RetentionPolicy(10_000, RetentionPolicy.UNLIMITED))
+            .producers(3_600_000, 100)
+            .build();
 
     private static final int PRODUCERS = 3;
     private static final int OUTSTANDING_MAX = 4;

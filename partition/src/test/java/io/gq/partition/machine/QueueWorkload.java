@@ -25,6 +25,7 @@ import io.gq.core.service.ByteBudget;
 import io.gq.partition.leader.append.PartitionAppender;
 import io.gq.partition.leader.queue.Credit;
 import io.gq.partition.leader.queue.QueueLeader;
+import io.gq.partition.machine.config.ConfigBuilder;
 import io.gq.partition.state.queue.Lease;
 import io.gq.partition.state.queue.OffsetRange;
 import io.gq.testing.ManualClock;
@@ -190,7 +191,10 @@ final class QueueWorkload extends PartitionWorkload {
     }
 
     QueueWorkload(QueuePolicy policy, FeatureLevels levels) {
-        super(policy.jobs() ? CONFIG.withDeduplication(3_600_000) : CONFIG);
+        super(
+                policy.jobs()
+                        ? new ConfigBuilder(CONFIG).deduplicationMs(3_600_000).build()
+                        : CONFIG);
         this.levels = levels;
         this.policy = policy;
     }

@@ -15,6 +15,7 @@ import io.gq.partition.leader.append.AppenderConfig;
 import io.gq.partition.leader.append.PartitionAppender;
 import io.gq.partition.log.DiskFlusher;
 import io.gq.partition.log.Slice;
+import io.gq.partition.machine.config.ConfigBuilder;
 import io.gq.partition.machine.config.PartitionConfig;
 import io.gq.testing.ManualClock;
 import io.gq.testing.SimulatedGroup;
@@ -42,7 +43,9 @@ class RecordedWorkload implements SimulatedGroup.Workload {
 
     static final TopicPartition ORDERS = new TopicPartition("orders", 0);
 
-    private static final PartitionConfig CONFIG = PartitionWorkload.CONFIG.withProducers(3_600_000, 10_000);
+    private static final PartitionConfig CONFIG = new ConfigBuilder(PartitionWorkload.CONFIG)
+            .producers(3_600_000, 10_000)
+            .build();
     private static final int PRODUCERS = 3;
     private static final int READERS = 3;
     /** So many of the newest acknowledged batches may come in again. */

@@ -14,6 +14,7 @@ import io.gq.partition.leader.append.PartitionAppender;
 import io.gq.partition.leader.log.RetentionProposer;
 import io.gq.partition.log.LogConfig;
 import io.gq.partition.log.RetentionPolicy;
+import io.gq.partition.machine.config.ConfigBuilder;
 import io.gq.partition.machine.config.PartitionConfig;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -26,8 +27,9 @@ class RetentionTest {
 
     private static final Duration WEEK = Duration.ofDays(7);
     private static final Duration MINUTE = Duration.ofMinutes(1);
-    private static final PartitionConfig CONFIG =
-            PartitionConfig.DEFAULT.withRetention(new RetentionPolicy(WEEK.toMillis(), -1));
+    private static final PartitionConfig CONFIG = new ConfigBuilder(PartitionConfig.DEFAULT)
+            .retention(new RetentionPolicy(WEEK.toMillis(), -1))
+            .build();
 
     private ClusterClocks clocks = new ClusterClocks(3);
     private DirectGroup group = group();
@@ -142,7 +144,9 @@ class RetentionTest {
 
     @Test
     void shouldNotForgetARecentProducerWithTheRecordsOfALogThatIsEmptied() {
-        group.machine.reconfigure(CONFIG.withRetention(new RetentionPolicy(1000, -1)));
+        group.machine.reconfigure(new ConfigBuilder(CONFIG)
+                .retention(new RetentionPolicy(1000, -1))
+                .build());
         clocks.set(1, Duration.ofDays(-30));
         Appended first = appendIdempotent();
         clocks.set(1, Duration.ZERO);
@@ -156,8 +160,10 @@ class RetentionTest {
 
     @Test
     void shouldDeleteBySizeWhateverTheClock() {
-        group.machine.reconfigure(
-                CONFIG.withLog(new LogConfig(500, 1000, 0, 0, true)).withRetention(new RetentionPolicy(-1, 1000)));
+        group.machine.reconfigure(new ConfigBuilder(CONFIG)
+                .log(new LogConfig(500, 1000, 0, 0, true))
+                .retention(new RetentionPolicy(-1, 1000))
+                .build());
         clocks.set(1, WEEK);
         append(100);
         round();

@@ -18,6 +18,7 @@ import io.gq.partition.leader.route.RouteLedger;
 import io.gq.partition.leader.route.RoutePump;
 import io.gq.partition.leader.route.RoutedRecords;
 import io.gq.partition.log.RetentionPolicy;
+import io.gq.partition.machine.config.ConfigBuilder;
 import io.gq.partition.state.route.RouteTable;
 import io.gq.testing.Seeds;
 import io.gq.testing.SimulatedGroup;
@@ -84,7 +85,9 @@ class RoutingSimulationTest {
         private boolean trimmed;
 
         Workload() {
-            super(CONFIG.withRetention(new RetentionPolicy(300, RetentionPolicy.UNLIMITED)));
+            super(new ConfigBuilder(CONFIG)
+                    .retention(new RetentionPolicy(300, RetentionPolicy.UNLIMITED))
+                    .build());
             routed.wanted = revision(1);
         }
 

@@ -28,6 +28,7 @@ import io.gq.partition.leader.route.RoutePump;
 import io.gq.partition.leader.route.RoutedRecords;
 import io.gq.partition.machine.command.CommandCodec;
 import io.gq.partition.machine.command.PartitionCommand;
+import io.gq.partition.machine.config.ConfigBuilder;
 import io.gq.partition.machine.config.PartitionConfig;
 import io.gq.partition.state.route.RouteCommand;
 import io.gq.partition.state.route.RouteMark;
@@ -245,9 +246,16 @@ class RoutingTest {
 
     @Test
     void shouldSkipDuplicatesOfTheSourceAndMoveTheMarkForThoseOfTheTarget() {
-        routed.source.machine().reconfigure(PartitionConfig.DEFAULT.withDeduplication(60_000));
+        routed.source
+                .machine()
+                .reconfigure(new ConfigBuilder(PartitionConfig.DEFAULT)
+                        .deduplicationMs(60_000)
+                        .build());
         CompactedPartition target = routed.target("a", 0);
-        target.machine().reconfigure(PartitionConfig.DEFAULT.withDeduplication(60_000));
+        target.machine()
+                .reconfigure(new ConfigBuilder(PartitionConfig.DEFAULT)
+                        .deduplicationMs(60_000)
+                        .build());
         target.appender.append(jobs("known")).join();
         routed.lead();
 
@@ -282,7 +290,11 @@ class RoutingTest {
     @Test
     void shouldCopyALargeRecordToOneTargetAtATime() {
         routed.wanted = wanted(1, 1, rule("", "large-a"), rule("", "a"), rule("", "large-b"), rule("", "large-c"));
-        routed.source.machine().reconfigure(PartitionConfig.DEFAULT.withBatchBytesMax(16 << 20));
+        routed.source
+                .machine()
+                .reconfigure(new ConfigBuilder(PartitionConfig.DEFAULT)
+                        .batchBytesMax(16 << 20)
+                        .build());
         List<Runnable> inFlight = new ArrayList<>();
         routed.network = forward -> {
             CompletableFuture<Forward> held = new CompletableFuture<>();
@@ -429,7 +441,7 @@ class RoutingTest {
     void shouldNeitherCopyNorLogWhileABackupPauses() {
         routed.lead();
         routed.append("k=1");
-        assertThat(routed.gate.pause()).isDone();
+        assertThat(routed.gate.pause(topic -> false)).isDone();
         routed.append("k=2");
         int entries = routed.source.group.log.size();
         routed.configure(wanted(2, 1, rule("", "b")));

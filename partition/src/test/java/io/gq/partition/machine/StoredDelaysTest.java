@@ -11,6 +11,7 @@ import io.gq.core.record.RecordBatch;
 import io.gq.core.record.RecordBatches;
 import io.gq.core.record.RecordHeader;
 import io.gq.partition.machine.command.PartitionCommand;
+import io.gq.partition.machine.config.ConfigBuilder;
 import io.gq.partition.state.delay.DelayedBatch;
 import io.gq.partition.state.delay.TimedBatch;
 import java.nio.ByteBuffer;
@@ -34,7 +35,8 @@ class StoredDelaysTest {
     private final DelayedPartition partition = new DelayedPartition(2);
 
     StoredDelaysTest() {
-        partition.group.config = partition.group.config.withBatchBytesMax(1 << 20);
+        partition.group.config =
+                new ConfigBuilder(partition.group.config).batchBytesMax(1 << 20).build();
         partition.group.machine.reconfigure(partition.group.config);
     }
 

@@ -12,6 +12,7 @@ import io.gq.partition.leader.append.AppenderConfig;
 import io.gq.partition.leader.append.PartitionAppender;
 import io.gq.partition.machine.command.CommandCodec;
 import io.gq.partition.machine.command.PartitionCommand;
+import io.gq.partition.machine.config.ConfigBuilder;
 import io.gq.partition.machine.config.PartitionConfig;
 import io.gq.partition.state.content.IdCommand;
 import io.gq.partition.table.TableMemory;
@@ -41,7 +42,9 @@ class StoredTablesTest {
 
     private static DirectGroup replica(CheckpointScheduler scheduler) throws IOException {
         DirectGroup group = new DirectGroup();
-        group.config = PartitionConfig.DEFAULT.withDeduplication(60_000);
+        group.config = new ConfigBuilder(PartitionConfig.DEFAULT)
+                .deduplicationMs(60_000)
+                .build();
         group.scheduler = scheduler;
         group.applyAtOnce = false;
         group.restart();

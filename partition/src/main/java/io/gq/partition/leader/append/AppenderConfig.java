@@ -40,11 +40,6 @@ public record AppenderConfig(
         atLeastOne("waitingBytesMax", waitingBytesMax);
     }
 
-    public AppenderConfig withInlineBytesMax(int newInlineBytesMax) {
-        return new AppenderConfig(
-                entryBytesMax, entryBytesMin, entryBatchesMax, inFlightMax, newInlineBytesMax, waitingBytesMax);
-    }
-
     private static void atLeastOne(String name, long value) {
         if (value < 1) {
             throw new IllegalArgumentException(name + ": " + value + " (expected: >= 1)");
