@@ -1,17 +1,16 @@
 package io.gq.broker;
 
-import io.gq.broker.admin.KafkaAdmin;
 import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.config.LogLevels;
 import io.gq.broker.config.TopicDefaultsInForce;
 import io.gq.broker.data.DataDirectory;
 import io.gq.broker.host.ClusterMember;
-import io.gq.broker.host.NodeEvents;
+import io.gq.broker.host.HostedPartition;
 import io.gq.broker.host.NodeHost;
 import io.gq.broker.host.Readiness;
-import io.gq.broker.metrics.NodeGauges;
 import io.gq.broker.node.BrokerRuntime;
 import io.gq.broker.node.NodeState;
+import io.gq.broker.peer.PeerEndpoint;
 import io.gq.controller.ControllerProposals;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
@@ -25,19 +24,16 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node: its parts, and the order in which they start and stop.
+ * A node: its parts, and the order in which they start ({@link #startParts}) and stop ({@link #stopServing}, {@link #release}).
  *
- * <pre>
- *   start: disk -> HTTP -> Raft ports -> gRPC (probes only) -> cluster found or joined -> groups -> registered -> ready
- *   stop:  not ready -> leaders handed over -> gRPC drained -> heartbeats -> groups closed -> HTTP -> disk released
- * </pre>
+ * <p>The stop is not the exact reverse of the start. Leaders are handed over while clients and other brokers are still served, heartbeats
+ * outlast the listeners, and the data directory is released only after the threads that may write to it have ended.
  */
 public final class Broker implements AutoCloseable {
 
@@ -51,6 +47,25 @@ public final class Broker implements AutoCloseable {
 
     private static final int REPLICAS_CHECKED_OFTEN_MAX = 200;
 
+    /** The parts that start once the node belongs to a cluster. */
+    private record Joined(NodeLiveness liveness, NodeLeaders leaders, NodeHosting hosting, NodeDuties duties) {
+
+        ClusterMember member() {
+            return new ClusterMember(
+                    liveness.heartbeats,
+                    liveness.mesh,
+                    liveness.time,
+                    hosting.controllerHost,
+                    duties.controller,
+                    hosting.latest,
+                    hosting.registration,
+                    hosting.partitions,
+                    hosting.reconciler,
+                    hosting.moveThrottle,
+                    hosting.repair::damaged);
+        }
+    }
+
     private final BrokerConfig config;
     private final UnaryOperator<Authorizer> authorizers;
     private final BrokerRuntime runtime;
@@ -58,13 +73,12 @@ public final class Broker implements AutoCloseable {
     private final NodeState state;
     private final NodeAddresses addresses;
     private final FrontDoors doors;
-    private final AtomicBoolean stopping = new AtomicBoolean();
-    private final AtomicBoolean closed = new AtomicBoolean();
     private final CountDownLatch ready = new CountDownLatch(1);
 
     private volatile @Nullable NodeStorage storage;
     private volatile @Nullable Joining joining;
     private volatile @Nullable NodeServices nodeServices;
+    private volatile @Nullable Joined joined;
 
     public Broker(BrokerConfig config) {
         this(config, UnaryOperator.identity(), BrokerRuntime.create(config));
@@ -101,48 +115,76 @@ public final class Broker implements AutoCloseable {
     }
 
     private void startParts() throws IOException, InterruptedException {
+        // 1. The data directory.
         runtime.live().onChange(BrokerConfig::logging, logLevels::apply);
         requirePorts();
         NodeStorage disk = NodeStorage.open(runtime, state.hosted()::storedBytes);
         storage = disk;
-        LOG.info(
-                "starting gq version={} node={} dataDir={}",
-                VERSION,
-                disk.directory().peer(),
-                disk.directory().path());
-        NodeSecurity security = new NodeSecurity(runtime, state.images(), disk.directory(), authorizers);
+        DataDirectory directory = disk.directory();
+        LOG.info("starting gq version={} node={} dataDir={}", VERSION, directory.peer(), directory.path());
+        NodeSecurity security = new NodeSecurity(runtime, state.images(), directory, authorizers);
         disk.start();
-        addresses.learn(disk.directory());
+        addresses.learn(directory);
+
+        // 2. HTTP, so that probes and metrics report the node's state during all further steps.
         Joining cluster = new Joining(runtime, state, disk, addresses, this::listeners);
         joining = cluster;
         NodeLoad load = new NodeLoad(runtime, state, disk.guard());
-        startWatching(disk, cluster, security, load);
+        Readiness readiness = readiness(cluster, security);
+        watchReadiness(readiness, READY_INTERVAL);
+        load.start();
+        NodeMonitoring.register(runtime, state, disk, load);
+        doors.startHttp(HealthView.of(readiness::check, disk::notLiveReasons));
 
+        // 3. The Raft ports. No group is open yet.
         ControllerProposals proposals =
                 new ControllerProposals(runtime.clock(), runtime.random(), TopicDefaultsInForce.of(config));
-        NodeHost host = disk.openGroups(state, proposals, cluster::snapshots, cluster.clients(), events());
-        NodeServices services = new NodeServices(
-                runtime, state, disk, load, cluster.clients(), cluster.roster(), proposals, security, stopping::get);
+        NodeHost host = disk.openGroups(state, proposals, cluster::snapshots, cluster.clients());
 
+        // 4. The services and their listeners. The other brokers need gRPC to form a cluster with this one.
+        NodeServices services =
+                new NodeServices(runtime, state, disk, load, cluster.clients(), cluster.roster(), proposals, security);
         nodeServices = services;
-        NodeKafka.frontDoor(
-                        runtime,
-                        state.member(),
-                        services.security(),
-                        services.services(),
-                        new KafkaAdmin(
-                                services.security().authorizer(),
-                                state.images(),
-                                state.newPartitions(),
-                                services.operators().replicas()),
-                        services.quotas().rates())
-                .ifPresent(doors::open);
-
+        NodeKafka.frontDoor(runtime, state, services).ifPresent(doors::open);
         NodeApi api = new NodeApi(runtime, state, disk.guard(), services, services.security());
         doors.serveApi(api);
         doors.openGrpc(security.logins(), services, cluster.endpoint(), api.endpoint());
         state.peers().learn(runtime.node(), listeners());
-        cluster.join(host, services, load, proposals, stopping::get);
+
+        // 5. The cluster is founded or joined.
+        if (!cluster.join(host)) {
+            return;
+        }
+
+        // 6. The parts of a member. All are reachable before any of them starts, because they call each other.
+        NodeLiveness liveness = new NodeLiveness(runtime, state, cluster, host, load);
+        NodeLeaders leaders = new NodeLeaders(runtime, state, liveness.mesh);
+        NodeHosting hosting = new NodeHosting(runtime, state, cluster, host, load, services, liveness, leaders);
+        NodeDuties duties = new NodeDuties(
+                runtime, state, cluster.membership(), disk, host, services, liveness.time, leaders, hosting);
+        Joined parts = new Joined(liveness, leaders, hosting, duties);
+        state.member().joined(parts.member());
+        joined = parts;
+        cluster.endpoint()
+                .serve(new PeerEndpoint.Member(
+                        cluster.membership().clusterId(),
+                        liveness.heartbeats,
+                        liveness.mesh,
+                        services.controller(),
+                        hosting.replicas,
+                        services.queuePeer(),
+                        load::report,
+                        state.images(),
+                        directory::raiseFeatureLevel));
+        state.images().onImage(image -> directory.raiseFeatureLevel(image.featureLevel()));
+        liveness.heartbeats.onRemoved(cluster::removed);
+
+        // 7. They start. In the background, the node opens its groups, registers and becomes ready.
+        liveness.start();
+        hosting.start();
+        duties.start();
+        addresses.remember(directory);
+        cluster.checkLateControllers();
     }
 
     /** A node that cannot listen formats nothing. If another broker has its directory, that says more than the ports it took. */
@@ -167,15 +209,9 @@ public final class Broker implements AutoCloseable {
         return Objects.requireNonNull(nodeServices);
     }
 
-    private NodeEvents events() {
-        return new NodeEvents(
-                state.hosted(), state.member(), stopping::get, runtime.threads().calls());
-    }
-
-    /** From here on the node says how it stands, to probes and in its metrics. */
     private void watchReadiness(Readiness readiness, Duration delay) {
         runtime.scheduler().after(delay, () -> {
-            if (stopping.get()) {
+            if (state.stopping()) {
                 return;
             }
             boolean serving = false;
@@ -193,9 +229,8 @@ public final class Broker implements AutoCloseable {
         });
     }
 
-    private void startWatching(NodeStorage disk, Joining cluster, NodeSecurity security, NodeLoad load)
-            throws IOException {
-        Readiness readiness = new Readiness(
+    private Readiness readiness(Joining cluster, NodeSecurity security) {
+        return new Readiness(
                 cluster::olderCopy,
                 cluster.clients().rejections()::describe,
                 security::obstacle,
@@ -206,20 +241,8 @@ public final class Broker implements AutoCloseable {
                 state.leaders(),
                 state.newPartitions(),
                 state.catchUp(),
-                stopping::get,
+                state::stopping,
                 runtime.nanoClock());
-        watchReadiness(readiness, READY_INTERVAL);
-        load.start();
-        NodeMonitoring.register(runtime, state);
-        NodeGauges.register(
-                runtime.metrics(),
-                state.hosted(),
-                state.leaders(),
-                state.images(),
-                load::produceBytesPerS,
-                disk::distrusted,
-                disk.guard());
-        doors.startHttp(HealthView.of(readiness::check, disk::notLiveReasons));
     }
 
     private Map<String, Endpoint> listeners() {
@@ -246,11 +269,10 @@ public final class Broker implements AutoCloseable {
     /** Stops gracefully: leaders first, then calls, then groups. Harmless when repeated. */
     @Override
     public void close() {
-        if (!closed.compareAndSet(false, true)) {
+        if (!state.beginStop()) {
             return;
         }
         LOG.info("stopping node={}", runtime.node());
-        stopping.set(true);
         try {
             stopServing();
         } catch (InterruptedException e) {
@@ -264,17 +286,19 @@ public final class Broker implements AutoCloseable {
     private void stopServing() throws InterruptedException {
         long begin = runtime.nanoClock().getAsLong();
         doors.serving(false);
-        ClusterMember member = state.member().get().orElse(null);
+        Joined member = joined;
         if (member != null) {
-            member.quiesce();
-            member.heartbeats().beatSoon();
-            member.handOver(config.shutdown().transferTimeout());
-            member.leaveMesh();
+            member.duties().stop();
+            member.hosting().stop();
+            member.liveness().heartbeats.beatSoon(); // so that the others stop handing leaders to this node
+            member.leaders().handOver(config.shutdown().transferTimeout());
+            member.liveness().leaveMesh();
         }
         doors.drain();
         doors.stop(config.shutdown().timeout().minusNanos(runtime.nanoClock().getAsLong() - begin));
         if (member != null) {
-            member.stop();
+            member.liveness().heartbeats.stop();
+            state.hosted().all().forEach(HostedPartition::close);
         }
         Joining cluster = joining;
         if (cluster != null) {
@@ -282,6 +306,7 @@ public final class Broker implements AutoCloseable {
         }
     }
 
+    /** Also runs after a failed start, when some parts do not exist. */
     private void release() {
         NodeStorage disk = storage;
         Joining cluster = joining;

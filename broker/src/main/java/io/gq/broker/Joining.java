@@ -2,14 +2,8 @@ package io.gq.broker;
 
 import io.gq.broker.data.DataDirectory;
 import io.gq.broker.grpc.TlsContexts;
-import io.gq.broker.host.ClusterMember;
-import io.gq.broker.host.Failover;
 import io.gq.broker.host.KnownRoster;
 import io.gq.broker.host.NodeHost;
-import io.gq.broker.host.OlderCopy;
-import io.gq.broker.metrics.CompactionMeters;
-import io.gq.broker.metrics.MeshMeters;
-import io.gq.broker.metrics.ScrubMeters;
 import io.gq.broker.node.BrokerRuntime;
 import io.gq.broker.node.NodeState;
 import io.gq.broker.node.RuntimeThreads;
@@ -20,7 +14,7 @@ import io.gq.broker.peer.MeshChannels;
 import io.gq.broker.peer.PeerClients;
 import io.gq.broker.peer.PeerEndpoint;
 import io.gq.broker.peer.PeerSnapshots;
-import io.gq.controller.ControllerProposals;
+import io.gq.broker.repair.OlderCopy;
 import io.gq.controller.membership.RosterControl;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
@@ -33,9 +27,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -58,7 +52,9 @@ final class Joining {
     private final KnownRoster roster;
     private final Founding founding;
     private final PeerEndpoint endpoint;
-    private @Nullable MeshChannels meshChannels;
+    private Founding.@Nullable Membership membership;
+    private boolean checked;
+    private volatile @Nullable MeshChannels meshChannels;
     private volatile @Nullable BrokerException fatal;
 
     /** @param listeners where this node is reached, by listener name */
@@ -106,6 +102,19 @@ final class Joining {
                 directory.peer(), founding, copy.exchange(), runtime.threads().calls());
     }
 
+    PeerId self() {
+        return storage.directory().peer();
+    }
+
+    /** Valid once {@link #join} has returned. */
+    Founding.Membership membership() {
+        return Objects.requireNonNull(membership);
+    }
+
+    Map<String, Endpoint> listeners() {
+        return listeners.get();
+    }
+
     KnownRoster roster() {
         return roster;
     }
@@ -129,98 +138,38 @@ final class Joining {
     }
 
     /**
-     * Returns when this node is a member and opens its groups; also if its data directory is an older copy, of which nothing is opened: see
-     * {@link #awaitEnd}. The endpoint has to be reachable by now.
+     * Returns when this node belongs to a cluster. The endpoint has to be reachable by now.
      *
+     * @return false if the data directory is an older copy, of which no group may be opened: see {@link #awaitEnd}
      * @throws BrokerException CLUSTER_MISMATCH if the data directory belongs to another cluster than the controllers
      */
-    void join(
-            NodeHost host,
-            NodeServices services,
-            NodeLoad load,
-            ControllerProposals proposals,
-            BooleanSupplier stopping)
-            throws InterruptedException {
-        PeerId self = storage.directory().peer();
-        if (roster.removed().contains(self)) {
-            throw RosterControl.removed(self);
+    boolean join(NodeHost host) throws InterruptedException {
+        if (roster.removed().contains(self())) {
+            throw RosterControl.removed(self());
         }
         copy.ask();
-        Founding.Membership membership = founding.await();
-        boolean checked = checkCluster(membership);
-        if (!copy.mayOpen(host)) {
-            return;
-        }
+        membership = founding.await();
+        checked = checkCluster();
+        return copy.mayOpen(host);
+    }
+
+    MeshChannels openMeshChannels() {
         MeshChannels channels =
                 new MeshChannels(runtime.threads().mesh(), peerTls(), RuntimeThreads.prompt("gq-mesh-io"));
         meshChannels = channels;
-        ClusterMember joined =
-                new ClusterMember(environment(host, services, load, proposals, stopping, channels), membership);
-        state.member().joined(joined);
-        DataDirectory directory = storage.directory();
-        endpoint.serve(new PeerEndpoint.Member(
-                membership.clusterId(),
-                joined.heartbeats(),
-                joined.mesh(),
-                services.controller(),
-                joined.replicas(),
-                services.queuePeer(),
-                load::report,
-                state.images(),
-                directory::raiseFeatureLevel));
-        state.images().onImage(image -> directory.raiseFeatureLevel(image.featureLevel()));
-        joined.heartbeats().onRemoved(() -> fail(RosterControl.removed(self)));
-        joined.start();
-        addresses.remember(directory);
-        if (!checked) {
-            checkLater(membership, stopping, CHECK_AGAIN);
-        }
+        return channels;
     }
 
-    private ClusterMember.Environment environment(
-            NodeHost host,
-            NodeServices services,
-            NodeLoad load,
-            ControllerProposals proposals,
-            BooleanSupplier stopping,
-            MeshChannels channels) {
-        RuntimeThreads threads = runtime.threads();
-        return new ClusterMember.Environment(
-                runtime.config(),
-                runtime.live(),
-                storage.directory().peer(),
-                runtime.clock(),
-                runtime.nanoClock(),
-                runtime.scheduler(),
-                threads.calls(),
-                threads.hosting(),
-                threads.deleting(),
-                threads.scrubbing(),
-                state.peers(),
-                clients,
-                state.leaders(),
-                state.images(),
-                roster,
-                state.hosted(),
-                state.led(),
-                state.catchUp(),
-                host,
-                proposals,
-                services.controller(),
-                services.replicas(),
-                listeners,
-                load::told,
-                new Failover.Resources(
-                        threads.mesh(),
-                        threads.meshScheduler(),
-                        threads.elections(),
-                        threads.candidates(),
-                        channels,
-                        new MeshMeters(runtime.metrics(), state.member()::mesh)),
-                new ScrubMeters(runtime.metrics()),
-                new CompactionMeters(runtime.metrics(), state.hosted()),
-                Broker.VERSION,
-                stopping);
+    /** The other brokers report that this one was removed from the cluster. */
+    void removed() {
+        fail(RosterControl.removed(self()));
+    }
+
+    /** Keeps checking the cluster id in the background if a controller did not respond during {@link #join}. */
+    void checkLateControllers() {
+        if (!checked) {
+            checkLater(CHECK_AGAIN);
+        }
     }
 
     /**
@@ -228,18 +177,19 @@ final class Joining {
      *
      * @return whether every controller has answered
      */
-    private boolean checkCluster(Founding.Membership membership) throws InterruptedException {
+    private boolean checkCluster() throws InterruptedException {
+        String clusterId = membership().clusterId();
         Map<NodeId, FoundingRule.Answer> answers = new HashMap<>(founding.probeControllers());
         answers.putAll(founding.probeSeeds());
         // The machine of a removed broker may serve another cluster by now.
         List<NodeId> removed = roster.removed().stream().map(PeerId::node).toList();
         removed.forEach(answers::remove);
         answers.forEach((controller, answer) -> answer.clusterId()
-                .filter(id -> !id.equals(membership.clusterId()))
+                .filter(id -> !id.equals(clusterId))
                 .ifPresent(id -> {
                     throw new BrokerException(
                             ErrorCode.CLUSTER_MISMATCH,
-                            "data_dir " + runtime.config().dataDir() + " belongs to cluster " + membership.clusterId()
+                            "data_dir " + runtime.config().dataDir() + " belongs to cluster " + clusterId
                                     + ", but controller node " + controller + " belongs to cluster " + id);
                 }));
         Set<NodeId> others = new HashSet<>(addresses.controllers().keySet());
@@ -253,11 +203,11 @@ final class Joining {
         copy.stop();
     }
 
-    private void checkLater(Founding.Membership membership, BooleanSupplier stopping, Duration wait) {
+    private void checkLater(Duration wait) {
         Runnable check = () -> {
             try {
-                if (!stopping.getAsBoolean() && !checkCluster(membership) && wait.compareTo(CHECK_AGAIN_MAX) < 0) {
-                    checkLater(membership, stopping, wait.multipliedBy(2));
+                if (!state.stopping() && !checkCluster() && wait.compareTo(CHECK_AGAIN_MAX) < 0) {
+                    checkLater(wait.multipliedBy(2));
                 }
             } catch (BrokerException e) {
                 fail(e);

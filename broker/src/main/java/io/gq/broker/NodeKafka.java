@@ -1,21 +1,17 @@
 package io.gq.broker;
 
+import io.gq.broker.admin.KafkaAdmin;
 import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.config.Listener;
 import io.gq.broker.config.ListenerTls;
 import io.gq.broker.config.ServerConfig;
-import io.gq.broker.host.ClusterMember;
-import io.gq.broker.host.LocalMember;
 import io.gq.broker.metrics.KafkaMeters;
 import io.gq.broker.node.BrokerRuntime;
+import io.gq.broker.node.NodeState;
 import io.gq.broker.node.RuntimeThreads;
-import io.gq.core.quota.Quotas;
-import io.gq.core.security.SecurityServices;
 import io.gq.core.service.Address;
 import io.gq.core.service.FetchService;
 import io.gq.core.service.FrontDoor;
-import io.gq.core.service.KafkaAdminService;
-import io.gq.core.service.Services;
 import io.gq.core.tls.TlsFiles;
 import io.gq.kafka.KafkaFrontDoor;
 import io.gq.kafka.api.KafkaConfig;
@@ -33,13 +29,7 @@ final class NodeKafka {
     private NodeKafka() {}
 
     /** Returns empty if no listener serves Kafka clients. */
-    static Optional<FrontDoor> frontDoor(
-            BrokerRuntime runtime,
-            LocalMember member,
-            SecurityServices security,
-            Services services,
-            KafkaAdminService admin,
-            Quotas quotas) {
+    static Optional<FrontDoor> frontDoor(BrokerRuntime runtime, NodeState state, NodeServices node) {
         List<KafkaListener> listeners = runtime.config().listeners().stream()
                 .filter(Listener::kafka)
                 .map(listener -> listener(runtime, listener))
@@ -53,15 +43,21 @@ final class NodeKafka {
                 runtime.random(),
                 runtime.scheduler(),
                 runtime.threads().serving(),
-                services,
-                admin,
-                security,
-                quotas,
+                node.services(),
+                new KafkaAdmin(
+                        node.security().authorizer(),
+                        state.images(),
+                        state.newPartitions(),
+                        node.operators().replicas()),
+                node.security(),
+                node.quotas().rates(),
                 () -> handlerConfig(runtime.live().current()),
                 new KafkaMeters(runtime.metrics()));
         int threads = Math.max(1, Math.min(IO_THREADS_MAX, Runtime.getRuntime().availableProcessors() / 2));
-        BooleanSupplier registered =
-                () -> member.get().filter(ClusterMember::registered).isPresent();
+        BooleanSupplier registered = () -> state.member()
+                .get()
+                .filter(joined -> joined.registration().registered())
+                .isPresent();
         return Optional.of(new KafkaFrontDoor(env, RuntimeThreads.named("gq-kafka"), threads, listeners, registered));
     }
 

@@ -6,6 +6,7 @@ import io.gq.broker.config.PartitionJsonEncoder;
 import io.gq.broker.metadata.ImageHolder;
 import io.gq.broker.metrics.BrokerMetrics;
 import io.gq.broker.metrics.CertificateGauges;
+import io.gq.broker.metrics.NodeGauges;
 import io.gq.broker.metrics.ReplicationGauges;
 import io.gq.broker.metrics.TopicMeters;
 import io.gq.broker.node.BrokerRuntime;
@@ -20,7 +21,7 @@ final class NodeMonitoring {
 
     private NodeMonitoring() {}
 
-    static void register(BrokerRuntime runtime, NodeState state) {
+    static void register(BrokerRuntime runtime, NodeState state, NodeStorage disk, NodeLoad load) {
         BrokerMetrics metrics = runtime.metrics();
         watchCertificates(runtime);
         runtime.scheduler().every(AuditLog.PERIOD, runtime.audit()::summarize);
@@ -54,6 +55,14 @@ final class NodeMonitoring {
                     .map(group -> new TopicPartition(
                             group.topic().name(), group.partition().partition())));
         }
+        NodeGauges.register(
+                metrics,
+                state.hosted(),
+                state.leaders(),
+                state.images(),
+                load::produceBytesPerS,
+                disk::distrusted,
+                disk.guard());
     }
 
     private static void watchCertificates(BrokerRuntime runtime) {

@@ -70,7 +70,6 @@ import io.grpc.BindableService;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 
 /** What a node does for clients and operators, put together from its storage and from what it knows. Nothing here has to be stopped. */
 final class NodeServices {
@@ -82,7 +81,6 @@ final class NodeServices {
     private final NodeLoad load;
     private final NodeMaintenance maintenance;
     private final ControllerProposals proposals;
-    private final BooleanSupplier stopping;
     private final KnownRoster roster;
 
     private final Router router;
@@ -99,7 +97,6 @@ final class NodeServices {
     private final NodeTransactions transactions;
     private final List<BindableService> endpoints = new ArrayList<>();
 
-    /** @param stopping whether this node is in a graceful stop */
     NodeServices(
             BrokerRuntime runtime,
             NodeState state,
@@ -108,8 +105,7 @@ final class NodeServices {
             PeerClients clients,
             KnownRoster roster,
             ControllerProposals proposals,
-            NodeSecurity nodeSecurity,
-            BooleanSupplier stopping) {
+            NodeSecurity nodeSecurity) {
         Authorizer authorizer = nodeSecurity.authorizer();
         this.runtime = runtime;
         this.config = runtime.config();
@@ -118,7 +114,6 @@ final class NodeServices {
         this.load = load;
         this.maintenance = new NodeMaintenance(runtime, state, storage, clients, authorizer);
         this.proposals = proposals;
-        this.stopping = stopping;
         this.roster = roster;
         router = new Router(runtime.node(), state.images(), state.hosted(), state.leaders(), state::heardLately);
         room = new DiskRoom(runtime.node(), storage.guard()::refusal, state.peers());
@@ -181,13 +176,14 @@ final class NodeServices {
                         storageService(),
                         topics,
                         cluster(),
-                        serve(new NodeScaling(node, roster, brokerReports()).wire(controller, replicas, stopping)),
+                        serve(new NodeScaling(node, roster, brokerReports())
+                                .wire(controller, replicas, state::stopping)),
                         producerIds,
                         groups,
                         groupProtocols(groups, queues),
                         serve(queues.wire()),
                         serve(NodeSchedules.wire(node)),
-                        serve(NodeHalfMessages.wire(node, stopping)),
+                        serve(NodeHalfMessages.wire(node, state::stopping)),
                         serve(NodeMoves.wire(node, controller, replicas, load::diskFull)),
                         serve(transactions.wire(produce())),
                         serve(NodeRoutes.wire(node, authorizedTopics)),
@@ -211,6 +207,10 @@ final class NodeServices {
 
     SecurityServices security() {
         return security;
+    }
+
+    ControllerProposals proposals() {
+        return proposals;
     }
 
     /** Proposes to the controller's leader. */
@@ -275,7 +275,7 @@ final class NodeServices {
                 router,
                 quotas.tenants(),
                 room,
-                stopping,
+                state::stopping,
                 new PartitionProduceService.Delaying(
                         () -> state.images().has(Feature.DELAYS),
                         state.member()::steadyMs,

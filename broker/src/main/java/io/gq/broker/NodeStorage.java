@@ -103,12 +103,14 @@ final class NodeStorage {
 
     /** Listens on the Raft ports. Replicas that may have forgotten something are marked before any group is opened. */
     NodeHost openGroups(
-            NodeState state,
-            ControllerProposals proposals,
-            Supplier<PeerSnapshots> snapshots,
-            PeerClients clients,
-            NodeEvents events)
+            NodeState state, ControllerProposals proposals, Supplier<PeerSnapshots> snapshots, PeerClients clients)
             throws IOException {
+        NodeEvents events = new NodeEvents(
+                state.hosted(),
+                state.member(),
+                state::stopping,
+                runtime.scheduler(),
+                runtime.threads().calls());
         SyncGate syncs = new SyncGate(
                 runtime.config().storage().syncsMax(),
                 runtime.nanoClock(),

@@ -4,13 +4,13 @@ import io.gq.core.time.ClockAgreement;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Proposes a partition's retention and compaction, and the removal of expired decisions on half messages. */
-final class CleanupDuty implements LeaderDuty {
+public final class CleanupDuty implements LeaderDuty {
 
     private final HostedPartition replica;
     private final ClockAgreement time;
     private final AtomicBoolean confirmed = new AtomicBoolean();
 
-    CleanupDuty(HostedPartition replica, ClockAgreement time) {
+    public CleanupDuty(HostedPartition replica, ClockAgreement time) {
         this.replica = replica;
         this.time = time;
     }

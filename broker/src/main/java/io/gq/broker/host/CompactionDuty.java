@@ -20,14 +20,14 @@ import org.slf4j.LoggerFactory;
  * Runs the cleaners of a broker's replicas, one pass at a time, so that there is only ever one key map. After each step it waits for as
  * long as the step's bytes take at the configured rate. Exactly one step is scheduled or running at any time.
  */
-final class CompactionDuty {
+public final class CompactionDuty {
 
     private static final Logger LOG = LoggerFactory.getLogger(CompactionDuty.class);
     private static final Duration ROUND_PAUSE_MAX = Duration.ofSeconds(5);
     private static final int STEP_BYTES = 1 << 20;
 
     /** A replica as this duty sees it. */
-    interface Target {
+    public interface Target {
 
         LogCleaner cleaner();
 
@@ -54,7 +54,7 @@ final class CompactionDuty {
     private volatile boolean stopped;
 
     /** @param interval how often leaders look for something to compact */
-    CompactionDuty(
+    public CompactionDuty(
             Supplier<? extends Collection<? extends Target>> targets,
             Supplier<CompactionConfig> config,
             ClockAgreement time,
@@ -72,12 +72,12 @@ final class CompactionDuty {
         this.retryPause = interval;
     }
 
-    void start() {
+    public void start() {
         schedule(roundPause);
     }
 
     /** A pass in progress ends when its replica closes. */
-    void stop() {
+    public void stop() {
         stopped = true;
     }
 

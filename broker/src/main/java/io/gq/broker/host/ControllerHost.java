@@ -1,5 +1,7 @@
 package io.gq.broker.host;
 
+import io.gq.broker.metadata.LeaderTable;
+import io.gq.broker.peer.Founding;
 import io.gq.core.GroupId;
 import io.gq.core.NodeId;
 import io.gq.core.PeerId;
@@ -12,7 +14,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,29 +30,25 @@ public final class ControllerHost {
     private final GroupId group;
     private final List<PeerId> founders;
     private final ReplicaOpening opening;
-    private final Supplier<Optional<NodeId>> leader;
+    private final LeaderTable leaders;
     private final Consumer<RatisGroup> onOpen;
     private final RetryingTask task;
     private volatile @Nullable RatisGroup replica;
 
-    /**
-     * @param leader who leads the controller group, as far as this node can find out without being a member
-     * @param onOpen called each time the replica has been opened or rebuilt
-     */
-    ControllerHost(
+    /** @param onOpen called each time the replica has been opened or rebuilt */
+    public ControllerHost(
             PeerId self,
-            String clusterId,
-            List<PeerId> founders,
+            Founding.Membership membership,
             ReplicaOpening opening,
-            Supplier<Optional<NodeId>> leader,
+            LeaderTable leaders,
             Consumer<RatisGroup> onOpen,
             Executor executor,
             Scheduler scheduler) {
         this.self = self;
-        this.group = groupOf(clusterId);
-        this.founders = List.copyOf(founders);
+        this.group = groupOf(membership.clusterId());
+        this.founders = List.copyOf(membership.founders());
         this.opening = opening;
-        this.leader = leader;
+        this.leaders = leaders;
         this.onOpen = onOpen;
         this.task = new RetryingTask("controller group", this::reconcile, executor, scheduler);
     }
@@ -85,11 +82,18 @@ public final class ControllerHost {
         return Optional.ofNullable(replica);
     }
 
+    /** The group's leader according to this node's replica, or else according to the leader's own heartbeats. */
+    Optional<NodeId> leader() {
+        return replica()
+                .flatMap(g -> g.leadership().leader())
+                .or(() -> leaders.leaderOf(group).map(LeaderTable.Leader::node));
+    }
+
     private CompletableFuture<?> reconcile() {
         if (replica != null) {
             return CompletableFuture.completedFuture(null);
         }
-        return opening.open(group, founders, leader, joining -> {}).thenAccept(opened -> {
+        return opening.open(group, founders, this::leader, joining -> {}).thenAccept(opened -> {
             replica = opened.group();
             LOG.info("controller replica open group={} as={}", group, self);
             if (opened.group().members().voters().equals(List.of(self))) {

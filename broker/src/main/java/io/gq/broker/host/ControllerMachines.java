@@ -19,7 +19,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.function.Consumer;
 
 /** The one controller group's machine and its checkpoint file. */
-record ControllerMachines(Path directory, StorageFiles files, Consumer<ClusterImage> publisher)
+public record ControllerMachines(Path directory, StorageFiles files, Consumer<ClusterImage> publisher)
         implements StateMachineFactory, PayloadExamination {
 
     @Override

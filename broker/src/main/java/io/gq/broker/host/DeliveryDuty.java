@@ -6,7 +6,7 @@ import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 
 /** Starts the delivery of a partition's delayed records when they are due. */
-final class DeliveryDuty implements LeaderDuty {
+public final class DeliveryDuty implements LeaderDuty {
 
     /** Records that fall due within this time share an entry. A failed delivery is retried after it. */
     private static final long ROUND_MS = 20;
@@ -22,7 +22,7 @@ final class DeliveryDuty implements LeaderDuty {
     private final BooleanSupplier diskFull;
     private volatile long awaitedMs = Long.MAX_VALUE;
 
-    DeliveryDuty(DelayedDispatcher deliveries, ClockAgreement time, BooleanSupplier diskFull) {
+    public DeliveryDuty(DelayedDispatcher deliveries, ClockAgreement time, BooleanSupplier diskFull) {
         this.deliveries = deliveries;
         this.time = time;
         this.diskFull = diskFull;

@@ -104,7 +104,7 @@ public final class Duties<D extends LeaderDuty> {
     }
 
     /** Closes the duties without waiting for them, and opens no more. */
-    void stop() {
+    public void stop() {
         stopped = true;
         wakeAll();
     }

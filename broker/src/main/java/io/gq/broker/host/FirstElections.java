@@ -17,7 +17,7 @@ import java.util.Set;
  * ones take their turn. Meanwhile nobody stands by timeout: of two elections at once both may be lost, and the later one ends what the
  * earlier one won. After some seconds Raft's own timeouts decide. Safe for use by many threads.
  */
-final class FirstElections {
+public final class FirstElections {
 
     /** After it, the next replica takes the turn of the one before it. */
     static final Duration TURN = Duration.ofSeconds(1);
@@ -57,7 +57,7 @@ final class FirstElections {
     private final Map<NodeId, Set<GroupId>> told = new HashMap<>();
     private boolean looking;
 
-    FirstElections(NodeId self, Scheduler scheduler) {
+    public FirstElections(NodeId self, Scheduler scheduler) {
         this.self = self;
         this.scheduler = scheduler;
     }
@@ -108,7 +108,7 @@ final class FirstElections {
     }
 
     /** The groups that another broker has made and that no leader has yet, all of them. */
-    synchronized void heard(NodeId from, Set<GroupId> leaderless) {
+    public synchronized void heard(NodeId from, Set<GroupId> leaderless) {
         if (leaderless.isEmpty()) {
             told.remove(from);
             return;
@@ -128,7 +128,7 @@ final class FirstElections {
     }
 
     /** What the others are to be told. */
-    synchronized Set<GroupId> leaderless() {
+    public synchronized Set<GroupId> leaderless() {
         waiting.values().removeIf(made -> made.replica.leaderKnown());
         return new HashSet<>(waiting.keySet());
     }

@@ -10,7 +10,7 @@ import java.util.function.BooleanSupplier;
  * A leader whose own disk takes no appends refuses them all, however much room the others have. So as long as this node's disk is full,
  * what is led here is handed to members with room; they come back, as after a restart, when there is room again.
  */
-final class FullDiskHandover {
+public final class FullDiskHandover {
 
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
@@ -26,18 +26,18 @@ final class FullDiskHandover {
      * @param handOver hands over what can be; may take seconds
      * @param executor runs it, once at a time
      */
-    FullDiskHandover(BooleanSupplier full, Runnable handOver, Scheduler scheduler, Executor executor) {
+    public FullDiskHandover(BooleanSupplier full, Runnable handOver, Scheduler scheduler, Executor executor) {
         this.full = full;
         this.handOver = handOver;
         this.scheduler = scheduler;
         this.executor = executor;
     }
 
-    void start() {
+    public void start() {
         ticking = scheduler.every(INTERVAL, this::tick);
     }
 
-    void stop() {
+    public void stop() {
         ticking.cancel();
     }
 

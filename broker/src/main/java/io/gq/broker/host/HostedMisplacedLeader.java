@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** A partition led here, as {@link PreferredLeaderMover} sees it. */
-record HostedMisplacedLeader(HostedPartition partition, NodeId preferred, ReplicaClient replicas)
+public record HostedMisplacedLeader(HostedPartition partition, NodeId preferred, ReplicaClient replicas)
         implements PreferredLeaderMover.MisplacedLeader {
 
     @Override

@@ -269,7 +269,7 @@ public final class HostedPartition implements ScrubTarget, CompactionDuty.Target
     }
 
     /** Proposes the entry at which the replicas that expect the token digest their tables. */
-    CompletableFuture<Outcome> markTables(long token) {
+    public CompletableFuture<Outcome> markTables(long token) {
         return LeaderContext.untimed(machine, group)
                 .submit(timeMs -> machine.tableVerification().marker(token), 0);
     }
@@ -285,7 +285,7 @@ public final class HostedPartition implements ScrubTarget, CompactionDuty.Target
     }
 
     /** The replica is closing: nothing more is appended, and long polls look once more. */
-    void close() {
+    public void close() {
         closed = true;
         appender.close();
         waiters.wake();

@@ -4,7 +4,7 @@ import io.gq.core.time.ClockAgreement;
 import java.util.concurrent.Executor;
 
 /** Sweeps and migrates a partition's ids. Without deduplication there are only leftovers, for which the slow sweep suffices. */
-record IdDuty(HostedPartition replica, ClockAgreement time, Executor executor) implements LeaderDuty {
+public record IdDuty(HostedPartition replica, ClockAgreement time, Executor executor) implements LeaderDuty {
 
     private static final long INTERVAL_MS = 2_000;
 

@@ -47,7 +47,7 @@ public final class KnownRoster {
      *
      * @throws BrokerException BROKER_REMOVED
      */
-    boolean admitsAsVoter(PeerId peer) {
+    public boolean admitsAsVoter(PeerId peer) {
         Roster roster = images.image().roster();
         if (roster.removed().contains(peer)) {
             throw RosterControl.removed(peer);

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * recovered metadata and has the controller skip the lost versions, because partitions, groups and clients that remember one of them ignore
  * everything below it. Thread-safe.
  */
-final class LatestMetadata {
+public final class LatestMetadata {
 
     private static final Logger LOG = LoggerFactory.getLogger(LatestMetadata.class);
     private static final long NOTHING_LOST = -1;
@@ -42,7 +42,7 @@ final class LatestMetadata {
      * @param replica of the controller group
      * @param skipVersions raises the metadata version past the given one, and completes when this broker has applied that
      */
-    LatestMetadata(
+    public LatestMetadata(
             ImageHolder images,
             Supplier<Optional<RatisGroup>> replica,
             LongFunction<CompletableFuture<?>> skipVersions,
@@ -62,7 +62,7 @@ final class LatestMetadata {
      *
      * @param seenVersion the highest metadata version that the caller has found in stored state
      */
-    CompletableFuture<ClusterImage> confirm(long seenVersion) {
+    public CompletableFuture<ClusterImage> confirm(long seenVersion) {
         ClusterImage held = images.image();
         RatisGroup group = replica.get().orElse(null);
         if (group == null) {
@@ -76,19 +76,19 @@ final class LatestMetadata {
     }
 
     /** An operator has recovered this broker's replica. Other brokers and clients may know versions that it has lost. */
-    void recovered() {
+    public void recovered() {
         lostVersion.accumulateAndGet(0, Math::max);
     }
 
     /** A replica that opens behind the broker's image is either replaying or has lost changes; only the leader can tell which. */
-    void opened(RatisGroup group) {
+    public void opened(RatisGroup group) {
         if (lostVersion.get() != NOTHING_LOST
                 || machine(group).image().version() < images.image().version()) {
             check.ask();
         }
     }
 
-    void stop() {
+    public void stop() {
         check.stop();
     }
 

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * Moves leaders off a node that stops, in short attempts: a target that stops as well is left for another. One group after the other, more
  * at a time only where there are many: a group takes no writes while it moves, and elections at the same time slow each other down.
  */
-final class LeaderHandover {
+public final class LeaderHandover {
 
     private static final Logger LOG = LoggerFactory.getLogger(LeaderHandover.class);
     /** A group takes no writes until it has moved or the attempt has failed. */
@@ -40,14 +40,14 @@ final class LeaderHandover {
     private final LongSupplier nanoClock;
 
     /** @param takesOver whether a node is alive and not stopping itself, asked before each attempt */
-    LeaderHandover(NodeId self, Predicate<NodeId> takesOver, Scheduler scheduler, LongSupplier nanoClock) {
+    public LeaderHandover(NodeId self, Predicate<NodeId> takesOver, Scheduler scheduler, LongSupplier nanoClock) {
         this.self = self;
         this.takesOver = takesOver;
         this.scheduler = scheduler;
         this.nanoClock = nanoClock;
     }
 
-    void run(List<RatisGroup> led, Duration timeout) {
+    public void run(List<RatisGroup> led, Duration timeout) {
         long deadline = nanoClock.getAsLong() + timeout.toNanos();
         List<RatisGroup> left = led;
         while (!left.isEmpty() && nanoClock.getAsLong() < deadline) {

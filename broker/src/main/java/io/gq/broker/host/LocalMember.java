@@ -25,19 +25,19 @@ public final class LocalMember {
     }
 
     public Optional<RatisGroup> controllerReplica() {
-        return get().flatMap(ClusterMember::controllerReplica);
+        return get().flatMap(joined -> joined.controller().replica());
     }
 
     /** Completes with an image that contains every change acknowledged before the call, or fails with a retriable code. */
     public CompletableFuture<ClusterImage> latestImage() {
-        return get().map(ClusterMember::latestImage)
+        return get().map(joined -> joined.metadata().confirm(0))
                 .orElseGet(() -> CompletableFuture.failedFuture(
                         new BrokerException(ErrorCode.NOT_READY, "This broker has not joined its cluster yet.")));
     }
 
     /** Who leads the controller group, as far as this node knows. */
     public Optional<NodeId> controllerLeader() {
-        return get().flatMap(ClusterMember::controllerLeader);
+        return get().flatMap(joined -> joined.controller().leader());
     }
 
     /** The time by which records are delayed; empty while there is none to be believed. */

@@ -3,9 +3,11 @@ package io.gq.broker.host;
 import io.gq.core.GroupId;
 import io.gq.core.NodeId;
 import io.gq.core.replication.Leadership;
+import io.gq.core.time.Scheduler;
 import io.gq.partition.machine.ReplicaListener;
 import io.gq.raft.GroupFailure;
 import io.gq.raft.GroupListener;
+import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -19,10 +21,12 @@ import org.slf4j.LoggerFactory;
 public final class NodeEvents {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeEvents.class);
+    private static final Duration REOPEN_PAUSE = Duration.ofSeconds(1);
 
     private final HostedPartitions hosted;
     private final LocalMember member;
     private final BooleanSupplier stopping;
+    private final Scheduler scheduler;
     private final Executor calls;
 
     private volatile @Nullable NodeHost host;
@@ -32,10 +36,16 @@ public final class NodeEvents {
      * @param stopping whether a group that fails is of no interest any more
      * @param calls runs what may wait for a disk
      */
-    public NodeEvents(HostedPartitions hosted, LocalMember member, BooleanSupplier stopping, Executor calls) {
+    public NodeEvents(
+            HostedPartitions hosted,
+            LocalMember member,
+            BooleanSupplier stopping,
+            Scheduler scheduler,
+            Executor calls) {
         this.hosted = hosted;
         this.member = member;
         this.stopping = stopping;
+        this.scheduler = scheduler;
         this.calls = calls;
     }
 
@@ -63,7 +73,7 @@ public final class NodeEvents {
         ClusterMember joined = member.get().orElse(null);
         NodeHost open = host;
         if (joined != null) {
-            joined.damaged(group, what);
+            joined.repair().accept(group, what);
         } else if (open != null) {
             LOG.error("checksum mismatch in stored data before joining a cluster group={} what={}", group, what);
             calls.execute(() -> open.damaged(group, what));
@@ -95,13 +105,13 @@ public final class NodeEvents {
     private final class ControllerEvents implements GroupListener {
         @Override
         public void leadershipChanged(GroupId group, Leadership leadership) {
-            member.get().ifPresent(ClusterMember::controllerLeadershipChanged);
+            member.get().ifPresent(joined -> joined.controllerDuties().leadershipChanged());
         }
 
         @Override
         public void failed(GroupId group, GroupFailure failure) {
             if (!stopping.getAsBoolean()) {
-                member.get().ifPresent(joined -> joined.controllerFailed(failure));
+                member.get().ifPresent(joined -> scheduler.after(REOPEN_PAUSE, joined.controller()::failed));
             }
         }
     }
@@ -132,7 +142,11 @@ public final class NodeEvents {
                 stop.storageFailed();
             }
             if (!stopping.getAsBoolean()) {
-                member.get().ifPresent(joined -> joined.partitionFailed(group, failure));
+                member.get().ifPresent(joined -> {
+                    joined.partitions().closed(group);
+                    joined.heartbeats().beatSoon();
+                    scheduler.after(REOPEN_PAUSE, () -> joined.reconciler().ask(group));
+                });
             }
         }
     }

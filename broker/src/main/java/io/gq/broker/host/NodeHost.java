@@ -308,12 +308,12 @@ public final class NodeHost implements AutoCloseable {
     }
 
     /** As {@link #damaged}, once the group's leader has dismissed the replica. */
-    void condemn(GroupId group, String what) {
+    public void condemn(GroupId group, String what) {
         partitionRafts.values().forEach(raft -> raft.condemn(group, what));
     }
 
     /** Makes durable what was written to the small tables without waiting for the disk. */
-    void flushTables() {
+    public void flushTables() {
         try {
             store.flush();
         } catch (IOException e) {
@@ -326,11 +326,11 @@ public final class NodeHost implements AutoCloseable {
         return store.memoryBytes();
     }
 
-    ControllerMachines controllerMachines() {
+    public ControllerMachines controllerMachines() {
         return controllerMachines;
     }
 
-    PartitionMachines partitionMachines(Durability durability) {
+    public PartitionMachines partitionMachines(Durability durability) {
         return Objects.requireNonNull(partitionMachines.get(durability));
     }
 

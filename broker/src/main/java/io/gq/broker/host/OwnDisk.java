@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * ({@code durability=replicated}) get on as long as there is room in the page cache, and say nothing of the disk. Belongs to one thread,
  * the scheduler's.
  */
-final class OwnDisk implements Mesh.OwnDisk {
+public final class OwnDisk implements Mesh.OwnDisk {
 
     private static final Logger LOG = LoggerFactory.getLogger(OwnDisk.class);
     static final Duration LOOK = Duration.ofMillis(250);
@@ -36,7 +36,7 @@ final class OwnDisk implements Mesh.OwnDisk {
      * @param limit after which the disk is said to stall
      * @param disks runs calls that wait for the disk: the log, too, may lie on the one that stalls, and the mesh must not wait for it
      */
-    OwnDisk(
+    public OwnDisk(
             Supplier<Map<GroupId, Long>> logs,
             Duration limit,
             Scheduler scheduler,
@@ -50,17 +50,17 @@ final class OwnDisk implements Mesh.OwnDisk {
     }
 
     /** The logs that wait for the disk. */
-    static Map<GroupId, Long> waiting(List<RaftHost> hosts) {
+    public static Map<GroupId, Long> waiting(List<RaftHost> hosts) {
         Map<GroupId, Long> waiting = new HashMap<>();
         hosts.stream().filter(RaftHost::synced).forEach(host -> waiting.putAll(host.waitingWrites()));
         return waiting;
     }
 
-    void start() {
+    public void start() {
         looking = scheduler.every(LOOK, this::look);
     }
 
-    void stop() {
+    public void stop() {
         looking.cancel();
     }
 

@@ -30,7 +30,7 @@ public final class PartitionHost {
     private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(30);
 
     /** What the groups of one durability class are hosted by. */
-    record Lane(RaftHost raft, PartitionMachines machines, ReplicaOpening opening) {}
+    public record Lane(RaftHost raft, PartitionMachines machines, ReplicaOpening opening) {}
 
     private final Map<Durability, Lane> lanes;
     private final ImageHolder images;
@@ -47,7 +47,7 @@ public final class PartitionHost {
      * @param tellTheOthers sends a heartbeat soon
      * @param damaged told of a replica that was found damaged while it opened, and can go on until it is rebuilt
      */
-    PartitionHost(
+    public PartitionHost(
             Map<Durability, Lane> lanes,
             ImageHolder images,
             Function<TopicImage, Durability> durability,
@@ -138,7 +138,7 @@ public final class PartitionHost {
     }
 
     /** Applies the settings of the newest image, and returns false if that lacks the partition. May be called from any thread. */
-    boolean reconfigure(HostedPartition replica) {
+    public boolean reconfigure(HostedPartition replica) {
         synchronized (replica) { // or a slow thread could overwrite newer settings
             ClusterImage image = images.image();
             Optional<GroupImage> assigned = image.group(replica.id());
@@ -146,6 +146,12 @@ public final class PartitionHost {
                     found -> replica.reconfigure(lane(found).machines().config(found), image.version()));
             return assigned.isPresent();
         }
+    }
+
+    /** Whether the replica may be missing acknowledged records. */
+    boolean distrusted(GroupId group) {
+        return lanes.values().stream()
+                .anyMatch(lane -> lane.raft().distrusted().why(group).isPresent());
     }
 
     /** Whether anything of the group is on this node. */

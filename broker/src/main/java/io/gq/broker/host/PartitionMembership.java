@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  * is checked against the assignment in the partition's own log, atomically with its start. Every action may be repeated, by this leader
  * or the next. Thread-safe.
  */
-final class PartitionMembership {
+public final class PartitionMembership {
 
     private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(8);
     private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(2);
@@ -41,7 +41,7 @@ final class PartitionMembership {
     private final Predicate<NodeId> alive;
     private final Executor executor;
 
-    PartitionMembership(
+    public PartitionMembership(
             NodeId self,
             ImageHolder images,
             CopyThrottle throttle,
@@ -56,13 +56,13 @@ final class PartitionMembership {
         this.executor = executor;
     }
 
-    CompletableFuture<LogPosition> dismiss(RatisGroup group, NodeId node) {
+    public CompletableFuture<LogPosition> dismiss(RatisGroup group, NodeId node) {
         return record(group, assignment(group))
                 .thenComposeAsync(
                         done -> group.dismiss(node, () -> checkMember(group, node), CHANGE_TIMEOUT), executor);
     }
 
-    CompletableFuture<Void> admit(RatisGroup group, PeerId peer, Duration timeout) {
+    public CompletableFuture<Void> admit(RatisGroup group, PeerId peer, Duration timeout) {
         Assignment assignment = assignment(group);
         CopyThrottle limit = assignment.replicas().contains(peer.node()) ? null : throttle;
         return record(group, assignment)
@@ -71,7 +71,7 @@ final class PartitionMembership {
     }
 
     /** Works on the assignment's step, and completes with true if the controller may now finish it. */
-    CompletableFuture<Boolean> advance(RatisGroup group, Assignment assignment) {
+    public CompletableFuture<Boolean> advance(RatisGroup group, Assignment assignment) {
         Assignment.Step step = assignment.step().orElseThrow();
         return record(group, assignment)
                 .thenComposeAsync(

@@ -50,7 +50,7 @@ public final class PartitionReconciler {
      * @param opening runs attempts, which may wait on disks
      * @param deleting runs those that delete a partition
      */
-    PartitionReconciler(
+    public PartitionReconciler(
             PeerId self,
             ImageHolder images,
             PartitionHost host,

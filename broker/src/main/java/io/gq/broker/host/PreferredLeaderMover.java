@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * is mostly one of a cluster that has no time for it: after it none begins for a while, twice as long with each further one, and then one
  * at a time until one succeeds. Safe for use by many threads.
  */
-final class PreferredLeaderMover {
+public final class PreferredLeaderMover {
 
     private static final Logger LOG = LoggerFactory.getLogger(PreferredLeaderMover.class);
     /** While a leader waits for the other one to catch up it takes no writes. */
@@ -36,7 +36,7 @@ final class PreferredLeaderMover {
     private static final int FAILURES_MAX = 5;
 
     /** A partition led here that another broker should lead. */
-    interface MisplacedLeader {
+    public interface MisplacedLeader {
         TopicPartition name();
 
         NodeId preferred();
@@ -61,7 +61,7 @@ final class PreferredLeaderMover {
     private Scheduler.Cancellable ticking = () -> {};
 
     /** @param takesOver whether a node is alive, not stopping, and has room on its disk */
-    PreferredLeaderMover(
+    public PreferredLeaderMover(
             BalanceConfig config,
             Supplier<List<MisplacedLeader>> misplaced,
             Predicate<NodeId> takesOver,
@@ -74,13 +74,13 @@ final class PreferredLeaderMover {
         this.nanoClock = nanoClock;
     }
 
-    synchronized void start() {
+    public synchronized void start() {
         if (config.enabled() && !stopped) {
             ticking = scheduler.every(config.interval(), this::tick);
         }
     }
 
-    synchronized void reconfigure(BalanceConfig changed) {
+    public synchronized void reconfigure(BalanceConfig changed) {
         config = changed;
         ticking.cancel();
         waitingSince.clear();
@@ -88,7 +88,7 @@ final class PreferredLeaderMover {
         start();
     }
 
-    synchronized void stop() {
+    public synchronized void stop() {
         stopped = true;
         ticking.cancel();
     }

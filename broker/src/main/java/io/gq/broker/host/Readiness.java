@@ -96,14 +96,14 @@ public final class Readiness {
             reasons.add("Waiting for the other controllers in order to form or join the cluster.");
             return HealthReport.of(reasons);
         }
-        RatisGroup controller = member.controllerReplica().orElse(null);
+        RatisGroup controller = member.controller().replica().orElse(null);
         if (controller == null
                 || !recently.led(controller, controller.leadership().leader().isPresent())) {
             reasons.add("The controller has no leader.");
         } else if (!catchUp.has(controller)) {
             reasons.add("The cluster metadata is catching up with the controller.");
         }
-        if (!member.registered()) {
+        if (!member.registration().registered()) {
             reasons.add("The broker has not registered with the controller yet.");
             return HealthReport.of(reasons);
         }
@@ -144,9 +144,9 @@ public final class Readiness {
         if (replica != null) {
             return replica.serving() && catchUp.has(replica.group()) ? State.CAUGHT_UP : State.CATCHING_UP;
         }
-        if (!member.failedToOpen(group)) {
+        if (!member.reconciler().failing(group)) {
             return State.OPENING;
         }
-        return member.distrusted(group) ? State.DISTRUSTED : State.FAILED;
+        return member.partitions().distrusted(group) ? State.DISTRUSTED : State.FAILED;
     }
 }

@@ -39,7 +39,7 @@ public final class Registration {
     private volatile boolean registered;
 
     /** @param onRegistered given the first image that is known to be no older than this run of the process */
-    Registration(
+    public Registration(
             PeerId self,
             String rack,
             Supplier<Map<String, ListenerAddress>> listeners,

@@ -10,7 +10,7 @@ import java.util.function.BiConsumer;
  * Withholds the images of a restarted broker's first replay, under which partitions would serve with settings that were replaced long
  * ago. Thread-safe.
  */
-final class ReplayGate {
+public final class ReplayGate {
 
     private final ImageHolder images;
     private final BiConsumer<ClusterImage, Boolean> reconciler;
@@ -18,21 +18,21 @@ final class ReplayGate {
     private volatile boolean open;
 
     /** @param reconciler also receives whether the controller has confirmed the image */
-    ReplayGate(ImageHolder images, BiConsumer<ClusterImage, Boolean> reconciler, Executor executor) {
+    public ReplayGate(ImageHolder images, BiConsumer<ClusterImage, Boolean> reconciler, Executor executor) {
         this.images = images;
         this.reconciler = reconciler;
         this.executor = executor;
     }
 
     /** Passes on the latest image, because a listener may still be working through those of the replay. */
-    void imageChanged() {
+    public void imageChanged() {
         boolean current = images.isCurrent();
         if (open || current) {
             reconciler.accept(images.image(), current);
         }
     }
 
-    void controllerOpened(RatisGroup replica) {
+    public void controllerOpened(RatisGroup replica) {
         var unused = replica.replayed()
                 .thenRunAsync(
                         () -> {

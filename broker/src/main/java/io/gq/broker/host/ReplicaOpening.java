@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * <p>To rejoin takes a leader on another node that has the old member taken out by a committed configuration. So a majority goes on without
  * what is here before any of it is given up.
  */
-final class ReplicaOpening {
+public final class ReplicaOpening {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaOpening.class);
     /** With the pauses between them about a minute. */
@@ -50,7 +50,7 @@ final class ReplicaOpening {
     private final ReplicaRejoin rejoin;
     private final Map<GroupId, Integer> unreadable = new ConcurrentHashMap<>();
 
-    ReplicaOpening(PeerId self, RaftHost raft, StateMachineFactory factory, ReplicaRejoin rejoin) {
+    public ReplicaOpening(PeerId self, RaftHost raft, StateMachineFactory factory, ReplicaRejoin rejoin) {
         this.self = self;
         this.raft = raft;
         this.factory = factory;
@@ -129,7 +129,7 @@ final class ReplicaOpening {
     }
 
     /** Why a replica is shut, and what it waits for. */
-    static BrokerException distrusted(GroupId group, Distrust why) {
+    public static BrokerException distrusted(GroupId group, Distrust why) {
         return new BrokerException(
                 ErrorCode.NO_QUORUM,
                 "group " + group + ": " + why.reason()

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * out by a committed configuration, the replica opens with nothing, and the leader takes it in as a new member that copies everything
  * before it counts. Every step may be repeated.
  */
-final class ReplicaRejoin {
+public final class ReplicaRejoin {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaRejoin.class);
     private static final Duration DISMISS_TIMEOUT = Duration.ofSeconds(10);
@@ -38,7 +38,7 @@ final class ReplicaRejoin {
     private final Executor executor;
 
     /** @param executor opens replicas */
-    ReplicaRejoin(PeerId self, MemberChanges members, Executor executor) {
+    public ReplicaRejoin(PeerId self, MemberChanges members, Executor executor) {
         this.self = self;
         this.members = members;
         this.executor = executor;

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * <p>Each round confirms the metadata with the controller before it lets a leader's {@link CleanupDuty} delete records, because a limit may have
  * been lifted without this broker's knowledge.
  */
-final class RetentionTask {
+public final class RetentionTask {
 
     private static final Logger LOG = LoggerFactory.getLogger(RetentionTask.class);
     private static final Duration CHECKPOINT_TIMEOUT = Duration.ofSeconds(30);
@@ -50,7 +50,7 @@ final class RetentionTask {
      * @param flushTables makes durable what is known of ages
      * @param executor runs rounds, which may touch disks
      */
-    RetentionTask(
+    public RetentionTask(
             HostedPartitions hosted,
             Duties<CleanupDuty> cleanups,
             ClockAgreement agreed,
@@ -71,13 +71,13 @@ final class RetentionTask {
         this.interval = interval;
     }
 
-    void start() {
+    public void start() {
         ticking = every(interval, this::cleanUp);
         checkpointing = every(CHECKPOINTS, all -> all.forEach(RetentionTask::checkpoint));
         flushing = scheduler.every(FLUSH_INTERVAL, () -> executor.execute(flushTables));
     }
 
-    void stop() {
+    public void stop() {
         ticking.cancel();
         flushing.cancel();
         checkpointing.cancel();

@@ -12,14 +12,14 @@ import org.slf4j.LoggerFactory;
  * Work that brings one thing into the wanted state: never runs twice at once, runs again when it was asked for meanwhile, and after a
  * growing pause when it failed. Asking is cheap and never waits. Safe for use by many threads.
  */
-final class RetryingTask {
+public final class RetryingTask {
 
     private static final Logger LOG = LoggerFactory.getLogger(RetryingTask.class);
     private static final Duration PAUSE_MIN = Duration.ofMillis(200);
     private static final Duration PAUSE_MAX = Duration.ofSeconds(3);
 
     /** One attempt; may wait on disks. It is over when the result completes, and until then no other begins. */
-    interface Attempt {
+    public interface Attempt {
         CompletableFuture<?> run();
     }
 
@@ -33,7 +33,7 @@ final class RetryingTask {
     private boolean failing;
     private Duration pause = PAUSE_MIN;
 
-    RetryingTask(String name, Attempt attempt, Executor executor, Scheduler scheduler) {
+    public RetryingTask(String name, Attempt attempt, Executor executor, Scheduler scheduler) {
         this.name = name;
         this.attempt = attempt;
         this.executor = executor;
@@ -41,7 +41,7 @@ final class RetryingTask {
     }
 
     /** The wanted state may have changed. */
-    synchronized void ask() {
+    public synchronized void ask() {
         wanted = true;
         if (!running && !stopped) {
             running = true;
@@ -55,7 +55,7 @@ final class RetryingTask {
     }
 
     /** No attempt begins after it. */
-    synchronized void stop() {
+    public synchronized void stop() {
         stopped = true;
     }
 

@@ -1,6 +1,5 @@
 package io.gq.broker.moves;
 
-import io.gq.broker.host.ClusterMember;
 import io.gq.broker.host.LocalMember;
 import io.gq.broker.metadata.ImageHolder;
 import io.gq.broker.metrics.BrokerMetrics;
@@ -27,7 +26,10 @@ final class MoveMeters {
                 "gq_move_sent_bytes",
                 "Bytes that this broker has sent to replicas being added by moves",
                 Map.of(),
-                () -> member.get().map(ClusterMember::moveSentBytes).orElse(0L).doubleValue());
+                () -> member.get()
+                        .map(joined -> joined.moveThrottle().sentBytes())
+                        .orElse(0L)
+                        .doubleValue());
     }
 
     private static List<BrokerMetrics.Labelled> byState(ClusterImage image, MoveScheduler order) {

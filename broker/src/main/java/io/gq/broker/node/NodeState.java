@@ -2,7 +2,6 @@ package io.gq.broker.node;
 
 import io.gq.broker.host.CatchUp;
 import io.gq.broker.host.ClusterClock;
-import io.gq.broker.host.ClusterMember;
 import io.gq.broker.host.HostedPartition;
 import io.gq.broker.host.HostedPartitions;
 import io.gq.broker.host.LedPartitions;
@@ -16,8 +15,10 @@ import io.gq.controller.image.ClusterImage;
 import io.gq.core.NodeId;
 import io.gq.core.backup.PauseGate;
 import io.gq.raft.RatisGroup;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
 /** What a node holds in memory of itself and of the others. Empty at first; its parts fill it as they start, and share it. */
@@ -35,6 +36,7 @@ public final class NodeState {
     private final ImageHolder images;
     private final NewPartitions newPartitions;
     private final LedPartitions led;
+    private final AtomicBoolean stopping = new AtomicBoolean();
 
     public NodeState(BrokerRuntime runtime) {
         this.runtime = runtime;
@@ -97,13 +99,26 @@ public final class NodeState {
         return newPartitions;
     }
 
+    /** Whether this node is in a graceful stop. */
+    public boolean stopping() {
+        return stopping.get();
+    }
+
+    /** Returns false if the stop had already begun. */
+    public boolean beginStop() {
+        return stopping.compareAndSet(false, true);
+    }
+
+    /** Silence after which another broker's claims to leadership no longer count here. */
+    public Duration silence() {
+        return runtime.config().cluster().heartbeatInterval().multipliedBy(3);
+    }
+
     /** Whether another broker counts as running; this node always does. */
     public boolean heardLately(NodeId other) {
         return other.equals(runtime.node())
                 || peers.heardWithin(
-                        other,
-                        ClusterMember.silence(runtime.config()).toNanos(),
-                        runtime.nanoClock().getAsLong());
+                        other, silence().toNanos(), runtime.nanoClock().getAsLong());
     }
 
     private List<RatisGroup> openReplicas() {

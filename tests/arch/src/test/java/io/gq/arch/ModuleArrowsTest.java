@@ -50,6 +50,7 @@ class ModuleArrowsTest {
             List.of("data", "metadata", "scrub", "tls", "audit"),
             List.of("peer"),
             List.of("host"),
+            List.of("repair"),
             List.of("service", "verify"),
             List.of("grpc", "letters", "limits"),
             List.of("metrics"),

@@ -1,7 +1,8 @@
-package io.gq.broker.host;
+package io.gq.broker.repair;
 
 import io.gq.broker.data.DataDirectory;
 import io.gq.broker.data.StorageAges;
+import io.gq.broker.host.NodeHost;
 import io.gq.broker.peer.AgeExchange;
 import io.gq.broker.peer.PeerClients;
 import io.gq.core.NodeId;

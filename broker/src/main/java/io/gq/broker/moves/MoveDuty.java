@@ -1,6 +1,11 @@
-package io.gq.broker.host;
+package io.gq.broker.moves;
 
+import io.gq.broker.host.HostedPartition;
+import io.gq.broker.host.PartitionMembership;
+import io.gq.broker.host.RetryingTask;
 import io.gq.broker.metadata.LeaderTable;
+import io.gq.broker.node.BrokerRuntime;
+import io.gq.broker.node.NodeState;
 import io.gq.controller.image.Assignment;
 import io.gq.controller.image.ClusterImage;
 import io.gq.controller.image.PartitionImage;
@@ -19,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,56 +33,53 @@ import org.slf4j.LoggerFactory;
  * Drives replica moves. On the controller's leader it begins steps, and on a partition's leader it carries them out and reports them as
  * finished. It keeps no state that another broker would need in order to take over. Thread-safe.
  */
-final class MoveDuty {
+public final class MoveDuty {
 
     private static final Logger LOG = LoggerFactory.getLogger(MoveDuty.class);
     private static final Duration INTERVAL = Duration.ofMillis(100);
     private static final CompletableFuture<?> DONE = CompletableFuture.completedFuture(null);
 
-    private final ClusterMember.Environment env;
+    private final BrokerRuntime runtime;
+    private final NodeState state;
     private final PartitionMembership membership;
     private final MoveScheduler order;
-    private final BooleanSupplier leadsController;
+    private final Function<ControllerCommand, CompletableFuture<?>> propose;
     private final RetryingTask beginning;
     private final Map<GroupId, RetryingTask> steps = new ConcurrentHashMap<>();
     private volatile List<PartitionImage> moving = List.of();
     private Scheduler.Cancellable ticking = () -> {};
 
-    MoveDuty(
-            ClusterMember.Environment env,
+    /** @param propose completes once this broker's image shows the command */
+    public MoveDuty(
+            BrokerRuntime runtime,
+            NodeState state,
             PartitionMembership membership,
+            Function<ControllerCommand, CompletableFuture<?>> propose,
             Predicate<NodeId> alive,
-            BooleanSupplier leadsController) {
-        this.env = env;
+            BooleanSupplier diskFull) {
+        this.runtime = runtime;
+        this.state = state;
         this.membership = membership;
-        this.leadsController = leadsController;
+        this.propose = propose;
         this.order = new MoveScheduler(
                 alive,
-                node -> node.equals(env.self().node())
-                        ? env.load().get().getDiskFull()
-                        : env.peers().diskFull(node),
-                group -> env.leaders().leaderOf(group).map(LeaderTable.Leader::node));
-        this.beginning = new RetryingTask("begin moves", this::begin, env.background(), env.scheduler());
+                node -> node.equals(runtime.node())
+                        ? diskFull.getAsBoolean()
+                        : state.peers().diskFull(node),
+                group -> state.leaders().leaderOf(group).map(LeaderTable.Leader::node));
+        this.beginning =
+                new RetryingTask("begin moves", this::begin, runtime.threads().calls(), runtime.scheduler());
     }
 
-    void start() {
-        env.images().onImage(image -> moving = moving(image));
-        ticking = env.scheduler().every(INTERVAL, this::tick);
+    public void start() {
+        state.images().onImage(image -> moving = moving(image));
+        ticking = runtime.scheduler().every(INTERVAL, this::tick);
     }
 
-    void stop() {
+    public void stop() {
         ticking.cancel();
         beginning.stop();
         steps.values().forEach(RetryingTask::stop);
-    }
-
-    /** Completes once this broker's image shows the command. */
-    CompletableFuture<?> propose(ControllerCommand command) {
-        return env.controller()
-                .propose(
-                        env.proposals().move(env.images().image(), command).command(),
-                        env.config().cluster().requestTimeout())
-                .thenCompose(reply -> env.images().await(reply.getImageVersion()));
     }
 
     private void tick() {
@@ -91,25 +94,29 @@ final class MoveDuty {
         }
         steps.keySet().retainAll(led);
         led.forEach(group -> steps.computeIfAbsent(group, this::stepTask).ask());
-        if (waiting && leadsController.getAsBoolean()) {
+        if (waiting && leadsController()) {
             beginning.ask();
         }
     }
 
     private RetryingTask stepTask(GroupId group) {
-        return new RetryingTask("move of group " + group, () -> advance(group), env.background(), env.scheduler());
+        return new RetryingTask(
+                "move of group " + group,
+                () -> advance(group),
+                runtime.threads().calls(),
+                runtime.scheduler());
     }
 
     private CompletableFuture<?> begin() {
-        ClusterImage image = env.images().image();
+        ClusterImage image = state.images().image();
         Map<GroupId, Assignment.Step> next =
-                order.next(moving(image), env.live().current().moves().concurrentMax());
-        return next.isEmpty() || !leadsController.getAsBoolean() ? DONE : propose(MoveCommands.begin(image, next));
+                order.next(moving(image), runtime.live().current().moves().concurrentMax());
+        return next.isEmpty() || !leadsController() ? DONE : propose.apply(MoveCommands.begin(image, next));
     }
 
     private CompletableFuture<?> advance(GroupId group) {
         HostedPartition replica = led(group).orElse(null);
-        Assignment assignment = env.images()
+        Assignment assignment = state.images()
                 .image()
                 .group(group)
                 .map(found -> found.partition().assignment())
@@ -124,7 +131,7 @@ final class MoveDuty {
                             if (!finished) {
                                 return CompletableFuture.<Void>completedFuture(null);
                             }
-                            return propose(MoveCommands.finish(group, assignment.epoch()))
+                            return propose.apply(MoveCommands.finish(group, assignment.epoch()))
                                     .thenRun(() -> LOG.info(
                                             "replicas changed partition={} replicas={} target={} epoch={}",
                                             replica.name(),
@@ -132,11 +139,18 @@ final class MoveDuty {
                                             assignment.target(),
                                             assignment.epoch()));
                         },
-                        env.background());
+                        runtime.threads().calls());
+    }
+
+    private boolean leadsController() {
+        return state.member()
+                .controllerReplica()
+                .filter(group -> group.leadership().ready())
+                .isPresent();
     }
 
     private Optional<HostedPartition> led(GroupId group) {
-        return env.hosted().find(group).filter(HostedPartition::leadsReady);
+        return state.hosted().find(group).filter(HostedPartition::leadsReady);
     }
 
     private static List<PartitionImage> moving(ClusterImage image) {

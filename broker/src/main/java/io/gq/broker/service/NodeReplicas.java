@@ -1,6 +1,14 @@
-package io.gq.broker.host;
+package io.gq.broker.service;
 
+import io.gq.broker.host.CatchUp;
+import io.gq.broker.host.ControllerHost;
+import io.gq.broker.host.HostedPartition;
+import io.gq.broker.host.HostedPartitions;
+import io.gq.broker.host.KnownRoster;
+import io.gq.broker.host.PartitionMembership;
 import io.gq.broker.peer.Replicas;
+import io.gq.broker.repair.DistrustedReplicas;
+import io.gq.broker.repair.ReplicaVerifier;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.GroupId;
@@ -50,7 +58,7 @@ public final class NodeReplicas implements Replicas {
      * @param rafts all Raft servers of the node
      * @param roster decides which nodes vote in the controller group; the others are learners
      */
-    NodeReplicas(
+    public NodeReplicas(
             PeerId self,
             ControllerHost controller,
             List<RaftHost> rafts,

@@ -1,5 +1,8 @@
-package io.gq.broker.host;
+package io.gq.broker.repair;
 
+import io.gq.broker.host.HostedPartition;
+import io.gq.broker.host.LeaderHandover;
+import io.gq.broker.host.NodeHost;
 import io.gq.broker.peer.ReplicaClient;
 import io.gq.core.GroupId;
 import io.gq.core.NodeId;
@@ -42,7 +45,7 @@ import org.slf4j.LoggerFactory;
  *
  * What cannot be done now is tried again until it is done. Safe for use by many threads.
  */
-final class ReplicaRepair {
+public final class ReplicaRepair {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaRepair.class);
     private static final Duration HAND_OVER = Duration.ofSeconds(2);
@@ -56,31 +59,22 @@ final class ReplicaRepair {
     private final Function<GroupId, Optional<HostedPartition>> hosted;
     private final Predicate<NodeId> alive;
     private final ReplicaClient replicas;
-    private final Closing closing;
+    private final NodeHost host;
     private final Scheduler scheduler;
     private final Executor executor;
     private final LongSupplier nanoClock;
     private final Set<GroupId> underWay = ConcurrentHashMap.newKeySet();
 
-    /** Closes damaged replicas. */
-    interface Closing {
-        /** Goes on until it is dismissed; then it is closed and rebuilt. */
-        void condemn(GroupId group, String what);
-
-        /** Closed now, and rebuilt. */
-        void close(GroupId group, String what);
-    }
-
     /**
      * @param alive whether a node was heard of lately and does not stop itself
      * @param executor runs what may wait
      */
-    ReplicaRepair(
+    public ReplicaRepair(
             NodeId self,
             Function<GroupId, Optional<HostedPartition>> hosted,
             Predicate<NodeId> alive,
             ReplicaClient replicas,
-            Closing closing,
+            NodeHost host,
             Scheduler scheduler,
             Executor executor,
             LongSupplier nanoClock) {
@@ -88,17 +82,17 @@ final class ReplicaRepair {
         this.hosted = hosted;
         this.alive = alive;
         this.replicas = replicas;
-        this.closing = closing;
+        this.host = host;
         this.scheduler = scheduler;
         this.executor = executor;
         this.nanoClock = nanoClock;
     }
 
     /** Returns at once; harmless to repeat. */
-    void damaged(GroupId group, String what) {
+    public void damaged(GroupId group, String what) {
         hosted.apply(group).filter(found -> underWay.add(group)).ifPresent(found -> {
             LOG.error("stored bytes are damaged partition={} group={} what={}", found.name(), group, what);
-            closing.condemn(group, what);
+            host.condemn(group, what);
             soon(found, what);
         });
     }
@@ -138,7 +132,7 @@ final class ReplicaRepair {
     /** @return false where it is to be tried again */
     private boolean repair(HostedPartition damaged, String what) {
         if (!damaged.serving()) {
-            closing.close(damaged.id(), what);
+            host.damaged(damaged.id(), what);
             return true;
         }
         RatisGroup group = damaged.group();
@@ -166,7 +160,7 @@ final class ReplicaRepair {
             return false;
         }
         replicas.dismiss(leader.get(), damaged.id(), self, DISMISS_TIMEOUT).join();
-        closing.close(damaged.id(), what);
+        host.damaged(damaged.id(), what);
         return true;
     }
 

@@ -1,4 +1,4 @@
-package io.gq.broker.host;
+package io.gq.broker.repair;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,5 +1,6 @@
-package io.gq.broker.host;
+package io.gq.broker.repair;
 
+import io.gq.broker.host.ReplicaOpening;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.GroupId;
@@ -15,7 +16,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** The replicas of this node that may not vote with what they hold, because they may lack records. Safe for use by many threads. */
-final class DistrustedReplicas {
+public final class DistrustedReplicas {
 
     /**
      * Those of one Raft server.
@@ -23,12 +24,12 @@ final class DistrustedReplicas {
      * @param payloads looks at what they keep beside their Raft logs
      * @param reopen asks for a replica to be opened, in a while
      */
-    record Lane(DistrustedGroups groups, PayloadExamination payloads, Consumer<GroupId> reopen) {}
+    public record Lane(DistrustedGroups groups, PayloadExamination payloads, Consumer<GroupId> reopen) {}
 
     private final PeerId self;
     private final List<Lane> lanes;
 
-    DistrustedReplicas(PeerId self, List<Lane> lanes) {
+    public DistrustedReplicas(PeerId self, List<Lane> lanes) {
         this.self = self;
         this.lanes = List.copyOf(lanes);
     }
@@ -44,7 +45,7 @@ final class DistrustedReplicas {
      *
      * @param withHolding it also finds out what it holds whole; DAMAGED where that is nothing of use
      */
-    Optional<ReplicaStatus> describe(GroupId group, boolean withHolding) {
+    public Optional<ReplicaStatus> describe(GroupId group, boolean withHolding) {
         return lane(group)
                 .flatMap(lane -> lane.groups().why(group).map(why -> describe(group, lane, why, withHolding)));
     }
@@ -82,7 +83,7 @@ final class DistrustedReplicas {
      *
      * @throws BrokerException INVALID_REQUEST where it is trusted or holds something else
      */
-    void trust(GroupId group, LogPosition last) {
+    public void trust(GroupId group, LogPosition last) {
         Lane lane = lane(group)
                 .orElseThrow(() -> new BrokerException(
                         ErrorCode.INVALID_REQUEST,

@@ -1,5 +1,6 @@
-package io.gq.broker.host;
+package io.gq.broker.repair;
 
+import io.gq.broker.host.HostedPartition;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.GroupId;
@@ -20,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Reads whole replicas from the disk because somebody asked for it, in place of the scrub. Safe for use by many threads. */
-final class ReplicaVerifier {
+public final class ReplicaVerifier {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaVerifier.class);
 
@@ -33,14 +34,14 @@ final class ReplicaVerifier {
      * @param rebuild told of a damaged replica, and of what is wrong
      * @param executor reads one replica at a time
      */
-    ReplicaVerifier(NodeId self, BiConsumer<GroupId, String> rebuild, Scheduler scheduler, Executor executor) {
+    public ReplicaVerifier(NodeId self, BiConsumer<GroupId, String> rebuild, Scheduler scheduler, Executor executor) {
         this.self = self;
         this.rebuild = rebuild;
         this.scheduler = scheduler;
         this.executor = executor;
     }
 
-    CompletableFuture<Void> markTables(HostedPartition partition, MarkTablesRequest request) {
+    public CompletableFuture<Void> markTables(HostedPartition partition, MarkTablesRequest request) {
         TableVerification tables = partition.view().tableVerification();
         long token = request.getToken();
         if (request.getPropose()) {
@@ -51,7 +52,7 @@ final class ReplicaVerifier {
         return CompletableFuture.completedFuture(null);
     }
 
-    CompletableFuture<ReplicaVerification> verify(HostedPartition partition, VerifyReplicaRequest request) {
+    public CompletableFuture<ReplicaVerification> verify(HostedPartition partition, VerifyReplicaRequest request) {
         return CompletableFuture.supplyAsync(
                 () -> verifyTables(partition, request)
                         .mergeFrom(verifyLog(partition, request.getFromOffset(), request.getToOffset()))

@@ -1,0 +1,87 @@
+package io.gq.broker;
+
+import io.gq.broker.host.HostedMisplacedLeader;
+import io.gq.broker.host.HostedPartition;
+import io.gq.broker.host.LeaderHandover;
+import io.gq.broker.host.PreferredLeaderMover;
+import io.gq.broker.node.BrokerRuntime;
+import io.gq.broker.node.NodeState;
+import io.gq.broker.peer.Mesh;
+import io.gq.broker.peer.ReplicaClient;
+import io.gq.controller.image.ClusterImage;
+import io.gq.core.NodeId;
+import io.gq.core.PeerId;
+import io.gq.core.replication.Leadership;
+import io.gq.raft.RatisGroup;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** The groups that this node leads, and the brokers that can take them over. Thread-safe. */
+record NodeLeaders(BrokerRuntime runtime, NodeState state, Mesh mesh) {
+
+    private static final Duration FULL_DISK_ROUND = Duration.ofSeconds(3);
+
+    /** Whether another broker is responsive and not stopping. */
+    boolean takesOver(NodeId node) {
+        return state.heardLately(node)
+                && state.peers().state(node).map(s -> !s.stopping()).orElse(false)
+                && !mesh.stalled(node);
+    }
+
+    boolean takesOverWithRoom(NodeId node) {
+        return takesOver(node) && !state.peers().diskFull(node);
+    }
+
+    boolean isRunning(NodeId node) {
+        return node.equals(runtime.node()) || takesOver(node);
+    }
+
+    /** Returns when all groups are handed over, no broker is left to take them, or the time has passed. */
+    void handOver(Duration timeout) {
+        handOver(led(), this::takesOver, timeout);
+    }
+
+    void handOverForRoom() {
+        Predicate<NodeId> hasRoom = node -> !node.equals(runtime.node()) && takesOverWithRoom(node);
+        List<RatisGroup> led = led();
+        led.removeIf(
+                group -> group.members().voters().stream().map(PeerId::node).noneMatch(hasRoom));
+        if (!led.isEmpty()) {
+            handOver(led, hasRoom, FULL_DISK_ROUND);
+        }
+    }
+
+    private void handOver(List<RatisGroup> led, Predicate<NodeId> takesOver, Duration timeout) {
+        led.forEach(RatisGroup::interruptMove);
+        new LeaderHandover(runtime.node(), takesOver, runtime.scheduler(), runtime.nanoClock()).run(led, timeout);
+    }
+
+    private List<RatisGroup> led() {
+        List<RatisGroup> led = new ArrayList<>();
+        state.hosted().all().stream().filter(HostedPartition::leadsReady).forEach(p -> led.add(p.group()));
+        state.member()
+                .controllerReplica()
+                .filter(g -> g.leadership().role() == Leadership.Role.LEADER)
+                .ifPresent(led::add);
+        return led;
+    }
+
+    /** The partitions whose preferred leader is another broker. */
+    List<PreferredLeaderMover.MisplacedLeader> misplaced(ReplicaClient replicas) {
+        ClusterImage image = state.images().image();
+        List<PreferredLeaderMover.MisplacedLeader> misplaced = new ArrayList<>();
+        for (HostedPartition partition : state.hosted().all()) {
+            if (partition.leadsReady()) {
+                image.group(partition.id())
+                        .filter(found -> found.partition().assignment().step().isEmpty())
+                        .map(found -> found.partition().preferredLeader())
+                        .filter(preferred -> !preferred.equals(runtime.node()))
+                        .ifPresent(
+                                preferred -> misplaced.add(new HostedMisplacedLeader(partition, preferred, replicas)));
+            }
+        }
+        return misplaced;
+    }
+}

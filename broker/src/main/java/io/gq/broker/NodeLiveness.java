@@ -1,0 +1,187 @@
+package io.gq.broker;
+
+import io.gq.broker.host.ClusterMember;
+import io.gq.broker.host.FirstElections;
+import io.gq.broker.host.HostedPartition;
+import io.gq.broker.host.HostedVoters;
+import io.gq.broker.host.NodeHost;
+import io.gq.broker.host.OwnDisk;
+import io.gq.broker.metrics.MeshMeters;
+import io.gq.broker.node.BrokerRuntime;
+import io.gq.broker.node.NodeState;
+import io.gq.broker.node.RuntimeThreads;
+import io.gq.broker.peer.ElectionDriver;
+import io.gq.broker.peer.Heartbeats;
+import io.gq.broker.peer.Mesh;
+import io.gq.core.Feature;
+import io.gq.core.GroupId;
+import io.gq.core.NodeId;
+import io.gq.core.replication.Leadership;
+import io.gq.core.time.ClockAgreement;
+import io.gq.proto.v1.HeartbeatRequest;
+import io.gq.raft.RatisGroup;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+
+/** How this node and the other brokers watch each other: heartbeats report their state, and the mesh starts elections when one fails. */
+final class NodeLiveness {
+
+    /** After such a silence, connections are assumed to be stuck. */
+    private static final long LONG_SILENCE_NANOS = Duration.ofSeconds(1).toNanos();
+
+    /** Months of drift where nothing sets the clocks, and next to nothing beside what is deleted for its age. */
+    private static final Duration CLOCKS_APART_MAX = Duration.ofMinutes(5);
+
+    /** Within it a machine that has started with a wrong clock has asked a time server. */
+    private static final Duration CLOCK_SETTLING = Duration.ofMinutes(5);
+
+    final FirstElections firstElections;
+    final Heartbeats heartbeats;
+    final Mesh mesh;
+    final ClockAgreement time;
+
+    private final BrokerRuntime runtime;
+    private final NodeState state;
+    private final Joining cluster;
+    private final NodeHost host;
+    private final OwnDisk disk;
+
+    NodeLiveness(BrokerRuntime runtime, NodeState state, Joining cluster, NodeHost host, NodeLoad load) {
+        this.runtime = runtime;
+        this.state = state;
+        this.cluster = cluster;
+        this.host = host;
+        RuntimeThreads threads = runtime.threads();
+        firstElections = new FirstElections(runtime.node(), runtime.scheduler());
+        heartbeats = new Heartbeats(
+                runtime.node(),
+                cluster.membership().clusterId(),
+                runtime.clock().millis(),
+                () -> heartbeat(load),
+                this::others,
+                cluster.clients(),
+                state.peers(),
+                state.leaders(),
+                firstElections::heard,
+                runtime.scheduler(),
+                runtime.nanoClock(),
+                runtime.config().cluster().heartbeatInterval(),
+                state.silence());
+        disk = new OwnDisk(
+                () -> OwnDisk.waiting(host.rafts()),
+                runtime.config().mesh().diskStall(),
+                threads.meshScheduler(),
+                threads.candidates(),
+                runtime.nanoClock());
+        mesh = createMesh(threads);
+        time = new ClockAgreement(
+                runtime.clock(),
+                runtime.nanoClock(),
+                this::otherBrokers,
+                state.peers()::clock,
+                CLOCKS_APART_MAX,
+                CLOCK_SETTLING);
+    }
+
+    /** Failover has its own threads and connections, apart from those that carry records. */
+    private Mesh createMesh(RuntimeThreads threads) {
+        HostedVoters voters = new HostedVoters(host, state.hosted());
+        ElectionDriver driver = new ElectionDriver(
+                runtime.node(),
+                runtime.config().mesh(),
+                voters,
+                () -> mesh.alive(),
+                (to, obituary) -> mesh.post(to, obituary),
+                state.leaders()::silent,
+                threads.elections(),
+                threads.candidates(),
+                threads.meshScheduler(),
+                runtime.nanoClock(),
+                new MeshMeters(runtime.metrics(), state.member()::mesh));
+        return new Mesh(
+                cluster.self(),
+                cluster.membership().clusterId(),
+                runtime.config().mesh(),
+                new Mesh.Environment(
+                        threads.mesh(),
+                        threads.meshScheduler(),
+                        runtime.nanoClock(),
+                        this::others,
+                        voters::lastAppendNanos,
+                        disk,
+                        state.peers(),
+                        cluster.openMeshChannels()),
+                verdict -> {
+                    driver.changed(verdict);
+                    if (verdict.alive() && verdict.silentNanos() > LONG_SILENCE_NANOS) {
+                        reconnect(verdict.node());
+                    }
+                },
+                driver::heard);
+    }
+
+    void start() {
+        heartbeats.start();
+        disk.start();
+        mesh.start();
+    }
+
+    /** Tells the others to treat this node as failed, as it soon will be. Heartbeats continue. */
+    void leaveMesh() {
+        disk.stop();
+        mesh.stop();
+    }
+
+    private Heartbeats.Self heartbeat(NodeLoad load) {
+        ClusterMember member = state.member().get().orElseThrow();
+        Map<GroupId, Long> led = new HashMap<>();
+        Map<GroupId, Long> ends = new HashMap<>();
+        for (HostedPartition partition : state.hosted().all()) {
+            long term = partition.leaderTerm();
+            if (partition.leadsReady() && partition.serving() && partition.leaderTerm() == term) {
+                led.put(partition.id(), term);
+                ends.put(partition.id(), partition.view().highWatermark());
+            }
+        }
+        member.controller()
+                .replica()
+                .map(RatisGroup::leadership)
+                .filter(l -> l.role() == Leadership.Role.LEADER && l.ready())
+                .ifPresent(l -> led.put(member.controller().group(), l.term()));
+        HeartbeatRequest.Builder identity = HeartbeatRequest.newBuilder()
+                .setIncarnation(cluster.self().incarnation())
+                .setProcessEpoch(member.registration().processEpoch())
+                .putAllListeners(cluster.listeners())
+                .setImageVersion(state.images().image().version())
+                .setWallClockMs(runtime.clock().millis())
+                .setVersion(Broker.VERSION)
+                .setFeatureLevel(Feature.LEVEL_KNOWN);
+        return new Heartbeats.Self(identity, led, ends, firstElections.leaderless(), load.told(), state.stopping());
+    }
+
+    /** Requests in flight to a node that was unresponsive may wait for TCP's long timer, so all connections to it are replaced. */
+    private void reconnect(NodeId node) {
+        host.rafts().forEach(raft -> raft.reconnect(node));
+        cluster.clients().reconnect(node);
+        heartbeats.beatSoon();
+    }
+
+    /** Includes nodes that have not joined yet. */
+    private Set<NodeId> others() {
+        Set<NodeId> others = otherBrokers();
+        others.addAll(cluster.roster().voters());
+        others.addAll(state.peers().addresses().keySet());
+        others.remove(runtime.node());
+        return others;
+    }
+
+    private Set<NodeId> otherBrokers() {
+        Set<NodeId> brokers = new HashSet<>();
+        state.images().image().brokers().forEach(b -> brokers.add(b.node()));
+        brokers.remove(runtime.node());
+        return brokers;
+    }
+}
