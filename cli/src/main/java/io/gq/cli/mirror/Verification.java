@@ -1,5 +1,6 @@
 package io.gq.cli.mirror;
 
+import io.gq.cli.support.Parallel;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -42,7 +43,7 @@ final class Verification {
         CompletableFuture<?>[] workers = verifiers.stream()
                 .map(verifier -> CompletableFuture.runAsync(
                         () -> verification.work(verifier, waiting, scope),
-                        task -> Copier.daemon(task).start()))
+                        task -> Parallel.daemons("gq-import").newThread(task).start()))
                 .toArray(CompletableFuture<?>[]::new);
         CompletableFuture<Void> all = CompletableFuture.allOf(workers);
         while (!all.isDone()) {
