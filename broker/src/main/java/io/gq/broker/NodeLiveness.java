@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /** How this node and the other brokers watch each other: heartbeats report their state, and the mesh starts elections when one fails. */
@@ -37,6 +38,8 @@ final class NodeLiveness {
 
     /** Within it a machine that has started with a wrong clock has asked a time server. */
     private static final Duration CLOCK_SETTLING = Duration.ofMinutes(5);
+
+    private static final Duration CLOCK_INTERVAL = Duration.ofMillis(100);
 
     final FirstElections firstElections;
     final Heartbeats heartbeats;
@@ -127,6 +130,19 @@ final class NodeLiveness {
         heartbeats.start();
         disk.start();
         mesh.start();
+        followClock();
+        runtime.scheduler().every(CLOCK_INTERVAL, this::followClock);
+    }
+
+    /**
+     * The steady time continues from the last reading that a majority agreed with. Any broker may become a leader after its clock was set,
+     * so each takes readings while nothing is due. A broker that has yet to load the list of brokers must not believe that it is alone.
+     */
+    private void followClock() {
+        boolean alone = cluster.roster().voters().stream().allMatch(runtime.node()::equals);
+        if (alone || !otherBrokers().isEmpty()) {
+            OptionalLong unused = time.steadyMs();
+        }
     }
 
     /** Tells the others to treat this node as failed, as it soon will be. Heartbeats continue. */

@@ -2,12 +2,14 @@ package io.gq.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.config.BrokerFlags;
 import io.gq.broker.config.ConfigLoader;
+import io.gq.broker.node.BrokerRuntime;
 import io.gq.broker.wire.ErrorMapping;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
@@ -53,6 +55,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
@@ -82,6 +85,23 @@ class BrokerTest {
                     .hasMessageContaining("port " + taken.getLocalPort() + " is already in use");
         }
         assertThat(dir).isEmptyDirectory();
+    }
+
+    @Test
+    void shouldKeepItsTimeWhenTheClockIsSetBeforeAnythingIsDue(@TempDir Path dir) throws Exception {
+        BrokerConfig config = config(dir, Ports.free(), Ports.free());
+        BrokerRuntime real = BrokerRuntime.create(config);
+        AtomicReference<Duration> error = new AtomicReference<>(Duration.ZERO);
+        BrokerRuntime runtime =
+                real.withTime(() -> real.clock().instant().plus(error.get()), real.nanoClock(), real.scheduler());
+        try (Broker broker = new Broker(config, UnaryOperator.identity(), runtime)) {
+            broker.start();
+
+            error.set(Duration.ofDays(1));
+
+            assertThat(broker.state().member().steadyMs().orElseThrow())
+                    .isCloseTo(real.clock().millis(), within(Duration.ofHours(1).toMillis()));
+        }
     }
 
     @Test
