@@ -36,8 +36,9 @@ public record JobEncoding(
      */
     public JobEncoding validated(String attemptsName) {
         if (id.isEmpty() || id.length() > BrokerHeaders.ID_MAX) {
-            throw new IllegalArgumentException("id: '" + (id.isEmpty() ? "" : id.substring(0, 60) + "...")
-                    + "' (expected: 1 to " + BrokerHeaders.ID_MAX + " characters)");
+            throw new IllegalArgumentException(
+                    "id: '" + (id.isEmpty() ? "" : id.substring(0, id.offsetByCodePoints(0, 60)) + "...")
+                            + "' (expected: 1 to " + BrokerHeaders.ID_MAX + " characters)");
         }
         check("priority", priority, 0, BrokerHeaders.PRIORITY_MAX);
         check(attemptsName, attemptsMax.orElse(1), 1, BrokerHeaders.ATTEMPTS_MAX_MAX);

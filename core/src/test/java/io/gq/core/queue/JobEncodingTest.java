@@ -53,6 +53,17 @@ class JobEncodingTest {
         assertThat(Murmur2.partition(job.recordKey(), 1000)).isEqualTo(166);
     }
 
+    @Test
+    void shouldQuoteOnlyWholeCharactersOfALongId() {
+        String id = "x" + Character.toString(0x1F600).repeat(200);
+        JobEncoding job =
+                new JobEncoding(id, null, "", Duration.ZERO, Duration.ZERO, 0, OptionalInt.empty(), List.of(), false);
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> job.validated("attempts"))
+                .withMessageContaining(Character.toString(0x1F600) + "...'");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "0, 0, 1, 0, 0, id: ''",
