@@ -50,5 +50,6 @@ if $list; then
   printf '%s\n' "${classes[@]}"
   exit 0
 fi
-exec mvn -B -Djacoco.skip -pl tests/it,tests/features -am -Dtest="$(IFS=, && echo "${classes[*]}")" -Dgroups=long -DexcludedGroups= \
+# One module at a time: two clusters under load miss their deadlines on a small machine.
+exec mvn -B -T1 -Djacoco.skip -pl tests/it,tests/features -am -Dtest="$(IFS=, && echo "${classes[*]}")" -Dgroups=long -DexcludedGroups= \
   -Dsurefire.failIfNoSpecifiedTests=false -Dsurefire.reportNameSuffix=long verify

@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.gq.core.record.Compression;
 import io.gq.core.record.RecordBatchBuilder;
+import io.gq.proto.v1.AdminGrpc;
 import io.gq.proto.v1.AlterTopicRequest;
 import io.gq.proto.v1.CreateTopicRequest;
 import io.gq.proto.v1.DeleteTopicRequest;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /** Topics of a cluster, asked for and changed below the SDK. */
@@ -42,7 +44,7 @@ public final class Topics {
 
     public TopicInfo create(String name, int partitions, int replicas, Map<String, String> config) {
         try (RawClient client = any()) {
-            return client.admin()
+            return waiting(client)
                     .createTopic(CreateTopicRequest.newBuilder()
                             .setName(name)
                             .setPartitions(partitions)
@@ -52,6 +54,11 @@ public final class Topics {
                             .build())
                     .getTopic();
         }
+    }
+
+    /** The deadline has to outlast the wait that the request asks for, or the broker cannot report what it waited for. */
+    private static AdminGrpc.AdminBlockingStub waiting(RawClient client) {
+        return client.admin().withDeadlineAfter(WAIT_MS + 5_000, TimeUnit.MILLISECONDS);
     }
 
     public void alter(String name, Map<String, String> set) {
@@ -66,7 +73,7 @@ public final class Topics {
 
     public void delete(String name) {
         try (RawClient client = any()) {
-            client.admin()
+            waiting(client)
                     .deleteTopic(DeleteTopicRequest.newBuilder()
                             .setName(name)
                             .setWaitMs(WAIT_MS)
