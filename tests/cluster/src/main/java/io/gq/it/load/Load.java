@@ -45,7 +45,10 @@ public final class Load implements AutoCloseable {
 
     private static final int PRODUCERS = 3;
     private static final Duration DELIVERY_TIMEOUT = Duration.ofSeconds(45);
-    private static final int RECORDS_PER_S = 750;
+
+    /** Low enough that a broker can start beside it on two processors. The fault matrix sets its own rate. */
+    private static final int RECORDS_PER_S = 250;
+
     private static final long ASK_EVERY_NS = 50_000_000;
 
     private final ClusterFixture cluster;
