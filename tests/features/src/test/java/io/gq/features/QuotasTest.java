@@ -25,6 +25,7 @@ import io.gq.core.security.Acl;
 import io.gq.core.security.Operation;
 import io.gq.core.security.Resource;
 import io.gq.core.security.Tenant;
+import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.SecureCluster;
 import java.time.Duration;
@@ -185,7 +186,7 @@ class QuotasTest {
             producer.sendAndWait(ProducerRecord.ofText(topic, "second"));
             producer.sendAndWait(ProducerRecord.ofText(state, "key", KILOBYTE.repeat(50)));
             client.security().putTenant(new Tenant("busy", 0, 0, 1_000));
-            await().atMost(PATIENCE).until(() -> total("gq_tenant_usage", "bytes", "busy") > 3 * 50_000);
+            awaitUsageAbove("busy", 50_000);
             for (String name : List.of(topic, state)) {
                 await().atMost(PATIENCE)
                         .untilAsserted(() ->
@@ -201,7 +202,7 @@ class QuotasTest {
                     .put("n", ProducerRecord.ofText(topic, "x").every(Duration.ofHours(1))));
 
             producer.sendAndWait(ProducerRecord.of(state, new byte[100_000], null));
-            await().atMost(PATIENCE).until(() -> total("gq_tenant_usage", "bytes", "busy") > 3 * 150_000);
+            awaitUsageAbove("busy", 150_000);
             assertOverLimit(() -> producer.sendAndWait(ProducerRecord.of(state, new byte[1], null)));
             worker.reject(worker.poll(PATIENCE, 1).get(0), "bad").join();
             assertThat(letters.count(DeadLetterFilter.ALL))
@@ -226,7 +227,7 @@ class QuotasTest {
             producer.sendAndWait(ProducerRecord.ofText("flow.state", "key", KILOBYTE.repeat(50)));
             producer.sendAndWait(ProducerRecord.ofText("inflow", "from outside"));
             client.security().putTenant(new Tenant("flow", 0, 0, 1_000));
-            await().atMost(PATIENCE).until(() -> total("gq_tenant_usage", "bytes", "flow") > 3 * 100_000);
+            awaitUsageAbove("flow", 100_000);
 
             admin.routes().create(new NewRoute("inbound", "inflow", rules, true));
             admin.routes().create(new NewRoute("within", "flow.in", rules, true));
@@ -234,12 +235,19 @@ class QuotasTest {
                     .until(() -> admin.routes().describe("within").lag().equals(OptionalLong.of(0)));
 
             producer.sendAndWait(ProducerRecord.of("flow.state", new byte[150_000], null));
-            await().atMost(PATIENCE).until(() -> total("gq_tenant_usage", "bytes", "flow") > 3 * 250_000);
+            awaitUsageAbove("flow", 250_000);
             admin.routes().create(new NewRoute("late", "flow.in", rules, true));
             awaitStall("late", "used up its reserve");
             awaitStall("inbound", "its limit is 1000");
             TopicPartition out = new TopicPartition("flow.out", 0);
             assertThat(consumer.endOffsets(List.of(out))).containsEntry(out, 1L);
+        }
+    }
+
+    /** Each broker enforces the limit by its own estimate, so a sum would hide one that is behind. */
+    private static void awaitUsageAbove(String tenant, int bytes) {
+        for (BrokerProcess broker : secure.cluster().brokers()) {
+            await().atMost(PATIENCE).until(() -> sum(broker, "gq_tenant_usage", "bytes", tenant) > bytes);
         }
     }
 
@@ -279,7 +287,15 @@ class QuotasTest {
 
     private static double total(String metric, String... labelValues) {
         return secure.cluster().brokers().stream()
-                .flatMap(broker -> broker.get("/metrics").orElseThrow().body().lines())
+                .mapToDouble(broker -> sum(broker, metric, labelValues))
+                .sum();
+    }
+
+    private static double sum(BrokerProcess broker, String metric, String... labelValues) {
+        return broker.get("/metrics")
+                .orElseThrow()
+                .body()
+                .lines()
                 .filter(line -> line.startsWith(metric + "{")
                         && Stream.of(labelValues).allMatch(value -> line.contains('"' + value + '"')))
                 .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
