@@ -23,7 +23,8 @@
     <dependency><groupId>io.gq</groupId><artifactId>gq-kafka</artifactId></dependency>
     <dependency><groupId>io.gq</groupId><artifactId>gq-controller</artifactId></dependency>
     <dependency><groupId>io.gq</groupId><artifactId>gq-coordinator</artifactId></dependency>
-    <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></dependency>
+    <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId></dependency>
+    <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-services</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-protobuf</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId></dependency>

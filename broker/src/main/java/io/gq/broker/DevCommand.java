@@ -8,7 +8,7 @@ import io.gq.console.HttpSettings;
 import io.gq.core.BrokerException;
 import io.gq.core.Version;
 import io.gq.core.io.NativeDirectory;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import java.io.IOException;
 import java.io.PrintStream;

@@ -98,6 +98,7 @@ final class FrontDoors {
                 runtime.nanoClock(),
                 runtime.live(),
                 runtime.certificates(),
+                threads.raftIo(),
                 threads.serving(),
                 logins,
                 authorizer,
@@ -115,7 +116,7 @@ final class FrontDoors {
                         threads.mesh(),
                         // adds to the log and returns, so a hand-off to another thread would be most of its cost
                         BrokerEndpoint.PRODUCE,
-                        Runnable::run)));
+                        threads.raftIo()::inRound)));
     }
 
     void open(FrontDoor door) {

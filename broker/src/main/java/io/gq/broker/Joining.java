@@ -21,7 +21,7 @@ import io.gq.core.ErrorCode;
 import io.gq.core.NodeId;
 import io.gq.core.PeerId;
 import io.gq.proto.v1.Endpoint;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContext;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -22,7 +22,7 @@ import io.gq.console.cluster.Backend;
 import io.gq.core.security.SecurityServices;
 import io.gq.core.service.Address;
 import io.gq.core.service.OperationsService;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -8,7 +8,6 @@ import io.gq.broker.config.ServerConfig;
 import io.gq.broker.metrics.KafkaMeters;
 import io.gq.broker.node.BrokerRuntime;
 import io.gq.broker.node.NodeState;
-import io.gq.broker.node.RuntimeThreads;
 import io.gq.core.service.Address;
 import io.gq.core.service.FetchService;
 import io.gq.core.service.FrontDoor;
@@ -18,14 +17,13 @@ import io.gq.kafka.api.KafkaConfig;
 import io.gq.kafka.api.KafkaEnvironment;
 import io.gq.kafka.net.ConnectionLimits;
 import io.gq.kafka.net.KafkaListener;
+import io.gq.raft.transport.IoThreads;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /** Builds the Kafka front door from a broker's settings. */
 final class NodeKafka {
-    private static final int IO_THREADS_MAX = 8;
-
     private NodeKafka() {}
 
     /** Returns empty if no listener serves Kafka clients. */
@@ -53,12 +51,12 @@ final class NodeKafka {
                 node.quotas().rates(),
                 () -> handlerConfig(runtime.live().current()),
                 new KafkaMeters(runtime.metrics()));
-        int threads = Math.max(1, Math.min(IO_THREADS_MAX, Runtime.getRuntime().availableProcessors() / 2));
+        IoThreads io = runtime.threads().raftIo();
         BooleanSupplier registered = () -> state.member()
                 .get()
                 .filter(joined -> joined.registration().registered())
                 .isPresent();
-        return Optional.of(new KafkaFrontDoor(env, RuntimeThreads.named("gq-kafka"), threads, listeners, registered));
+        return Optional.of(new KafkaFrontDoor(env, io.loops(), io::inRound, listeners, registered));
     }
 
     private static KafkaConfig handlerConfig(BrokerConfig config) {

@@ -23,7 +23,7 @@ import io.gq.proto.v1.ProduceResponse;
 import io.gq.proto.v1.TopicRef;
 import io.gq.testing.Ports;
 import io.grpc.ManagedChannel;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.net.URI;

@@ -17,7 +17,7 @@ import io.gq.proto.v1.ProbeResponse;
 import io.gq.proto.v1.SecurityGrpc;
 import io.gq.testing.TestCertificates;
 import io.grpc.ManagedChannel;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.net.URI;

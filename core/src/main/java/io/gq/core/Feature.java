@@ -77,7 +77,9 @@ public enum Feature {
     /** The queue operations and rows that keep track of dead letters whose topic is deleted, until it is restored. */
     DETACHED_LETTERS(4),
     /** The names under which a restored queue wrote its earlier dead letters. */
-    FORMER_QUEUE_NAMES(4);
+    FORMER_QUEUE_NAMES(4),
+    /** The records of the write-ahead log that hold payloads and rolls of Raft log files. */
+    JOURNALED_PAYLOADS(4);
 
     /** Of the first release, and of every cluster it founded. */
     public static final int LEVEL_FIRST = 1;

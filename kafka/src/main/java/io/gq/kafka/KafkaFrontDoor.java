@@ -22,13 +22,10 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
@@ -40,7 +37,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
@@ -48,8 +45,8 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The Kafka listeners of a broker, which share their threads and handlers. */
-@SuppressWarnings("FutureReturnValueIgnored") // stop waits for the channels and event loops as a whole
+/** The Kafka listeners of a broker, which share their handlers. */
+@SuppressWarnings("FutureReturnValueIgnored") // stop waits for the channels as a whole
 public final class KafkaFrontDoor implements FrontDoor {
     private static final Logger log = LoggerFactory.getLogger(KafkaFrontDoor.class);
 
@@ -68,11 +65,15 @@ public final class KafkaFrontDoor implements FrontDoor {
     private final ConnectionEnvironment shared;
     private final Map<String, Address> advertised = new ConcurrentHashMap<>();
 
-    /** @param metadataCurrent whether the broker's metadata has caught up since it started */
+    /**
+     * @param loops outlive this door; they use epoll if it is available
+     * @param rounds runs short handlers on the calling loop's thread
+     * @param metadataCurrent whether the broker's metadata has caught up since it started
+     */
     public KafkaFrontDoor(
             KafkaEnvironment env,
-            ThreadFactory threads,
-            int threadCount,
+            EventLoopGroup loops,
+            Executor rounds,
             List<KafkaListener> listeners,
             BooleanSupplier metadataCurrent) {
         this.env = env;
@@ -81,6 +82,7 @@ public final class KafkaFrontDoor implements FrontDoor {
         shared = new ConnectionEnvironment(
                 env.nanoTime(),
                 env.clock(),
+                rounds,
                 env.workers(),
                 env.services().budgets(),
                 new ByteBudget(LARGE_FRAME_BYTES_MAX),
@@ -89,8 +91,7 @@ public final class KafkaFrontDoor implements FrontDoor {
                 new PendingLogins(),
                 env.quotas(),
                 env.metrics());
-        loops = new MultiThreadIoEventLoopGroup(
-                threadCount, threads, Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+        this.loops = loops;
         servers = new DefaultChannelGroup(loops.next());
         connections = new DefaultChannelGroup(loops.next());
     }
@@ -102,7 +103,7 @@ public final class KafkaFrontDoor implements FrontDoor {
         try {
             listeners.forEach(listener -> bind(listener, apis));
         } catch (BrokerException e) {
-            loops.shutdownGracefully(0, 0, TimeUnit.SECONDS).awaitUninterruptibly();
+            servers.close().awaitUninterruptibly();
             throw e;
         }
     }
@@ -153,7 +154,7 @@ public final class KafkaFrontDoor implements FrontDoor {
         drain();
         connections.newCloseFuture().await(Math.max(0, timeout.toMillis()));
         int cutOff = connections.size();
-        loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).await();
+        connections.close().await(1, TimeUnit.SECONDS);
         log.info("stopped listening listeners={} connectionsCutOff={}", advertised.keySet(), cutOff);
     }
 

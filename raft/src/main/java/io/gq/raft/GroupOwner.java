@@ -57,13 +57,14 @@ final class GroupOwner implements MachineOwner {
     }
 
     @Override
-    public GroupLogFiles openLogFiles(RaftStorageMetadata vote) {
+    public GroupLogFiles openLogFiles(RaftStorageMetadata vote, GroupLogFiles.Change syncPayloads) {
         return new GroupLogFiles(
                 hosted().id(),
                 environment.files(),
                 hosted().currentDirectory(),
                 groups.wal(),
                 vote,
+                syncPayloads,
                 cause -> failed(
                         new GroupFailure(GroupFailure.Kind.STORAGE, "write of the Raft log or the vote", cause)));
     }

@@ -1,5 +1,6 @@
 package io.gq.raft;
 
+import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import org.apache.ratis.statemachine.StateMachine.DataApi;
@@ -18,6 +19,9 @@ class LogData implements DataApi {
     long writes() {
         return 0;
     }
+
+    /** As {@link io.gq.core.replication.PayloadStore#syncJournaled}. */
+    void syncJournaled() throws IOException {}
 
     /** @param index the first to drop: in Ratis 3.3.0 inclusive, whatever its documentation says */
     @Override

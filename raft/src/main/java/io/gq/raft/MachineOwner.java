@@ -12,7 +12,7 @@ interface MachineOwner {
     LogPosition dismissal();
 
     /** Returns the files to which the group writes its log and votes. The caller closes them. */
-    GroupLogFiles openLogFiles(RaftStorageMetadata vote);
+    GroupLogFiles openLogFiles(RaftStorageMetadata vote, GroupLogFiles.Change syncPayloads);
 
     /** Returns how many of the configured log entries this group may keep, given the other groups that share the heap. */
     long shareOfEntries(int configured);

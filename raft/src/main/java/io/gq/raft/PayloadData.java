@@ -1,6 +1,7 @@
 package io.gq.raft;
 
 import io.gq.core.replication.PayloadStore;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -66,6 +67,11 @@ final class PayloadData extends LogData {
             }
         });
         return stored;
+    }
+
+    @Override
+    void syncJournaled() throws IOException {
+        store.syncJournaled();
     }
 
     @Override

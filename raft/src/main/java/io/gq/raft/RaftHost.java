@@ -91,10 +91,12 @@ public final class RaftHost implements AutoCloseable {
                 environment.files(),
                 node.directory().resolve(WAL_DIRECTORY),
                 group -> files.directory(group).resolve("current"),
-                () -> shared && environment.features().has(Feature.WRITE_AHEAD_LOG),
+                group -> node.payloadDirectory().resolve(group.toString()),
+                shared ? environment.features() : () -> Feature.LEVEL_FIRST,
                 WAL_FILE_BYTES,
                 environment.nanoClock(),
                 environment.scheduler(),
+                environment.io()::afterRound,
                 environment.io().groups(),
                 environment.background()));
         if (opened.isCorrupt()) {

@@ -8,12 +8,19 @@ import java.util.Optional;
  * Which Raft server this is and where it lives.
  *
  * @param directory belongs to this server alone; made where it is missing
+ * @param payloadDirectory has a directory for each group, named by its id, with the files that its machine lets the server journal
  * @param bindHost host name or IP address to listen on
  * @param bindPort 0 takes a free port
  * @param tls the same for all servers of a kind; empty: they talk in plaintext, to anyone
  */
 public record RaftNode(
-        RaftHostKind kind, PeerId self, Path directory, String bindHost, int bindPort, Optional<RaftTls> tls) {
+        RaftHostKind kind,
+        PeerId self,
+        Path directory,
+        Path payloadDirectory,
+        String bindHost,
+        int bindPort,
+        Optional<RaftTls> tls) {
 
     public RaftNode {
         if (bindPort < 0 || bindPort > 65535) {

@@ -7,6 +7,7 @@ import io.gq.raft.transport.PeerTls;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -22,15 +23,21 @@ import java.util.function.Supplier;
  */
 public record RaftTls(TlsFiles files, Predicate<X509Certificate> member) {
 
-    /** @throws BrokerException INVALID_CONFIG if the certificate cannot be used */
+    /**
+     * Selects the JDK's provider, because Netty would otherwise use the native one that gRPC brings along.
+     *
+     * @throws BrokerException INVALID_CONFIG if the certificate cannot be used
+     */
     PeerTls contexts() {
         Supplier<SslContext> server =
                 files.context(material -> SslContextBuilder.forServer(material.key(), material.chain())
+                        .sslProvider(SslProvider.JDK)
                         .trustManager(MemberTrust.of(material, member))
                         .clientAuth(ClientAuth.REQUIRE)
                         .sessionTimeout(TlsMaterial.SESSION_TIMEOUT.toSeconds())
                         .build());
         Supplier<SslContext> client = files.context(material -> SslContextBuilder.forClient()
+                .sslProvider(SslProvider.JDK)
                 .keyManager(material.key(), material.chain())
                 .trustManager(MemberTrust.of(material, member))
                 .endpointIdentificationAlgorithm(null) // members are known by their names in the certificate

@@ -25,6 +25,7 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
+import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -35,6 +36,7 @@ import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.PooledDivision;
 import org.apache.ratis.server.impl.PooledLog;
+import org.apache.ratis.server.impl.UpdatedMachine;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -53,7 +55,7 @@ import org.slf4j.LoggerFactory;
  * <p>Ratis sees {@code applied} and {@code checkpointed} from here, not from the machine: while an installed snapshot waits for Ratis to
  * load it, the machine is ahead of what Ratis may know.
  */
-final class RatisStateMachine extends BaseStateMachine {
+final class RatisStateMachine extends BaseStateMachine implements UpdatedMachine {
 
     private static final Logger LOG = LoggerFactory.getLogger(RatisStateMachine.class);
 
@@ -143,17 +145,11 @@ final class RatisStateMachine extends BaseStateMachine {
     public void initialize(RaftServer server, RaftGroupId id, RaftStorage storage) throws IOException {
         super.initialize(server, id, storage);
         RaftServer.Division initialized = server.getDivision(id);
-        PooledDivision.install(
-                initialized,
-                members::isKept,
-                () -> owner.shareOfEntries(config.checkpointEntries()),
-                this::adoptCheckpoint,
-                owner.dismissal(),
-                environment.io().groups(),
-                environment.scheduler());
+        PooledDivision.install(initialized, this, owner.dismissal(), environment.io(), environment.scheduler());
         logWriter = PooledLog.install(
                 initialized,
-                owner.openLogFiles(storage.getMetadataFile().getMetadata()),
+                owner.openLogFiles(storage.getMetadataFile().getMetadata(), data::syncJournaled),
+                machine.payloads(),
                 config.syncedLog(),
                 environment.io(),
                 environment.scheduler());
@@ -277,6 +273,16 @@ final class RatisStateMachine extends BaseStateMachine {
 
     // Applying
 
+    @Override
+    public boolean isKept(RaftConfigurationProto configuration) {
+        return members.isKept(configuration);
+    }
+
+    @Override
+    public boolean appliesFromMemory(StateMachineLogEntryProto entry) {
+        return !lock.isLocked() && machine.appliesFromMemory(entry.getLogData().asReadOnlyByteBuffer());
+    }
+
     /**
      * Never throws: Ratis' updater would close the group itself and, where somebody else closes it at the same time, spin for ever. A
      * group whose machine threw applies nothing more; nothing of what Ratis then counts as applied outlives the group.
@@ -378,14 +384,28 @@ final class RatisStateMachine extends BaseStateMachine {
         }
     }
 
-    /** Accepts a checkpoint that the machine took in the background, and returns its index; -1 if there is no new one. */
-    private long adoptCheckpoint() {
+    @Override
+    public long checkpointEntries() {
+        return owner.shareOfEntries(config.checkpointEntries());
+    }
+
+    @Override
+    public boolean hasNewCheckpoint() {
+        return isNew(machine.checkpointed());
+    }
+
+    /** One beyond the applied index is an installed snapshot, which Ratis must load first. */
+    private boolean isNew(LogPosition checkpoint) {
+        return checkpoint.index() > checkpointed.index()
+                && checkpoint.index() <= applied.index()
+                && !broken
+                && !copy.running();
+    }
+
+    @Override
+    public long adoptCheckpoint() {
         LogPosition position = machine.checkpointed();
-        // One beyond the applied index is an installed snapshot, which Ratis must load first.
-        if (position.index() <= checkpointed.index()
-                || position.index() > applied.index()
-                || broken
-                || copy.running()) {
+        if (!isNew(position)) {
             return -1;
         }
         checkpointed = position;

@@ -68,6 +68,7 @@ final class RaftConfigTest {
                         RaftHostKind.CONTROLLER,
                         new PeerId(new NodeId(1), TestCluster.incarnation(1)),
                         Path.of("x"),
+                        Path.of("y"),
                         "localhost",
                         70_000,
                         Optional.empty()))

@@ -212,6 +212,7 @@ final class RaftHostTest {
                     RaftHostKind.PARTITIONS,
                     new PeerId(new NodeId(9), TestCluster.incarnation(9)),
                     directory.resolve("twin"),
+                    directory.resolve("twin-machines"),
                     "127.0.0.1",
                     port,
                     Optional.empty());

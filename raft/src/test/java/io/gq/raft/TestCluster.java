@@ -56,8 +56,7 @@ public final class TestCluster implements AutoCloseable {
     private final MachineMaker maker;
     private final IntFunction<Optional<RaftTls>> tls;
     private final ExecutorService background = Executors.newCachedThreadPool();
-    private final IoThreads io =
-            new IoThreads(2, name -> task -> new Thread(task, name), name -> task -> new Thread(task, name));
+    private final IoThreads io;
     private final ScheduledExecutorService timer = Executors.newScheduledThreadPool(2);
     /** What was to run after this long, or longer, waits in {@link #postponed} for the test instead. */
     volatile Duration postponedFrom = Duration.ofDays(1);
@@ -89,6 +88,19 @@ public final class TestCluster implements AutoCloseable {
     public TestCluster(
             Path directory, RaftConfig config, int size, MachineMaker maker, IntFunction<Optional<RaftTls>> tls)
             throws IOException {
+        this(directory, config, size, maker, tls, 2);
+    }
+
+    /** @param loops event loops, which the hosts share */
+    TestCluster(
+            Path directory,
+            RaftConfig config,
+            int size,
+            MachineMaker maker,
+            IntFunction<Optional<RaftTls>> tls,
+            int loops)
+            throws IOException {
+        this.io = new IoThreads(loops, name -> task -> new Thread(task, name), name -> task -> new Thread(task, name));
         this.tls = tls;
         this.directory = directory;
         this.config = config;
@@ -234,7 +246,14 @@ public final class TestCluster implements AutoCloseable {
 
         void start() throws IOException {
             raft = RaftHost.start(
-                    new RaftNode(RaftHostKind.PARTITIONS, self, home.resolve("raft"), "127.0.0.1", 0, tls.apply(id)),
+                    new RaftNode(
+                            RaftHostKind.PARTITIONS,
+                            self,
+                            home.resolve("raft"),
+                            home.resolve("machines"),
+                            "127.0.0.1",
+                            0,
+                            tls.apply(id)),
                     config,
                     environment());
             addresses.put(RaftHostKind.PARTITIONS, self.node(), "127.0.0.1", raft.port());

@@ -2,6 +2,7 @@ package io.gq.raft;
 
 import io.gq.core.replication.DamagedReplicaException;
 import io.gq.core.replication.Entry;
+import io.gq.core.replication.FileWrite;
 import io.gq.core.replication.LogPosition;
 import io.gq.core.replication.LogTail;
 import io.gq.core.replication.Outcome;
@@ -44,6 +45,8 @@ public final class ToyMachine implements StateMachine, PayloadStore {
     /** Runs in the middle of an installation. */
     final AtomicReference<Runnable> duringInstall = new AtomicReference<>(() -> {});
 
+    volatile Runnable beforeApply = () -> {};
+    volatile Runnable beforeCheckpoint = () -> {};
     volatile long purgedBelow;
     volatile boolean readFails;
     final AtomicInteger readsFailed = new AtomicInteger();
@@ -89,7 +92,13 @@ public final class ToyMachine implements StateMachine, PayloadStore {
     }
 
     @Override
+    public boolean appliesFromMemory(ByteBuffer command) {
+        return !text(command).equals("read");
+    }
+
+    @Override
     public synchronized Outcome apply(Entry entry) {
+        beforeApply.run();
         if (entry.index() <= applied.index()) {
             return Outcome.DONE;
         }
@@ -122,6 +131,7 @@ public final class ToyMachine implements StateMachine, PayloadStore {
 
     @Override
     public synchronized LogPosition checkpoint() throws IOException {
+        beforeCheckpoint.run();
         Directories.replace(file("checkpoint"), save());
         checkpointed = applied;
         return checkpointed;
@@ -287,6 +297,12 @@ public final class ToyMachine implements StateMachine, PayloadStore {
                 .filter(write -> write.getKey() <= index)
                 .map(java.util.Map.Entry::getValue)
                 .toArray(CompletableFuture[]::new));
+    }
+
+    /** Payloads are whole files, which need no journal. */
+    @Override
+    public @Nullable List<FileWrite> journal(int bytesMax) {
+        return unwritten.isEmpty() ? List.of() : null;
     }
 
     @Override

@@ -12,17 +12,18 @@ import io.gq.core.ErrorCode;
 import io.gq.core.security.Authorizer;
 import io.gq.core.service.Address;
 import io.gq.core.service.FrontDoor;
+import io.gq.raft.transport.IoThreads;
 import io.grpc.BindableService;
 import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallExecutorSupplier;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
-import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
-import io.grpc.netty.shaded.io.netty.channel.WriteBufferWaterMark;
+import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.WriteBufferWaterMark;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
@@ -65,6 +66,7 @@ public final class GrpcFrontDoor implements FrontDoor {
     private final BrokerConfig config;
     private final LiveConfig live;
     private final Certificates certificates;
+    private final IoThreads io;
     private final Executor executor;
     private final FrontDoorMetrics metrics;
     private final BrokerEndpoint clients;
@@ -80,6 +82,7 @@ public final class GrpcFrontDoor implements FrontDoor {
 
     /**
      * @param nanoTime monotonic, nanoseconds
+     * @param io has the event loops of the connections; outlives this door
      * @param executor runs calls; they do not block
      * @param clients what producers and consumers call; drained with this door
      * @param others beside it, and beside health and reflection, which are always there
@@ -89,6 +92,7 @@ public final class GrpcFrontDoor implements FrontDoor {
             LongSupplier nanoTime,
             LiveConfig live,
             Certificates certificates,
+            IoThreads io,
             Executor executor,
             Logins logins,
             Authorizer authorizer,
@@ -101,6 +105,7 @@ public final class GrpcFrontDoor implements FrontDoor {
         this.config = live.current();
         this.live = live;
         this.certificates = certificates;
+        this.io = io;
         this.executor = executor;
         this.logins = logins;
         this.quotas = quotas;
@@ -199,6 +204,9 @@ public final class GrpcFrontDoor implements FrontDoor {
                     new UnknownHostException(listener.bind().host()));
         }
         NettyServerBuilder builder = NettyServerBuilder.forAddress(address)
+                .bossEventLoopGroup(io.loops())
+                .workerEventLoopGroup(io.loops())
+                .channelType(io.serverChannelType())
                 .executor(executor)
                 .intercept(sizes)
                 .intercept(quotas)

@@ -4,10 +4,10 @@ import io.gq.broker.config.ListenerTls;
 import io.gq.core.BrokerException;
 import io.gq.core.tls.TlsFiles;
 import io.gq.core.tls.TlsMaterial;
-import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
-import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
+import io.grpc.netty.GrpcSslContexts;
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
 
 /** Certificates of a listener in the form gRPC takes: for its server, and for calls from broker to broker. */
 public final class TlsContexts {

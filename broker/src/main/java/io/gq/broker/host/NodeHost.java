@@ -80,6 +80,7 @@ public final class NodeHost implements AutoCloseable {
     /** Of records acknowledged before they were synced. */
     private static final Duration SYNC_BEHIND = Duration.ofMillis(200);
 
+    private static final String PARTITIONS = "partitions";
     private static final String REPLICATED = "raft_replicated";
 
     /**
@@ -156,7 +157,7 @@ public final class NodeHost implements AutoCloseable {
             partitionMachines.put(
                     durability,
                     new PartitionMachines(
-                            dataDir.resolve("partitions"),
+                            dataDir.resolve(PARTITIONS),
                             env.files(),
                             store,
                             new PartitionMachineFactory(
@@ -173,7 +174,8 @@ public final class NodeHost implements AutoCloseable {
             RaftHost controllerRaft = raft(
                     RaftHostKind.CONTROLLER,
                     self,
-                    dataDir.resolve("controller/raft"),
+                    dataDir,
+                    "controller/raft",
                     env.certificates(),
                     config.listener(Listener.CONTROLLER),
                     controllerRaft(config.raft()),
@@ -215,7 +217,8 @@ public final class NodeHost implements AutoCloseable {
                 raft(
                         RaftHostKind.PARTITIONS,
                         self,
-                        dataDir.resolve("raft"),
+                        dataDir,
+                        "raft",
                         certificates,
                         config.listener(Listener.RAFT),
                         raftConfig,
@@ -224,7 +227,8 @@ public final class NodeHost implements AutoCloseable {
                 raft(
                         RaftHostKind.REPLICATED,
                         self,
-                        dataDir.resolve(REPLICATED),
+                        dataDir,
+                        REPLICATED,
                         certificates,
                         config.listener(Listener.RAFT_REPLICATED),
                         raftConfig.withoutSyncedLog(),
@@ -292,7 +296,7 @@ public final class NodeHost implements AutoCloseable {
         List<Path> places = new ArrayList<>();
         if (!groups.isEmpty()) {
             places.add(Path.of(REPLICATED));
-            groups.forEach(group -> places.add(Path.of("partitions", group.toString())));
+            groups.forEach(group -> places.add(Path.of(PARTITIONS, group.toString())));
         }
         return places;
     }
@@ -355,7 +359,8 @@ public final class NodeHost implements AutoCloseable {
     private static RaftHost raft(
             RaftHostKind kind,
             PeerId self,
-            Path directory,
+            Path dataDir,
+            String directory,
             Certificates certificates,
             Listener listener,
             RaftConfig raftConfig,
@@ -365,7 +370,8 @@ public final class NodeHost implements AutoCloseable {
                 new RaftNode(
                         kind,
                         self,
-                        directory,
+                        dataDir.resolve(directory),
+                        dataDir.resolve(PARTITIONS),
                         listener.bind().host(),
                         listener.bind().port(),
                         certificates.of(listener).map(files -> new RaftTls(files, certificates.peers()::include))),

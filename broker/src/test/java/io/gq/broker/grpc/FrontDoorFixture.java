@@ -4,6 +4,7 @@ import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.config.ConfigLoader;
 import io.gq.broker.config.LiveConfig;
 import io.gq.broker.config.TestFlags;
+import io.gq.broker.node.RuntimeThreads;
 import io.gq.broker.security.AuthorizingServices;
 import io.gq.broker.security.CertificateNames;
 import io.gq.broker.security.FakeTopics;
@@ -22,9 +23,10 @@ import io.gq.core.service.GroupProtocols;
 import io.gq.core.service.PartitionBudgets;
 import io.gq.core.service.ProcessBudgets;
 import io.gq.core.service.Services;
+import io.gq.raft.transport.IoThreads;
 import io.grpc.BindableService;
 import io.grpc.ManagedChannel;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.NettyChannelBuilder;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -51,6 +53,7 @@ public final class FrontDoorFixture implements AutoCloseable {
     final GrpcFrontDoor door;
 
     private final ExecutorService executor = Executors.newFixedThreadPool(4);
+    private final IoThreads io = new IoThreads(2, RuntimeThreads::named, RuntimeThreads::named);
     private final List<ManagedChannel> channels = new ArrayList<>();
 
     /** @param settings "key=value" each */
@@ -101,6 +104,7 @@ public final class FrontDoorFixture implements AutoCloseable {
                 System::nanoTime,
                 live,
                 new Certificates(live, InstantSource.system()),
+                io,
                 executor,
                 new Logins(
                         new Logins.Environment(
@@ -159,5 +163,6 @@ public final class FrontDoorFixture implements AutoCloseable {
         }
         door.stop(Duration.ofSeconds(1));
         executor.shutdownNow();
+        io.close();
     }
 }

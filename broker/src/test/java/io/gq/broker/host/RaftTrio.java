@@ -103,6 +103,7 @@ final class RaftTrio implements MemberChanges, AutoCloseable {
                         RaftHostKind.PARTITIONS,
                         peer(node),
                         home(node).resolve("raft"),
+                        home(node).resolve("machines"),
                         "127.0.0.1",
                         0,
                         Optional.empty()),

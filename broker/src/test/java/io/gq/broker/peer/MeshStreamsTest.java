@@ -15,7 +15,7 @@ import io.gq.proto.v1.MeshMessage;
 import io.gq.proto.v1.Obituary;
 import io.gq.proto.v1.PeerGrpc;
 import io.grpc.Server;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.net.InetAddress;

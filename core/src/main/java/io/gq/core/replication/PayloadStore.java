@@ -1,11 +1,14 @@
 package io.gq.core.replication;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Payload of entries, written once, outside the Raft log. The calls come in log order, one at a time, under the log's lock; none
- * may block but {@link #flush}, in which all writing and syncing happens.
+ * may block but {@link #flush} and {@link #syncJournaled}.
  */
 public interface PayloadStore {
 
@@ -44,6 +47,23 @@ public interface PayloadStore {
      * @return complete when that is done
      */
     CompletableFuture<Void> flush(long index);
+
+    /**
+     * An alternative to {@link #flush} that does not wait for the disk. It completes all waiting writes without making them durable, and
+     * returns them. Before they count as durable, the caller must journal them or call {@link #syncJournaled}. After a crash it must repeat
+     * the journaled writes before the machine is opened. Not under the log's lock.
+     *
+     * @return null if nothing was done, because the writes exceed {@code bytesMax} together or need the disk
+     */
+    default @Nullable List<FileWrite> journal(int bytesMax) {
+        return null;
+    }
+
+    /**
+     * Makes everything that {@link #journal} has returned durable in the store's own files. Closing the machine does the same, and this
+     * method then reports whether that succeeded. Any thread.
+     */
+    default void syncJournaled() throws IOException {}
 
     /** The Raft log no longer holds entries below {@code index}: payload trimmed from the partition may go from the disk. */
     void purged(long index);

@@ -29,6 +29,11 @@ public interface StateMachine extends AutoCloseable {
     /** Applies a committed entry. An entry at or below {@link #applied} is skipped without effect (replay). */
     Outcome apply(Entry entry);
 
+    /** Whether {@link #apply} would finish this command without waiting for a disk. Called right before it, and must not block. */
+    default boolean appliesFromMemory(java.nio.ByteBuffer command) {
+        return false;
+    }
+
     /** A committed entry without a command took this position. */
     void skip(LogPosition position);
 

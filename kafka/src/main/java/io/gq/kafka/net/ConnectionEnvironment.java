@@ -13,12 +13,14 @@ import java.util.function.LongSupplier;
 /**
  * What all connections of a broker share.
  *
+ * @param rounds runs short handlers without waking another thread
  * @param largeFrames for large requests, until they are charged to the produce budget or have their response
  * @param produceBytesMax of one connection's unacknowledged Produce requests
  */
 public record ConnectionEnvironment(
         LongSupplier nanoTime,
         InstantSource clock,
+        Executor rounds,
         Executor workers,
         ProcessBudgets budgets,
         ByteBudget largeFrames,

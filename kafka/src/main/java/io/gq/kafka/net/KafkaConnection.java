@@ -83,7 +83,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter {
     private @Nullable Future<?> receiveTimeout;
     private long produceBytes;
 
-    /** Set while a budget has no room, a quota delays the next request, or a worker has yet to append the previous Produce request. */
+    /** Set while a budget has no room, a quota delays the next request, or the previous Produce request has yet to be appended. */
     private boolean suspended;
 
     /** A request in flight. */
@@ -309,12 +309,8 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter {
                 clientHost,
                 exchange.abandoned(),
                 handlerState);
-        if (request.runsOnEventLoop()) {
-            handle(context, exchange);
-            return;
-        }
         suspended = request.isProduce();
-        env.workers().execute(() -> {
+        (request.runsInRound() ? env.rounds() : env.workers()).execute(() -> {
             handle(context, exchange);
             if (request.isProduce()) {
                 resume();

@@ -5,6 +5,7 @@ import io.gq.core.tls.TlsFiles;
 import io.gq.core.tls.TlsMaterial;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -28,6 +29,7 @@ public record KafkaListener(String name, Address bind, Address advertised, Optio
         /** Returns the context for each new connection, which follows the files when they are reloaded. */
         public Supplier<SslContext> contexts() {
             return files.context(material -> SslContextBuilder.forServer(material.key(), material.chain())
+                    .sslProvider(SslProvider.JDK)
                     .trustManager(material.trustManagers())
                     .sessionTimeout(TlsMaterial.SESSION_TIMEOUT.toSeconds())
                     .clientAuth(

@@ -104,7 +104,7 @@ record Request(
     }
 
     /** Whether it only appends uncompressed batches, which costs less than a hand-off to a worker thread. */
-    boolean runsOnEventLoop() {
+    boolean runsInRound() {
         if (!(body instanceof ProduceRequestData produce)) {
             return false;
         }

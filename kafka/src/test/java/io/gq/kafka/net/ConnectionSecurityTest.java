@@ -302,6 +302,7 @@ class ConnectionSecurityTest {
                     ConnectionSecurityTest.this::nanos,
                     clock,
                     Runnable::run,
+                    Runnable::run,
                     budgets,
                     new ByteBudget(1 << 20),
                     () -> 1 << 20,

@@ -236,6 +236,7 @@ class KafkaConnectionTest {
                         new ConnectionEnvironment(
                                 () -> 0,
                                 new ManualClock(),
+                                Runnable::run,
                                 workerTasks::add,
                                 budgets,
                                 largeFrames,

@@ -74,7 +74,12 @@ final class EntryIndex {
         note(row);
     }
 
-    /** The next row is on disk already. */
+    /** Where the next row belongs. */
+    long endPosition() {
+        return at(rows());
+    }
+
+    /** The next row is in the file already. */
     synchronized void note(EntryRow row) {
         if (rows % BLOCK_ROWS == 0) {
             int block = rows / BLOCK_ROWS;

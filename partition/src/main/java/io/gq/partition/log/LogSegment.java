@@ -2,6 +2,7 @@ package io.gq.partition.log;
 
 import io.gq.core.io.StorageFile;
 import io.gq.core.io.StorageFiles;
+import io.gq.core.replication.FileWrite;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -25,7 +26,11 @@ final class LogSegment {
 
     private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(64 << 10).asReadOnlyBuffer();
 
+    private static final int LOG_BUFFER_BYTES = 64 << 10;
+    private static final int INDEX_BUFFER_BYTES = 8 << 10;
+
     private final SegmentName name;
+    private final String logFileName;
     private final Path directory;
     private final StorageFiles files;
 
@@ -56,6 +61,7 @@ final class LogSegment {
 
     LogSegment(SegmentName name, Path directory, StorageFiles files) {
         this.name = name;
+        this.logFileName = String.valueOf(name.logFile(directory).getFileName());
         this.directory = directory;
         this.files = files;
         this.endOffset = name.baseOffset();
@@ -197,6 +203,31 @@ final class LogSegment {
         }
     }
 
+    /** Whether the files exist. */
+    boolean isStored() {
+        return stored != null;
+    }
+
+    /** As {@link #store}, for a payload that the host journals. It reaches the file with later ones, or at {@link #syncLog}. */
+    FileWrite storeBehind(EntryRow row, ByteBuffer payload) throws IOException {
+        Stored to = stored();
+        to.log.append(payload.duplicate(), row.position());
+        allocatedBytes = Math.max(allocatedBytes, row.endPosition());
+        writtenBytes = row.endPosition();
+        to.rows.append(row.encode(), to.index.endPosition());
+        to.index.note(row);
+        return new FileWrite(logFileName, row.position(), payload);
+    }
+
+    /** Shows what {@link #storeBehind} wrote to other handles of the files. Any thread. */
+    void flush() throws IOException {
+        Stored from = stored;
+        if (from != null) {
+            from.log.flush();
+            from.rows.flush();
+        }
+    }
+
     private Stored create() throws IOException {
         Stored made = openFiles();
         made.index.writeHeader();
@@ -317,9 +348,11 @@ final class LogSegment {
     }
 
     private Stored openFiles() throws IOException {
-        StorageFile log = new SyncedFile(files.open(name.logFile(directory)));
+        WriteBehindFile log =
+                new WriteBehindFile(new SyncedFile(files.open(name.logFile(directory))), LOG_BUFFER_BYTES);
         try {
-            return new Stored(log, new EntryIndex(files.open(name.indexFile(directory)), name));
+            WriteBehindFile rows = new WriteBehindFile(files.open(name.indexFile(directory)), INDEX_BUFFER_BYTES);
+            return new Stored(log, rows, new EntryIndex(rows, name));
         } catch (IOException e) {
             log.close();
             throw e;
@@ -330,7 +363,7 @@ final class LogSegment {
 
     /** Its entries read from the disk, through file handles of their own. */
     SegmentCheck check() throws IOException {
-        return SegmentCheck.open(name, directory, files);
+        return SegmentCheck.open(name, directory, files, this::flush);
     }
 
     /** Rows that are written and not cut. */
@@ -365,5 +398,5 @@ final class LogSegment {
         return name.toString();
     }
 
-    private record Stored(StorageFile log, EntryIndex index) {}
+    private record Stored(WriteBehindFile log, WriteBehindFile rows, EntryIndex index) {}
 }

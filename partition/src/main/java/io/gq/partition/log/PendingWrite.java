@@ -1,5 +1,6 @@
 package io.gq.partition.log;
 
+import io.gq.core.replication.FileWrite;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
@@ -51,6 +52,20 @@ final class PendingWrite implements WriteQueue.Write {
         log.checkWritable();
         segment.store(row, payload(), synced, log.config().preallocateBytes(), syncs);
         log.written(this);
+    }
+
+    /** Whether {@link #journal} is possible. A journal does not create files. */
+    boolean canJournal() {
+        return segment.isStored();
+    }
+
+    /** As {@link #perform}, for a payload that the host journals. */
+    FileWrite journal() throws IOException {
+        log.checkWritable();
+        FileWrite write = segment.storeBehind(row, payload());
+        log.journaled().add(segment);
+        log.written(this);
+        return write;
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.gq.core.record.CorruptBatchException;
 import io.gq.core.record.RecordBatch;
 import io.gq.core.record.RecordBatches;
 import java.io.Closeable;
+import java.io.Flushable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -22,11 +23,13 @@ final class SegmentCheck implements Closeable {
     private final ReadAhead log;
     private final ReadAhead rows;
     private final EntryIndex index;
+    private final Flushable writer;
     private int number;
     private long position;
     private long endOffset;
 
-    private SegmentCheck(SegmentName name, StorageFile log, StorageFile rows) {
+    private SegmentCheck(SegmentName name, StorageFile log, StorageFile rows, Flushable writer) {
+        this.writer = writer;
         this.name = name;
         this.log = new ReadAhead(log);
         this.rows = new ReadAhead(rows);
@@ -34,10 +37,12 @@ final class SegmentCheck implements Closeable {
         this.endOffset = name.baseOffset();
     }
 
-    static SegmentCheck open(SegmentName name, Path directory, StorageFiles files) throws IOException {
+    /** @param writer flushed before a read is repeated, because the newest entries may not be in the files yet */
+    static SegmentCheck open(SegmentName name, Path directory, StorageFiles files, Flushable writer)
+            throws IOException {
         StorageFile log = files.openUncached(name.logFile(directory));
         try {
-            return new SegmentCheck(name, log, files.openUncached(name.indexFile(directory)));
+            return new SegmentCheck(name, log, files.openUncached(name.indexFile(directory)), writer);
         } catch (IOException e) {
             log.close();
             throw e;
@@ -58,6 +63,7 @@ final class SegmentCheck implements Closeable {
     EntryRow row() throws IOException {
         EntryRow row = index.find(number);
         if (row == null) {
+            writer.flush();
             rows.forget();
             row = index.find(number);
         }
@@ -74,6 +80,7 @@ final class SegmentCheck implements Closeable {
     ByteBuffer payload(EntryRow row) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(row.length());
         if (!read(bytes, row)) {
+            writer.flush();
             log.forget();
             bytes.clear();
             if (!read(bytes, row)) {

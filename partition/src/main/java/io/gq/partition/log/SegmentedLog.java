@@ -3,6 +3,7 @@ package io.gq.partition.log;
 import io.gq.core.Invariant;
 import io.gq.core.io.StorageFiles;
 import io.gq.core.replication.DamagedReplicaException;
+import io.gq.core.replication.FileWrite;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -43,6 +44,7 @@ public final class SegmentedLog implements Closeable {
     private final WriteQueue queue;
     private final LogListener listener;
     private final LogReader reader = new LogReader(this);
+    private final JournaledSegments journaled = new JournaledSegments();
     private final SegmentDisposal disposal;
     private final LogStaging staging;
     private final LogCompaction compaction;
@@ -173,6 +175,25 @@ public final class SegmentedLog implements Closeable {
     public CompletableFuture<Void> flush(long index) {
         queue.drain();
         return lastPending(write -> write.row().index() <= index);
+    }
+
+    /** As {@link io.gq.core.replication.PayloadStore#journal}. */
+    public @Nullable List<FileWrite> journal(int bytesMax) {
+        return queue.journal(bytesMax);
+    }
+
+    /** As {@link io.gq.core.replication.PayloadStore#syncJournaled}. */
+    public void syncJournaled() throws IOException {
+        try {
+            journaled.sync();
+        } catch (IOException e) {
+            fence(e);
+            throw e;
+        }
+    }
+
+    JournaledSegments journaled() {
+        return journaled;
     }
 
     private CompletableFuture<Void> lastPending(Predicate<PendingWrite> wanted) {
@@ -334,9 +355,12 @@ public final class SegmentedLog implements Closeable {
     }
 
     private List<SegmentMark> syncUpTo(long index, Map<LogSegment, SegmentMark> marks) throws IOException {
-        queue.drain();
+        Predicate<PendingWrite> covered = write -> write.row().index() <= index && !write.isCut();
+        if (!lastPending(covered).isDone()) { // a needless drain would make the newest append wait for a sync
+            queue.drain();
+        }
         try {
-            lastPending(write -> write.row().index() <= index && !write.isCut()).join();
+            lastPending(covered).join();
         } catch (CompletionException e) {
             throw new IOException("log: " + e.getCause().getMessage(), e.getCause());
         }
@@ -433,6 +457,11 @@ public final class SegmentedLog implements Closeable {
             staging.staged().ifPresent(copy -> all.addAll(copy.segments()));
         }
         queue.drain(); // tells what waits that it is too late
+        try {
+            journaled.sync();
+        } catch (IOException e) {
+            LOG.debug("journaled payloads stay in the journal directory={}", directory, e);
+        }
         IOException first = null;
         for (LogSegment segment : all) {
             try {

@@ -50,7 +50,7 @@ public final class StoredLogCheck {
     }
 
     private void check(SegmentMark mark) {
-        try (SegmentCheck segment = SegmentCheck.open(mark.name(), directory, files)) {
+        try (SegmentCheck segment = SegmentCheck.open(mark.name(), directory, files, () -> {})) {
             EntryRow row = null;
             while (segment.number() < mark.rows() && damage.size() < DAMAGE_MAX) {
                 row = segment.row();

@@ -2,6 +2,7 @@ package io.gq.partition.log;
 
 import io.gq.core.io.StorageFile;
 import io.gq.core.io.StorageFiles;
+import io.gq.core.replication.FileWrite;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -96,6 +97,45 @@ final class WriteQueue {
         } finally {
             rounds.unlock();
         }
+    }
+
+    /** As {@link io.gq.core.replication.PayloadStore#journal}. */
+    @Nullable
+    List<FileWrite> journal(int bytesMax) {
+        if (!syncing || rounds.isHeldByCurrentThread() || !rounds.tryLock()) {
+            return null;
+        }
+        try {
+            List<Write> round = takeJournalable(bytesMax);
+            return round == null ? null : journal(round);
+        } finally {
+            rounds.unlock();
+        }
+    }
+
+    private synchronized @Nullable List<Write> takeJournalable(int bytesMax) {
+        long bytes = 0;
+        for (Write write : waiting) {
+            if (!(write instanceof PendingWrite payload) || !payload.canJournal()) {
+                return null;
+            }
+            bytes += payload.row().length();
+        }
+        return bytes <= bytesMax ? take() : null;
+    }
+
+    private static List<FileWrite> journal(List<Write> round) {
+        List<FileWrite> journaled = new ArrayList<>(round.size());
+        for (Write write : round) {
+            Exception failure = null;
+            try {
+                journaled.add(((PendingWrite) write).journal());
+            } catch (IOException | RuntimeException | Error e) {
+                failure = failure(e);
+            }
+            tell(write, failure);
+        }
+        return journaled;
     }
 
     /** Drains in another thread. */

@@ -40,6 +40,7 @@ final class AppliedState {
 
     private volatile LogPosition position = LogPosition.NONE;
     private volatile long committedOffset;
+    private volatile boolean mayHaveQueues = true;
     private volatile long lastTimestampMs = Long.MIN_VALUE;
 
     AppliedState(GroupId group, PartitionMetrics metrics, PartitionTables tables) {
@@ -70,11 +71,17 @@ final class AppliedState {
         return lastTimestampMs;
     }
 
+    /** False if the partition had no queue after the last applied command. Unlike the table, it never waits for a reader of rows. */
+    boolean mayHaveQueues() {
+        return mayHaveQueues;
+    }
+
     synchronized Outcome apply(Entry entry, SegmentedLog log) {
         PartitionCommand command = LoggedCommands.decode(entry);
         Outcome outcome;
         synchronized (tables.rows()) {
             outcome = apply(command, entry.index(), log);
+            mayHaveQueues = !tables.queues().isEmpty();
         }
         position = entry.position();
         return outcome;

@@ -104,7 +104,7 @@ public final class CheckpointScheduler {
     }
 
     private static boolean isCandidate(DurableState partition) {
-        return partition.rows().unsavedWrites() > 0 && !partition.backingOff();
+        return (partition.rows().unsavedWrites() > 0 || isDue(partition)) && !partition.backingOff();
     }
 
     private static boolean isDue(DurableState partition) {

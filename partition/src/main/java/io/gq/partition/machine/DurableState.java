@@ -144,8 +144,13 @@ final class DurableState {
         }
     }
 
+    /** Whether the next entry has to wait for a checkpoint. */
+    boolean awaitsMemory() {
+        return scheduler.mustWait(rows());
+    }
+
     private void awaitMemory() {
-        if (!scheduler.mustWait(rows())) {
+        if (!awaitsMemory()) {
             return;
         }
         metrics.waitedForCheckpoint();

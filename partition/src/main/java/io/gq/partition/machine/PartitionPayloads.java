@@ -2,6 +2,7 @@ package io.gq.partition.machine;
 
 import io.gq.core.UnsupportedVersionException;
 import io.gq.core.replication.DamagedReplicaException;
+import io.gq.core.replication.FileWrite;
 import io.gq.core.replication.PayloadStore;
 import io.gq.partition.log.DamagedLogException;
 import io.gq.partition.log.SegmentedLog;
@@ -9,7 +10,9 @@ import io.gq.partition.machine.command.CommandCodec;
 import io.gq.partition.machine.command.PartitionCommand;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** The log as its host writes it. */
 final class PartitionPayloads implements PayloadStore {
@@ -66,6 +69,16 @@ final class PartitionPayloads implements PayloadStore {
     @Override
     public CompletableFuture<Void> flush(long index) {
         return log.flush(index);
+    }
+
+    @Override
+    public @Nullable List<FileWrite> journal(int bytesMax) {
+        return log.journal(bytesMax);
+    }
+
+    @Override
+    public void syncJournaled() throws IOException {
+        log.syncJournaled();
     }
 
     @Override

@@ -209,6 +209,12 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
         return outcome;
     }
 
+    /** The leader of a queue reads rows as soon as an append is applied. */
+    @Override
+    public boolean appliesFromMemory(ByteBuffer command) {
+        return !applied.mayHaveQueues() && !durable.awaitsMemory() && LoggedCommands.isPlainAppend(command);
+    }
+
     @Override
     public void skip(LogPosition position) {
         if (position.index() > applied.position().index()) {

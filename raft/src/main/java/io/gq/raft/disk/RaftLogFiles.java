@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
@@ -198,17 +199,23 @@ public final class RaftLogFiles {
         }
     }
 
+    /** Returns empty if the file is not named like a segment. */
+    public static Optional<Segment> segment(Path file) {
+        Matcher name = SEGMENT.matcher(String.valueOf(file.getFileName()));
+        if (!name.matches()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                name.group(1) != null
+                        ? new Segment(file, Long.parseLong(name.group(1)), Segment.OPEN)
+                        : new Segment(file, Long.parseLong(name.group(2)), Long.parseLong(name.group(3))));
+    }
+
     /** The files of a log, in its order. */
     static List<Segment> segments(Path directory) {
         List<Segment> segments = new ArrayList<>();
         for (Path file : Directories.list(directory)) {
-            Matcher name = SEGMENT.matcher(file.getFileName().toString());
-            if (name.matches()) {
-                segments.add(
-                        name.group(1) != null
-                                ? new Segment(file, Long.parseLong(name.group(1)), Segment.OPEN)
-                                : new Segment(file, Long.parseLong(name.group(2)), Long.parseLong(name.group(3))));
-            }
+            segment(file).ifPresent(segments::add);
         }
         segments.sort(Comparator.comparingLong(Segment::startIndex));
         return segments;

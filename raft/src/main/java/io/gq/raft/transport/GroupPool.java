@@ -117,6 +117,18 @@ final class GroupPool implements Executor {
         }
     }
 
+    /** Runs a task so that the thread can continue with the next one. */
+    static void runLogged(Runnable task) {
+        try {
+            task.run();
+        } catch (RejectedExecutionException e) {
+            LOG.debug("a Raft task ended because the broker is stopping", e);
+        } catch (RuntimeException | Error e) {
+            LOG.error("a Raft task failed", e);
+        }
+        boolean unused = Thread.interrupted(); // it would close the next file that this thread writes
+    }
+
     /** Rejects new tasks; those that are queued still run. */
     void shutdown() {
         lock.lock();
@@ -149,14 +161,7 @@ final class GroupPool implements Executor {
         public void run() {
             current.set(this);
             for (Runnable task = next(); task != null; task = next()) {
-                try {
-                    task.run();
-                } catch (RejectedExecutionException e) {
-                    LOG.debug("a Raft task ended because the broker is stopping", e);
-                } catch (RuntimeException | Error e) {
-                    LOG.error("a Raft task failed", e);
-                }
-                boolean unused = Thread.interrupted(); // it would close the next file that this thread writes
+                runLogged(task);
             }
         }
 

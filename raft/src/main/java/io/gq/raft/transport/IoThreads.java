@@ -2,7 +2,11 @@ package io.gq.raft.transport;
 
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.IoEventLoop;
+import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.socket.ServerSocketChannel;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -28,7 +32,7 @@ public final class IoThreads implements AutoCloseable {
     private static final long IDLE_S = 30;
     private static final long CLOSE_WAIT_S = 5;
 
-    private final int lanes;
+    private final List<EventLoop> lanes = new ArrayList<>();
     private final EventLoopGroup loops;
     private final ThreadPoolExecutor votes;
     private final ThreadPoolExecutor waiting;
@@ -49,17 +53,26 @@ public final class IoThreads implements AutoCloseable {
         if (lanes < 1) {
             throw new IllegalArgumentException("lanes: " + lanes + " (expected: >= 1)");
         }
-        this.lanes = lanes;
-        this.loops = new MultiThreadIoEventLoopGroup(lanes, prompt.apply("gq-raft-io"), Sockets.handlers());
+        this.groups = new GroupPool(2 * lanes, prompt.apply("gq-raft-groups"));
+        this.loops = roundLoops(lanes, prompt.apply("gq-raft-io"), prompt.apply("gq-raft-standby"), groups);
+        loops.forEach(loop -> this.lanes.add((EventLoop) loop));
         this.votes = pool(VOTE_THREADS, prompt.apply("gq-raft-votes"));
         this.waiting = pool(WAITING_THREADS, prompt.apply("gq-raft-waiting"));
         this.notices = pool(NOTICE_THREADS, named.apply("gq-raft-notices"));
         this.names = pool(NAME_THREADS, named.apply("gq-raft-names"));
         this.lookup = new NameLookup(names);
         this.catchUp = pool(CATCH_UP_THREADS, named.apply("gq-raft-catch-up"));
-        this.groups = new GroupPool(2 * lanes, prompt.apply("gq-raft-groups"));
         this.logWrites = new LimitedExecutor(groups, Math.max(LOG_WRITES_MIN, 8 * lanes));
         this.eviction = pool(EVICTION_THREADS, named.apply("gq-raft-eviction"));
+    }
+
+    private static EventLoopGroup roundLoops(int count, ThreadFactory threads, ThreadFactory standby, Executor pool) {
+        return new MultiThreadIoEventLoopGroup(count, threads, Sockets.handlers()) {
+            @Override
+            protected IoEventLoop newChild(Executor thread, IoHandlerFactory handlers, Object... unused) {
+                return new RoundLoop(this, thread, handlers, pool, standby);
+            }
+        };
     }
 
     private static ThreadPoolExecutor pool(int threads, ThreadFactory factory) {
@@ -70,15 +83,44 @@ public final class IoThreads implements AutoCloseable {
     }
 
     int lanes() {
-        return lanes;
+        return lanes.size();
     }
 
-    EventLoopGroup loops() {
+    /** Client listeners share them, so that a request is answered by the thread that read it. */
+    public EventLoopGroup loops() {
         return loops;
     }
 
-    EventLoop next() {
-        return loops.next();
+    /** The kind of listener that works with the {@link #loops}. */
+    public Class<? extends ServerSocketChannel> serverChannelType() {
+        return Sockets.server();
+    }
+
+    EventLoop loop(int lane) {
+        return lanes.get(lane);
+    }
+
+    /**
+     * Runs a short step in the calling loop's current round, or in the {@link #groups} pool if the caller is no loop. A step that blocks
+     * delays everything on that loop for up to 50 ms.
+     */
+    public void inRound(Runnable step) {
+        RoundLoop loop = RoundLoop.current();
+        if (loop == null) {
+            groups.execute(step);
+        } else {
+            loop.step(step);
+        }
+    }
+
+    /** As {@link #inRound}, after the round's other steps have run and their output is flushed. */
+    public void afterRound(Runnable step) {
+        RoundLoop loop = RoundLoop.current();
+        if (loop == null) {
+            groups.execute(step);
+        } else {
+            loop.stepLast(step);
+        }
     }
 
     /** Runs what syncs votes and terms. */
@@ -105,7 +147,7 @@ public final class IoThreads implements AutoCloseable {
         return catchUp;
     }
 
-    /** Runs the steps of all groups; grows with need, for a step may wait. */
+    /** Runs the steps that may wait, and those that no loop has caused; grows with need. */
     public Executor groups() {
         return groups;
     }

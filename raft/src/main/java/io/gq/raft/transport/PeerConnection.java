@@ -7,12 +7,14 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -36,9 +38,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A connection of a peer to this server. Appends enter the log on the event loop itself, one after the other, without a hand-off. An
- * append that may wait is handed to a pool, and what comes for its group meanwhile queues behind it; votes and snapshots have pools of
- * their own. Answers of whatever thread are gathered and leave together.
+ * A connection of a peer to this server. The appends of a group enter its log one after the other, each as a step of the loop's round,
+ * or in a pool if it is likely to wait. Votes and snapshots have pools of their own.
+ * Answers of whatever thread are gathered and leave together.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the connection
 final class PeerConnection extends FrameReader {
@@ -60,7 +62,7 @@ final class PeerConnection extends FrameReader {
     private final Consumer<PeerConnection> onOver;
     /** Whose appends come here; a connection is one server's for all its life. */
     private volatile @Nullable ByteString sender;
-    /** What came for groups with an append that waits, by group; of the event loop. */
+    /** The appends behind the one that is entering its log, by group; of the event loop. */
     private final Map<ByteString, Queue<Append>> waiting = new HashMap<>();
 
     private final Queue<ByteBuf> answers = new ConcurrentLinkedQueue<>();
@@ -189,11 +191,9 @@ final class PeerConnection extends FrameReader {
         Queue<Append> before = waiting.get(append.group());
         if (before != null) {
             before.add(append);
-        } else if (mayWait.test(append.request())) {
-            waiting.put(append.group(), new ArrayDeque<>());
-            handOver(append);
         } else {
-            enter(append);
+            waiting.put(append.group(), new ArrayDeque<>(0));
+            handOver(append);
         }
     }
 
@@ -203,7 +203,8 @@ final class PeerConnection extends FrameReader {
 
     private void handOver(Append append) {
         try {
-            threads.waiting().execute(() -> {
+            Executor executor = mayWait.test(append.request()) ? threads.waiting() : threads::inRound;
+            executor.execute(() -> {
                 try {
                     enter(append);
                 } finally {
@@ -216,16 +217,13 @@ final class PeerConnection extends FrameReader {
     }
 
     private void goOn(ByteString group) {
-        Queue<Append> behind = waiting.getOrDefault(group, new ArrayDeque<>());
-        for (Append append = behind.poll(); append != null; append = behind.poll()) {
-            if (mayWait.test(append.request())) {
-                handOver(append);
-                return;
-            }
-            enter(append);
+        Append next = Objects.requireNonNull(waiting.get(group)).poll();
+        if (next != null) {
+            handOver(next);
+        } else {
+            waiting.remove(group);
+            tellWhenOver();
         }
-        waiting.remove(group);
-        tellWhenOver();
     }
 
     private void tellWhenOver() {

@@ -202,7 +202,7 @@ public final class PeerTransport implements RaftServerRpc, RaftServerAsynchronou
                 new Lane(node, number),
                 lane -> new PeerLink(
                         setup.name() + " server of node " + node,
-                        setup.threads().next(),
+                        setup.threads().loop(Math.max(0, number)),
                         () -> setup.addresses().find(node),
                         setup.tls(),
                         setup.threads().lookup(),

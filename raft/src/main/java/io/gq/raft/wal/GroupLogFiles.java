@@ -1,15 +1,15 @@
 package io.gq.raft.wal;
 
 import io.gq.core.GroupId;
-import io.gq.core.io.StorageFile;
 import io.gq.core.io.StorageFiles;
+import io.gq.core.replication.FileWrite;
 import io.gq.raft.disk.RaftLogFiles;
 import io.gq.raft.disk.VoteFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
@@ -19,48 +19,59 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The log segments and the vote file of one open group, in the format of Ratis. Appends and votes become durable through the {@link
- * WriteAheadLog}; every other change is synced in the group's own files. After the first failure, every call fails. Thread-safe.
+ * The log segments and the vote file of one open group. Appends, rolls and votes become durable through the {@link WriteAheadLog}, and reach
+ * the group's own files at the next {@link #sync}. After the first failure, every call fails.
+ *
+ * <p>One thread at a time changes the log; any thread may sync, vote or close. Lock order: {@code writing}, which is held while the disk
+ * is busy, then this object's monitor, which never is.
  */
 public final class GroupLogFiles implements RaftStorageMetadataFile {
-    private interface Change {
+
+    /** Work that may wait for the disk. */
+    public interface Change {
         void run() throws IOException;
     }
 
+    /** A segment of which a truncation keeps the first {@code bytes}, under a new name. */
+    public record Remainder(Path file, long bytes, Path renamed) {}
+
     private static final Logger LOG = LoggerFactory.getLogger(GroupLogFiles.class);
+
     private static final CompletableFuture<Boolean> NOT_LOGGED = CompletableFuture.completedFuture(false);
 
-    /** Larger writes gain nothing from sharing a sync, and would delay the other groups. */
-    private static final int LOGGED_BYTES_MAX = 32 << 10;
-
-    private static final int PREALLOCATE_BYTES = 64 << 10;
-    private static final ByteBuffer ZEROS =
-            ByteBuffer.allocate(PREALLOCATE_BYTES).asReadOnlyBuffer();
+    /** Larger writes of entries gain nothing from sharing a sync, and would delay the other groups. */
+    private static final int LOGGED_BYTES_MAX = 128 << 10;
 
     private final GroupId group;
     private final StorageFiles files;
     private final Path directory;
     private final WriteAheadLog wal;
+    private final Change syncPayloads;
     private final Consumer<IOException> onFailure;
     private final WriteAheadLog.Member member = this::syncAll;
 
     private volatile RaftStorageMetadata vote;
+    private volatile @Nullable IOException failure;
+    private volatile boolean closed;
+    private volatile long sealedIndex = -1;
+
+    private final Object writing = new Object();
+    private final LogDirectory segments;
     private boolean voteUnsynced;
 
-    private @Nullable StorageFile segment;
+    // Guarded by the monitor: the end of the log, and what its files still lack.
     private long startIndex;
     private long endPosition;
-    private long allocatedBytes;
-    private boolean segmentUnsynced;
+    private List<Change> unwritten = new ArrayList<>();
+    private @Nullable List<ByteBuffer> unwrittenEntries;
+    private final List<WalRecord> unloggedRolls = new ArrayList<>();
 
     /** A segment's first sync makes its name durable; until then, logged records would have no file to be replayed into. */
     private boolean segmentIsNew;
 
-    private @Nullable IOException failure;
-    private boolean closed;
-
     /**
      * @param vote what the vote file holds
+     * @param syncPayloads makes the payloads that were passed to {@link #append} durable in their own files
      * @param onFailure notified of the first failure before any caller sees it; must not block
      */
     public GroupLogFiles(
@@ -69,115 +80,148 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
             Path directory,
             WriteAheadLog wal,
             RaftStorageMetadata vote,
+            Change syncPayloads,
             Consumer<IOException> onFailure) {
         this.group = group;
         this.files = files;
         this.directory = directory;
+        this.segments = new LogDirectory(files, directory);
         this.wal = wal;
         this.vote = vote;
+        this.syncPayloads = syncPayloads;
         this.onFailure = onFailure;
     }
 
-    static Path openSegment(Path directory, long startIndex) {
-        return directory.resolve("log_inprogress_" + startIndex);
+    /** Whether {@link #append} takes payloads, and {@link #rollBehind} may be used. Once true, it stays true. */
+    public boolean isJournaling() {
+        return wal.isJournaling();
+    }
+
+    /** The last index of the latest segment that has its final name; -1 if none got it since the last truncation. */
+    public long sealedIndex() {
+        return sealedIndex;
     }
 
     /** Continues a synced open segment that ends with its last entry. */
     public void resumeSegment(long firstIndex) throws IOException {
-        change(() -> {
-            StorageFile file = files.open(openSegment(directory, firstIndex));
-            segment = file;
-            startIndex = firstIndex;
-            endPosition = file.size();
-            allocatedBytes = endPosition;
-        });
+        change(() -> continueAt(firstIndex, segments.resume(firstIndex), false));
     }
 
     public void startSegment(long firstIndex) throws IOException {
         change(() -> {
-            Path path = openSegment(directory, firstIndex);
-            if (segment != null || files.exists(path)) {
-                throw new IOException("cannot start " + path + " because an open segment exists");
-            }
-            segment = files.open(path);
-            startIndex = firstIndex;
-            endPosition = 0;
-            allocatedBytes = 0;
-            segmentIsNew = true;
-            writeSegment(RaftLogFiles.magic());
+            writeUnwritten();
+            segments.start(firstIndex);
+            segments.write(List.of(RaftLogFiles.magic()));
+            continueAt(firstIndex, RaftLogFiles.magic().remaining(), true);
         });
+    }
+
+    private synchronized void continueAt(long firstIndex, long position, boolean isNew) {
+        startIndex = firstIndex;
+        endPosition = position;
+        segmentIsNew = isNew;
+        unloggedRolls.clear();
     }
 
     /** Appends encoded entries to the open segment without making them durable. */
     public void write(ByteBuffer entries) throws IOException {
-        change(() -> writeSegment(entries));
+        change(() -> {
+            enqueue(entries);
+            writeUnwritten();
+        });
     }
 
     /**
-     * Appends encoded entries to the open segment. The buffer must not be modified afterwards.
+     * Appends encoded entries to the open segment, without waiting for the disk. The buffers must not be modified afterwards.
      *
-     * @return completes with true once they are durable, or with false if that takes a call of {@link #syncSegment}
+     * @param payloads those of these and earlier entries that are not durable yet
+     * @return completes with true once all of that is durable, or with false if it takes a call of {@link #sync}
      */
-    public synchronized CompletableFuture<Boolean> append(ByteBuffer entries) throws IOException {
-        long position = endPosition;
-        write(entries);
-        return segmentIsNew || entries.remaining() > LOGGED_BYTES_MAX || !wal.isEnabled()
-                ? NOT_LOGGED
-                : wal.append(WalRecord.entries(group, startIndex, position, entries), member);
+    public synchronized CompletableFuture<Boolean> append(ByteBuffer entries, List<FileWrite> payloads)
+            throws IOException {
+        checkOpen();
+        List<WalRecord> records = new ArrayList<>(unloggedRolls.size() + payloads.size() + 1);
+        payloads.forEach(payload -> records.add(WalRecord.payload(group, payload)));
+        records.addAll(unloggedRolls);
+        records.add(enqueue(entries));
+        unloggedRolls.clear();
+        boolean logs = !segmentIsNew && entries.remaining() <= LOGGED_BYTES_MAX && wal.isEnabled();
+        segmentIsNew = false;
+        return logs ? wal.append(records, member) : NOT_LOGGED;
     }
 
-    private void writeSegment(ByteBuffer bytes) throws IOException {
-        StorageFile file = Objects.requireNonNull(segment, "no open segment");
-        long end = endPosition + bytes.remaining();
-        segmentUnsynced = true;
-        // Zeros first: a write that is torn must be followed by zeros, and one that finds the disk full must change
-        // nothing.
-        while (allocatedBytes < end) {
-            int length = (int) (PREALLOCATE_BYTES - allocatedBytes % PREALLOCATE_BYTES);
-            file.write(ZEROS.slice(0, length), allocatedBytes);
-            allocatedBytes += length;
+    private synchronized WalRecord enqueue(ByteBuffer entries) {
+        if (unwrittenEntries == null) {
+            List<ByteBuffer> parts = new ArrayList<>();
+            unwritten.add(() -> segments.write(parts));
+            unwrittenEntries = parts;
         }
-        file.write(bytes.duplicate(), endPosition);
-        endPosition = end;
+        unwrittenEntries.add(entries);
+        WalRecord record = WalRecord.entries(group, startIndex, endPosition, entries);
+        endPosition += entries.remaining();
+        return record;
     }
 
-    public void syncSegment() throws IOException {
-        change(this::forceSegment);
+    private synchronized void enqueue(Change change) throws IOException {
+        checkOpen();
+        unwritten.add(change);
+        unwrittenEntries = null;
     }
 
-    private void forceSegment() throws IOException {
-        if (segment != null && segmentUnsynced) {
-            segment.force();
-            segmentUnsynced = false;
-            segmentIsNew = false;
+    /** Ends the open segment and starts the next one, without waiting for the disk. The files change at the next {@link #sync}. */
+    public synchronized void rollBehind(long lastIndex) throws IOException {
+        enqueue(() -> {
+            seal(lastIndex);
+            segments.start(lastIndex + 1);
+            files.syncDirectory(directory);
+        });
+        unloggedRolls.add(WalRecord.roll(group, startIndex, endPosition, lastIndex));
+        startIndex = lastIndex + 1;
+        endPosition = 0;
+        unloggedRolls.add(enqueue(RaftLogFiles.magic()));
+    }
+
+    /** Deletes a sealed segment at the start of the log, at the next {@link #sync}. Durable once the directory is synced too. */
+    public void purgeBehind(Path sealed) throws IOException {
+        enqueue(() -> files.delete(sealed));
+    }
+
+    /** Makes all changes so far durable in the group's own files. */
+    public void sync() throws IOException {
+        change(() -> {
+            writeUnwritten();
+            segments.sync();
+        });
+    }
+
+    /** Payloads come first, so that the group's own files never hold an entry without its payload. */
+    private void writeUnwritten() throws IOException {
+        List<Change> changes;
+        synchronized (this) {
+            changes = unwritten;
+            unwritten = new ArrayList<>();
+            unwrittenEntries = null;
+        }
+        if (!changes.isEmpty()) {
+            syncPayloads.run();
+        }
+        for (Change change : changes) {
+            change.run();
         }
     }
 
     /** Syncs the open segment and gives it its final name. */
     public void sealSegment(long lastIndex) throws IOException {
         change(() -> {
-            closeSegment();
-            Path path = openSegment(directory, startIndex);
-            if (lastIndex < startIndex) {
-                files.delete(path);
-            } else {
-                files.rename(path, directory.resolve("log_" + startIndex + "-" + lastIndex));
-            }
+            writeUnwritten();
+            seal(lastIndex);
         });
     }
 
-    private void closeSegment() throws IOException {
-        forceSegment();
-        try (StorageFile file = segment) {
-            segment = null;
-            if (file != null) {
-                file.truncate(endPosition);
-            }
-        }
+    private void seal(long lastIndex) throws IOException {
+        segments.seal(lastIndex);
+        sealedIndex = lastIndex;
     }
-
-    /** A segment of which a truncation keeps the first {@code bytes}, under a new name. */
-    public record Remainder(Path file, long bytes, Path renamed) {}
 
     /**
      * Removes the end of the log durably, leaving no open segment.
@@ -186,26 +230,17 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
      */
     public void truncate(List<Path> deleted, @Nullable Remainder remainder) throws IOException {
         change(() -> {
-            closeSegment();
-            writeVote();
+            finish();
             wal.release(group);
-            for (Path path : deleted) {
-                files.delete(path);
-            }
-            if (remainder != null) {
-                try (StorageFile file = files.open(remainder.file())) {
-                    file.truncate(remainder.bytes());
-                    files.rename(remainder.file(), remainder.renamed());
-                    file.force();
-                }
-            }
-            files.syncDirectory(directory);
+            sealedIndex = -1;
+            segments.truncate(deleted, remainder);
         });
     }
 
-    /** Deletes a sealed segment at the start of the log. Durable once the directory is synced. */
-    public void purge(Path sealed) throws IOException {
-        change(() -> files.delete(sealed));
+    private void finish() throws IOException {
+        writeUnwritten();
+        segments.finish();
+        writeVote();
     }
 
     @Override
@@ -237,45 +272,71 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
         }
     }
 
-    private synchronized void syncAll() throws IOException {
-        if (!closed || failure != null) {
-            syncSegment();
-            writeVote(); // if this fails, the old file is intact and the group can continue
+    private void syncAll() throws IOException {
+        synchronized (writing) {
+            if (!closed || failure != null) {
+                sync();
+                writeVote(); // if this fails, the old file is intact and the group can continue
+            }
         }
     }
 
-    private synchronized void change(Change change) throws IOException {
+    private void change(Change change) throws IOException {
+        synchronized (writing) {
+            checkOpen();
+            try {
+                change.run();
+            } catch (IOException | RuntimeException | OutOfMemoryError e) {
+                IOException cause = e instanceof IOException io ? io : new IOException(e);
+                failure = cause;
+                onFailure.accept(cause);
+                throw cause;
+            }
+        }
+    }
+
+    private void checkOpen() throws IOException {
         if (failure != null) {
             throw new IOException("an earlier write to " + directory + " failed", failure);
         }
         if (closed) {
             throw new IOException("the log in " + directory + " is closed");
         }
-        try {
-            change.run();
-        } catch (IOException | RuntimeException | OutOfMemoryError e) {
-            IOException cause = e instanceof IOException io ? io : new IOException(e);
-            failure = cause;
-            onFailure.accept(cause);
-            throw cause;
-        }
     }
 
     /** Syncs and closes the files. If that fails, the write-ahead log keeps the group's records until the group is reopened. */
-    public synchronized void close() {
-        if (closed) {
-            return;
-        }
-        closed = true;
-        try (StorageFile unused = segment) {
-            if (failure == null) {
-                closeSegment();
-                writeVote();
+    public void close() {
+        synchronized (writing) {
+            if (markClosed()) {
+                closeFiles();
+                releaseRecords();
             }
-        } catch (IOException e) {
-            LOG.warn("cannot sync the Raft log while closing it group={} cause={}", group, e.toString());
-            failure = e;
         }
+    }
+
+    /** Under the monitor, so that no append is half done. Returns false if the files were closed before. */
+    private synchronized boolean markClosed() {
+        boolean open = !closed;
+        closed = true;
+        return open;
+    }
+
+    private void closeFiles() {
+        try {
+            try {
+                if (failure == null) {
+                    finish();
+                }
+            } finally {
+                segments.close();
+            }
+        } catch (IOException | RuntimeException | OutOfMemoryError e) {
+            LOG.warn("cannot sync the Raft log while closing it group={} cause={}", group, e.toString());
+            failure = e instanceof IOException io ? io : new IOException(e);
+        }
+    }
+
+    private void releaseRecords() {
         if (failure != null) {
             wal.abandon(group);
             return;

@@ -1,5 +1,6 @@
 package io.gq.raft.wal;
 
+import io.gq.core.replication.FileWrite;
 import io.gq.core.time.Scheduler;
 import io.gq.raft.disk.RaftLogFiles;
 import java.io.IOException;
@@ -7,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -20,25 +22,47 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Performs the writes of one group's Raft log in order, on a shared pool. Entries that are queued together form a batch, which takes one
- * write and one sync. The writer holds no thread while the write-ahead log syncs a batch. After a failure, every task fails. Thread-safe.
+ * Performs the writes of one group's Raft log in order. Entries that are queued together form a batch, which takes one write and one sync.
+ * A batch that only the write-ahead log has to store is handled in short steps; whatever waits for the disk runs in a shared pool. The
+ * writer holds no thread while the write-ahead log syncs a batch. After a failure, every task fails. Thread-safe.
  */
 public final class LogWriter {
-    /** The group. Its methods are called on the pool, by one thread at a time. */
+
+    /** The group. Its methods are called by one thread at a time. */
     public interface Listener {
         /** Completes when the payloads of the entries up to the index are stored. */
         CompletableFuture<?> flushPayloads(long index);
 
-        /** The flush index has changed. Must not block. */
-        void flushed();
+        /** As {@link io.gq.core.replication.PayloadStore#journal}. */
+        @Nullable
+        List<FileWrite> journalPayloads(int bytesMax);
+
+        /**
+         * The flush index has changed. Must not block.
+         *
+         * @param complete completes the futures of the flushed entries; the listener must run it
+         */
+        void flushed(Runnable complete);
 
         /** Called before any future fails. Must not block. */
         void failed(IOException cause);
     }
 
+    /**
+     * @param rounds runs steps that do not wait
+     * @param pool runs those that do
+     */
+    public record Threads(Executor rounds, Executor pool, Scheduler scheduler) {}
+
     /** Work other than an append. It starts when all earlier entries are flushed. */
     public interface Operation {
         void run() throws IOException;
+    }
+
+    private enum Progress {
+        DONE,
+        AWAITS_LOG,
+        NEEDS_POOL
     }
 
     private sealed interface Task {
@@ -48,18 +72,24 @@ public final class LogWriter {
     private record Append(LogEntryProto entry, @Nullable CompletableFuture<?> payload, CompletableFuture<Long> done)
             implements Task {}
 
-    private record Other(Operation operation, long result, CompletableFuture<Long> done) implements Task {}
+    private record Other(Operation operation, long result, boolean behind, CompletableFuture<Long> done)
+            implements Task {}
 
     private static final Logger LOG = LoggerFactory.getLogger(LogWriter.class);
     private static final int BATCH_ENTRIES_MAX = 1024;
+
+    /** Beyond this, writing payloads twice costs more than a sync of their own. */
+    private static final int JOURNALED_BYTES_MAX = 128 << 10;
+
     private static final CompletableFuture<Boolean> FLUSHED = CompletableFuture.completedFuture(true);
     private static final Duration BACKGROUND_SYNC_DELAY = Duration.ofMillis(200);
 
     private final GroupLogFiles files;
     private final boolean synced;
     private final Listener listener;
-    private final Executor pool;
-    private final Scheduler scheduler;
+    private final Threads threads;
+    private final Runnable shortStep = () -> step(false);
+    private final Runnable fullStep = () -> step(true);
 
     private final Queue<Task> tasks = new ConcurrentLinkedQueue<>();
     private final AtomicLong flushIndex = new AtomicLong();
@@ -70,16 +100,19 @@ public final class LogWriter {
     private final AtomicBoolean busy = new AtomicBoolean();
 
     private final List<Append> batch = new ArrayList<>();
-    private CompletableFuture<Boolean> logged = FLUSHED;
+    private final List<FileWrite> journaled = new ArrayList<>();
+
+    /** Null until the batch is written. */
+    private @Nullable CompletableFuture<Boolean> logged;
+
     private @Nullable IOException failure;
 
     /** @param synced whether an entry counts as flushed when it is durable, rather than when it is written */
-    public LogWriter(GroupLogFiles files, boolean synced, Listener listener, Executor pool, Scheduler scheduler) {
+    public LogWriter(GroupLogFiles files, boolean synced, Listener listener, Threads threads) {
         this.files = files;
         this.synced = synced;
         this.listener = listener;
-        this.pool = pool;
-        this.scheduler = scheduler;
+        this.threads = threads;
     }
 
     public long flushIndex() {
@@ -110,7 +143,12 @@ public final class LogWriter {
 
     /** Returns a future that completes with {@code result} once the operation has run. */
     public CompletableFuture<Long> submit(long result, Operation operation) {
-        return add(new Other(operation, result, new CompletableFuture<>()));
+        return add(new Other(operation, result, false, new CompletableFuture<>()));
+    }
+
+    /** As {@link #submit}, for an operation that only queues a change of the files. Later entries do not wait until that is made. */
+    public CompletableFuture<Long> submitBehind(long result, Operation operation) {
+        return add(new Other(operation, result, true, new CompletableFuture<>()));
     }
 
     private CompletableFuture<Long> add(Task task) {
@@ -121,17 +159,30 @@ public final class LogWriter {
 
     private void wake() {
         if (busy.compareAndSet(false, true)) {
-            pool.execute(this::step);
+            if (isJournaling()) {
+                threads.rounds().execute(shortStep);
+            } else {
+                threads.pool().execute(fullStep);
+            }
         }
     }
 
-    private void step() {
+    private boolean isJournaling() {
+        return synced && files.isJournaling();
+    }
+
+    private void step(boolean mayWait) {
         if (closed) {
             return;
         }
         try {
-            if (failure == null && !advance()) {
-                CompletableFuture<?> unused = logged.thenRun(() -> pool.execute(this::step));
+            Progress progress = failure == null ? advance(mayWait) : Progress.DONE;
+            if (progress == Progress.AWAITS_LOG) {
+                CompletableFuture<?> unused = Objects.requireNonNull(logged).thenRunAsync(shortStep, threads.rounds());
+                return;
+            }
+            if (progress == Progress.NEEDS_POOL) {
+                threads.pool().execute(fullStep);
                 return;
             }
         } catch (IOException | RuntimeException | Error e) {
@@ -150,54 +201,107 @@ public final class LogWriter {
         }
     }
 
-    /** Finishes the batch in flight, or starts the next one. Returns false while a batch waits for the write-ahead log. */
-    private boolean advance() throws IOException {
+    /** Finishes the batch in flight, or starts the next one. */
+    private Progress advance(boolean mayWait) throws IOException {
         if (batch.isEmpty()) {
-            while (tasks.peek() instanceof Other other) {
-                other.operation().run();
-                tasks.remove();
-                other.done().complete(other.result());
+            if (!runOperations(mayWait)) {
+                return Progress.NEEDS_POOL;
             }
             takeBatch();
             if (batch.isEmpty()) {
-                return true;
+                return Progress.DONE;
+            }
+        }
+        if (logged == null) {
+            if (!storePayloads(mayWait)) {
+                return Progress.NEEDS_POOL;
             }
             logged = writeBatch();
         }
         if (!logged.isDone()) {
-            return false;
+            return Progress.AWAITS_LOG;
         }
         if (!logged.join()) {
-            files.syncSegment();
+            if (!mayWait) {
+                return Progress.NEEDS_POOL;
+            }
+            files.sync();
         }
         raiseFlushIndex(lastIndex());
-        listener.flushed();
-        batch.forEach(append -> append.done().complete(append.entry().getIndex()));
+        listener.flushed(() ->
+                batch.forEach(append -> append.done().complete(append.entry().getIndex())));
         batch.clear();
+        logged = null;
+        return Progress.DONE;
+    }
+
+    /** Returns false if the next operation has to wait for the disk, and may not. */
+    private boolean runOperations(boolean mayWait) throws IOException {
+        while (tasks.peek() instanceof Other other) {
+            if (!other.behind() && !mayWait) {
+                return false;
+            }
+            other.operation().run();
+            tasks.remove();
+            if (other.behind()) {
+                threads.pool().execute(() -> syncBehind(other));
+            } else {
+                other.done().complete(other.result());
+            }
+        }
         return true;
     }
 
-    private void takeBatch() throws IOException {
-        while (batch.size() < BATCH_ENTRIES_MAX && tasks.peek() instanceof Append append) {
-            tasks.remove();
-            batch.add(append);
-            if (append.payload() != null) {
-                await(append.payload());
-            }
+    private void syncBehind(Other other) {
+        try {
+            files.sync();
+            other.done().complete(other.result());
+        } catch (IOException e) { // the files have reported it, or are closed
+            other.done().completeExceptionally(e);
         }
     }
 
+    private void takeBatch() {
+        while (batch.size() < BATCH_ENTRIES_MAX && tasks.peek() instanceof Append append) {
+            tasks.remove();
+            batch.add(append);
+        }
+    }
+
+    /** Returns false if that has to wait for the disk, and may not. */
+    private boolean storePayloads(boolean mayWait) throws IOException {
+        List<FileWrite> writes = isJournaling() ? listener.journalPayloads(JOURNALED_BYTES_MAX) : null;
+        if (writes != null) {
+            journaled.addAll(writes);
+        } else if (mayWait) {
+            await(listener.flushPayloads(lastIndex()));
+        } else {
+            return false;
+        }
+        for (Append append : batch) {
+            if (append.payload() != null) {
+                if (!mayWait && !append.payload().isDone()) {
+                    return false;
+                }
+                await(append.payload());
+            }
+        }
+        return true;
+    }
+
     private CompletableFuture<Boolean> writeBatch() throws IOException {
-        await(listener.flushPayloads(lastIndex()));
         List<LogEntryProto> entries = new ArrayList<>(batch.size());
         batch.forEach(append -> entries.add(append.entry()));
         ByteBuffer bytes = RaftLogFiles.encode(entries);
         if (synced) {
-            return files.append(bytes);
+            CompletableFuture<Boolean> appended = files.append(bytes, journaled);
+            journaled.clear();
+            return appended;
         }
         files.write(bytes);
         if (backgroundSyncDue.compareAndSet(false, true)) {
-            scheduler.after(BACKGROUND_SYNC_DELAY, () -> pool.execute(this::syncInBackground));
+            threads.scheduler()
+                    .after(BACKGROUND_SYNC_DELAY, () -> threads.pool().execute(this::syncInBackground));
         }
         return FLUSHED;
     }
@@ -205,7 +309,7 @@ public final class LogWriter {
     private void syncInBackground() {
         backgroundSyncDue.set(false);
         try {
-            files.syncSegment();
+            files.sync();
         } catch (IOException e) {
             LOG.debug("background sync of the Raft log failed", e); // the files have reported it, or are closed
         }

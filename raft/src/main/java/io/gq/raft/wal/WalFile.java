@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
@@ -35,8 +36,11 @@ final class WalFile {
     private static final int HEADER_BYTES = 3 * Integer.BYTES;
     private static final Pattern NAME = Pattern.compile("([0-9]{18})-([0-9a-f]{16})\\.wal");
 
-    /** Syncing bytes that overwrite zeros needs no update of the file system's metadata. */
+    /** Syncing bytes that overwrite zeros needs no update of the file system's metadata. For a large block, the zeros would cost more. */
     private static final int PREALLOCATE_BYTES = 256 << 10;
+
+    private static final ByteBuffer ZEROS =
+            ByteBuffer.allocate(PREALLOCATE_BYTES).asReadOnlyBuffer();
 
     private final StorageFiles files;
     private final Path directory;
@@ -77,8 +81,12 @@ final class WalFile {
         return directory.resolve("0".repeat(18 - digits.length()) + digits + "-%016x.wal".formatted(salt));
     }
 
-    /** Writes and syncs one block; the first call creates the file. After a failure it must not be called again. */
-    void append(List<WalRecord> records) throws IOException {
+    /**
+     * Writes and syncs one block; the first call creates the file. After a failure it must not be called again.
+     *
+     * @param buffers returns a buffer with that many bytes remaining
+     */
+    void append(List<WalRecord> records, IntFunction<ByteBuffer> buffers) throws IOException {
         if (file == null) {
             file = files.open(path());
             files.syncDirectory(directory);
@@ -87,16 +95,18 @@ final class WalFile {
         for (WalRecord record : records) {
             length += record.sizeBytes();
         }
-        boolean grows = endPosition + HEADER_BYTES + length > allocatedBytes;
-        ByteBuffer block = ByteBuffer.allocate(HEADER_BYTES + length + (grows ? PREALLOCATE_BYTES : 0));
+        int size = HEADER_BYTES + length;
+        boolean preallocates = endPosition + size > allocatedBytes && size < PREALLOCATE_BYTES / 4;
+        ByteBuffer block = buffers.apply(size + (preallocates ? PREALLOCATE_BYTES : 0));
         block.position(HEADER_BYTES);
         records.forEach(record -> record.encode(block));
+        block.put(ZEROS.slice(0, block.remaining()));
         int checksum = checksum(endPosition, block.slice(HEADER_BYTES, length));
         block.rewind().putInt(MAGIC).putInt(length).putInt(checksum).rewind();
         file.write(block, endPosition);
         file.force();
-        allocatedBytes = Math.max(allocatedBytes, endPosition + block.capacity());
-        endPosition += HEADER_BYTES + length;
+        allocatedBytes = Math.max(allocatedBytes, endPosition + block.limit());
+        endPosition += size;
     }
 
     Content read() throws IOException {

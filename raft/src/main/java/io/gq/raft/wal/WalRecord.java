@@ -1,21 +1,26 @@
 package io.gq.raft.wal;
 
 import io.gq.core.GroupId;
+import io.gq.core.replication.FileWrite;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.UUID;
+import java.util.regex.Pattern;
 
 /**
  * One change to the files of a Raft group. Big-endian:
  *
  * <pre>
  *   int8 kind, int128 group, int64 startIndex, int64 position, int32 length, bytes
+ *   then, only for PAYLOAD: int8 length, the file's name in ASCII
  * </pre>
  *
- * @param startIndex for {@link Kind#ENTRIES}, identifies the group's open segment; otherwise 0
- * @param position for {@link Kind#ENTRIES}, where the bytes belong in that segment; otherwise 0
+ * @param startIndex for ENTRIES and ROLL, identifies the group's open segment; otherwise 0
+ * @param position for ENTRIES and PAYLOAD, where the bytes belong in the file; for ROLL, the segment's final size; otherwise 0
+ * @param file for PAYLOAD, a name in the group's payload directory; otherwise empty
  */
-record WalRecord(Kind kind, GroupId group, long startIndex, long position, ByteBuffer bytes) {
+record WalRecord(Kind kind, GroupId group, long startIndex, long position, ByteBuffer bytes, String file) {
     /** The ordinals are stored. */
     enum Kind {
         /** Encoded entries. */
@@ -23,25 +28,50 @@ record WalRecord(Kind kind, GroupId group, long startIndex, long position, ByteB
         /** The new content of the vote file. */
         VOTE,
         /** The group's own files are synced, and its earlier records must not be replayed. */
-        RELEASE
+        RELEASE,
+        /** Bytes of a file that holds payloads. From feature level 4. */
+        PAYLOAD,
+        /** The open segment is sealed, and the next one starts. The bytes are its last index, as an int64. From feature level 4. */
+        ROLL
     }
 
     private static final int HEADER_BYTES = 1 + 4 * Long.BYTES + Integer.BYTES;
 
+    private static final Pattern FILE_NAME = Pattern.compile("\\w[\\w.-]*");
+
     static WalRecord entries(GroupId group, long startIndex, long position, ByteBuffer bytes) {
-        return new WalRecord(Kind.ENTRIES, group, startIndex, position, bytes);
+        return new WalRecord(Kind.ENTRIES, group, startIndex, position, bytes, "");
+    }
+
+    static WalRecord payload(GroupId group, FileWrite write) {
+        return new WalRecord(Kind.PAYLOAD, group, 0, write.position(), write.bytes(), write.file());
+    }
+
+    static WalRecord roll(GroupId group, long startIndex, long size, long lastIndex) {
+        return new WalRecord(
+                Kind.ROLL,
+                group,
+                startIndex,
+                size,
+                ByteBuffer.allocate(Long.BYTES).putLong(0, lastIndex),
+                "");
     }
 
     static WalRecord vote(GroupId group, ByteBuffer content) {
-        return new WalRecord(Kind.VOTE, group, 0, 0, content);
+        return new WalRecord(Kind.VOTE, group, 0, 0, content, "");
     }
 
     static WalRecord release(GroupId group) {
-        return new WalRecord(Kind.RELEASE, group, 0, 0, ByteBuffer.allocate(0));
+        return new WalRecord(Kind.RELEASE, group, 0, 0, ByteBuffer.allocate(0), "");
+    }
+
+    /** Only for a ROLL. */
+    long lastIndex() {
+        return bytes.getLong(bytes.position());
     }
 
     int sizeBytes() {
-        return HEADER_BYTES + bytes.remaining();
+        return HEADER_BYTES + bytes.remaining() + (kind == Kind.PAYLOAD ? 1 + file.length() : 0);
     }
 
     @SuppressWarnings("EnumOrdinal") // the golden bytes in WriteAheadLogTest pin them
@@ -53,6 +83,9 @@ record WalRecord(Kind kind, GroupId group, long startIndex, long position, ByteB
                 .putLong(position)
                 .putInt(bytes.remaining())
                 .put(bytes.duplicate());
+        if (kind == Kind.PAYLOAD) {
+            out.put((byte) file.length()).put(file.getBytes(StandardCharsets.US_ASCII));
+        }
     }
 
     /** The result shares its bytes with {@code in}. */
@@ -70,6 +103,21 @@ record WalRecord(Kind kind, GroupId group, long startIndex, long position, ByteB
         }
         ByteBuffer bytes = in.slice(in.position(), length);
         in.position(in.position() + length);
-        return new WalRecord(Kind.values()[kind], group, startIndex, position, bytes);
+        Kind known = Kind.values()[kind];
+        if (known == Kind.ROLL && length != Long.BYTES) {
+            throw new IOException("roll: " + length + " bytes (expected: " + Long.BYTES + ")");
+        }
+        return new WalRecord(known, group, startIndex, position, bytes, known == Kind.PAYLOAD ? decodeName(in) : "");
+    }
+
+    private static String decodeName(ByteBuffer in) throws IOException {
+        int length = in.hasRemaining() ? in.get() : 0;
+        byte[] bytes = new byte[Math.max(0, Math.min(length, in.remaining()))];
+        in.get(bytes);
+        String name = new String(bytes, StandardCharsets.US_ASCII);
+        if (bytes.length != length || !FILE_NAME.matcher(name).matches()) {
+            throw new IOException("malformed record: the name of a payload file is '" + name + "'");
+        }
+        return name;
     }
 }

@@ -3,12 +3,14 @@ package io.gq.raft.wal;
 import io.gq.core.GroupId;
 import io.gq.core.io.StorageFile;
 import io.gq.core.io.StorageFiles;
+import io.gq.raft.disk.RaftLogFiles;
 import io.gq.raft.disk.VoteFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,8 +21,10 @@ import org.jspecify.annotations.Nullable;
 /** Collects the records of a write-ahead log, in order, and writes them to the files of their groups. Replaying twice is harmless. */
 final class WalReplay {
     private static final class Changes {
-        /** Only those of the latest segment: a segment is synced before the next one is created. */
-        final List<WalRecord> entries = new ArrayList<>();
+        /** Entries and rolls. */
+        final List<WalRecord> log = new ArrayList<>();
+
+        final Map<String, List<WalRecord>> payloads = new LinkedHashMap<>();
 
         @Nullable
         ByteBuffer vote;
@@ -36,12 +40,11 @@ final class WalReplay {
     void add(WalRecord record) {
         Changes changes = groups.computeIfAbsent(record.group(), group -> new Changes());
         switch (record.kind()) {
-            case ENTRIES -> {
-                if (!changes.entries.isEmpty() && changes.entries.get(0).startIndex() != record.startIndex()) {
-                    changes.entries.clear();
-                }
-                changes.entries.add(record);
-            }
+            case ENTRIES, ROLL -> changes.log.add(record);
+            case PAYLOAD ->
+                changes.payloads
+                        .computeIfAbsent(record.file(), file -> new ArrayList<>())
+                        .add(record);
             case VOTE -> changes.vote = record.bytes();
             case RELEASE -> groups.put(record.group(), new Changes());
         }
@@ -51,29 +54,77 @@ final class WalReplay {
         return Set.copyOf(groups.keySet());
     }
 
-    /** Durable when it returns. Creates no file: a missing one was closed, deleted or lost, and opening the group detects the last. */
-    void apply(GroupId group, Path directory) throws IOException {
+    /** Durable when it returns. Only a roll creates a file: any other that is missing was sealed, deleted or lost, and opening detects the last. */
+    void apply(GroupId group, Path directory, Path payloadDirectory) throws IOException {
         Changes changes = groups.getOrDefault(group, new Changes());
-        if (!changes.entries.isEmpty()) {
-            applyEntries(changes.entries, directory);
+        for (Map.Entry<String, List<WalRecord>> file : changes.payloads.entrySet()) {
+            write(file.getValue(), payloadDirectory.resolve(file.getKey()));
         }
+        applyLog(changes.log, directory);
         if (changes.vote != null) {
             applyVote(changes.vote, directory.resolve(VoteFile.NAME));
         }
     }
 
-    private void applyEntries(List<WalRecord> records, Path directory) throws IOException {
-        Path segment = GroupLogFiles.openSegment(directory, records.get(0).startIndex());
-        if (!files.exists(segment)) {
+    private void applyLog(List<WalRecord> records, Path directory) throws IOException {
+        List<WalRecord> entries = new ArrayList<>();
+        for (WalRecord record : records) {
+            boolean rolls = record.kind() == WalRecord.Kind.ROLL;
+            if (!entries.isEmpty() && (rolls || entries.get(0).startIndex() != record.startIndex())) {
+                writeEntries(entries, directory);
+                entries.clear();
+            }
+            if (rolls) {
+                roll(record, directory);
+            } else {
+                entries.add(record);
+            }
+        }
+        if (!entries.isEmpty()) {
+            writeEntries(entries, directory);
+        }
+        if (records.stream().anyMatch(record -> record.kind() == WalRecord.Kind.ROLL) && files.exists(directory)) {
+            files.syncDirectory(directory);
+        }
+    }
+
+    private void writeEntries(List<WalRecord> entries, Path directory) throws IOException {
+        write(entries, LogDirectory.openSegment(directory, entries.get(0).startIndex()));
+    }
+
+    private void write(List<WalRecord> records, Path path) throws IOException {
+        if (!files.exists(path)) {
             return;
         }
         // Written even if the bytes are there: after a failed sync, the page cache holds data that the disk does not.
-        try (StorageFile file = files.open(segment)) {
+        try (StorageFile file = files.open(path)) {
             for (WalRecord record : records) {
                 file.write(record.bytes().duplicate(), record.position());
             }
             file.force();
         }
+    }
+
+    /** Completes a roll from wherever it stopped. Segments are purged oldest first, so a purged one is never created again. */
+    private void roll(WalRecord roll, Path directory) throws IOException {
+        Path open = LogDirectory.openSegment(directory, roll.startIndex());
+        Path sealed = LogDirectory.sealedSegment(directory, roll.startIndex(), roll.lastIndex());
+        if (files.exists(open)) {
+            try (StorageFile file = files.open(open)) {
+                file.truncate(roll.position());
+            }
+            files.rename(open, sealed);
+        }
+        if (files.exists(sealed) && !hasSegmentAfter(directory, roll.lastIndex())) {
+            files.open(LogDirectory.openSegment(directory, roll.lastIndex() + 1))
+                    .close();
+        }
+    }
+
+    private boolean hasSegmentAfter(Path directory, long index) throws IOException {
+        return files.list(directory).stream()
+                .flatMap(name -> RaftLogFiles.segment(name).stream())
+                .anyMatch(segment -> segment.startIndex() > index);
     }
 
     /** The file may hold a later vote, which was written directly while the write-ahead log was unavailable. */

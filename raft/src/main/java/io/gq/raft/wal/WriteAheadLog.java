@@ -1,5 +1,7 @@
 package io.gq.raft.wal;
 
+import io.gq.core.Feature;
+import io.gq.core.Features;
 import io.gq.core.GroupId;
 import io.gq.core.io.StorageFiles;
 import io.gq.core.replication.DamagedReplicaException;
@@ -21,7 +23,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -44,20 +45,24 @@ public final class WriteAheadLog implements AutoCloseable {
     /**
      * @param directory holds only this log
      * @param groupDirectory where a group keeps its log and vote
-     * @param enabled whether older versions, which would ignore this log, can no longer open the data directory
+     * @param payloadDirectory where a group keeps its payloads
+     * @param features decide which records are written, so that every version that can open the data directory can replay them
      * @param fileBytes the size at which a new file is started
-     * @param writer runs the writes and syncs that groups wait for
+     * @param fastWriter runs the writes and syncs that groups wait for, while the disk is fast
+     * @param slowWriter runs them otherwise
      * @param background syncs groups and deletes files
      */
     public record Setup(
             StorageFiles files,
             Path directory,
             Function<GroupId, Path> groupDirectory,
-            BooleanSupplier enabled,
+            Function<GroupId, Path> payloadDirectory,
+            Features features,
             long fileBytes,
             LongSupplier nanoClock,
             Scheduler scheduler,
-            Executor writer,
+            Executor fastWriter,
+            Executor slowWriter,
             Executor background) {}
 
     /** The files of one group. */
@@ -66,7 +71,12 @@ public final class WriteAheadLog implements AutoCloseable {
         void sync() throws IOException;
     }
 
-    private record Pending(WalRecord record, Member member, CompletableFuture<Boolean> logged) {}
+    /** Records of one group, which are stored in the same block. */
+    private record Pending(List<WalRecord> records, Member member, CompletableFuture<Boolean> logged) {
+        WalRecord first() {
+            return records.get(0);
+        }
+    }
 
     /** @param members the groups that have unreleased records in the file */
     private record Part(WalFile file, Map<GroupId, Member> members) {}
@@ -78,8 +88,8 @@ public final class WriteAheadLog implements AutoCloseable {
     /** Bounds the disk space, and the replay after a crash, if groups are slow to sync their files. */
     private static final int FILES_MAX = 3;
 
-    /** Bounds how long a copy of a small record outlives its deletion on a quiet broker. */
-    static final Duration FILE_AGE_MAX = Duration.ofMinutes(5);
+    /** Bounds how long the groups' own files lag behind on a quiet broker, and how long a copy of a record outlives its deletion. */
+    static final Duration FILE_AGE_MAX = Duration.ofSeconds(30);
 
     /** The groups of a topic are deleted one by one; waiting lets them share one change of file. */
     static final Duration ERASE_DELAY = Duration.ofSeconds(2);
@@ -100,6 +110,8 @@ public final class WriteAheadLog implements AutoCloseable {
     private boolean writeScheduled; // guarded by queue
 
     private final Object writing = new Object();
+    private final SyncSpeed speed = new SyncSpeed();
+    private final BlockBuffer blocks = new BlockBuffer();
     private volatile @Nullable Part active;
     private Scheduler.Cancellable expiry = () -> {};
     private boolean expiresSoon;
@@ -131,7 +143,10 @@ public final class WriteAheadLog implements AutoCloseable {
         }
         for (GroupId group : replay.groups()) {
             try {
-                replay.apply(group, setup.groupDirectory().apply(group));
+                replay.apply(
+                        group,
+                        setup.groupDirectory().apply(group),
+                        setup.payloadDirectory().apply(group));
             } catch (IOException e) {
                 LOG.warn("cannot replay the write-ahead log into a group's files group={}", group, e);
                 log.unrestored.add(group);
@@ -180,12 +195,17 @@ public final class WriteAheadLog implements AutoCloseable {
     }
 
     boolean isEnabled() {
-        return setup.enabled().getAsBoolean();
+        return setup.features().has(Feature.WRITE_AHEAD_LOG);
     }
 
-    /** Returns a future that completes with true once the record is durable, or with false if the group has to sync its own files. */
-    CompletableFuture<Boolean> append(WalRecord record, Member member) {
-        Pending pending = new Pending(record, member, new CompletableFuture<>());
+    /** Whether it also takes payloads and rolls. */
+    boolean isJournaling() {
+        return setup.features().has(Feature.JOURNALED_PAYLOADS);
+    }
+
+    /** Returns a future that completes with true once all the records are durable, or with false if the group has to sync its own files. */
+    CompletableFuture<Boolean> append(List<WalRecord> records, Member member) {
+        Pending pending = new Pending(records, member, new CompletableFuture<>());
         boolean schedule;
         synchronized (queue) {
             queue.add(pending);
@@ -200,7 +220,7 @@ public final class WriteAheadLog implements AutoCloseable {
 
     /** As {@link #append}, but writes on the calling thread. */
     boolean appendNow(WalRecord record, Member member) {
-        Pending pending = new Pending(record, member, new CompletableFuture<>());
+        Pending pending = new Pending(List.of(record), member, new CompletableFuture<>());
         synchronized (queue) {
             queue.add(pending);
         }
@@ -212,7 +232,7 @@ public final class WriteAheadLog implements AutoCloseable {
 
     private void scheduleWrite() {
         try {
-            setup.writer().execute(this::writeQueued);
+            (speed.isSlow() ? setup.slowWriter() : setup.fastWriter()).execute(this::writeQueued);
         } catch (RejectedExecutionException e) {
             writeQueued(); // the process is stopping
         }
@@ -246,7 +266,9 @@ public final class WriteAheadLog implements AutoCloseable {
             for (int bytes = 0; bytes < BLOCK_BYTES_MAX && !queue.isEmpty(); ) {
                 Pending next = queue.remove();
                 block.add(next);
-                bytes += next.record().sizeBytes();
+                for (WalRecord record : next.records()) {
+                    bytes += record.sizeBytes();
+                }
             }
         }
         return block;
@@ -261,10 +283,12 @@ public final class WriteAheadLog implements AutoCloseable {
             List<WalRecord> records = new ArrayList<>(block.size());
             for (Pending pending : block) {
                 // Before the write, because a write that fails may still reach the disk.
-                part.members().put(pending.record().group(), pending.member());
-                records.add(pending.record());
+                part.members().put(pending.first().group(), pending.member());
+                records.addAll(pending.records());
             }
-            part.file().append(records);
+            long start = setup.nanoClock().getAsLong();
+            part.file().append(records, blocks::take);
+            speed.record(setup.nanoClock().getAsLong() - start);
             mark();
             if (part.file().endPosition() >= setup.fileBytes()) {
                 seal();
@@ -308,7 +332,7 @@ public final class WriteAheadLog implements AutoCloseable {
         }
         long now = setup.nanoClock().getAsLong();
         // A release has no alternative, and may be what allows the old files to be deleted.
-        boolean releases = block.stream().anyMatch(pending -> pending.record().kind() == WalRecord.Kind.RELEASE);
+        boolean releases = block.stream().anyMatch(pending -> pending.first().kind() == WalRecord.Kind.RELEASE);
         if (!releases && now - retryAtNanos < 0) {
             return null;
         }
@@ -369,7 +393,7 @@ public final class WriteAheadLog implements AutoCloseable {
 
     private boolean isQueued(GroupId group) {
         synchronized (queue) {
-            return queue.stream().anyMatch(pending -> pending.record().group().equals(group));
+            return queue.stream().anyMatch(pending -> pending.first().group().equals(group));
         }
     }
 
@@ -389,7 +413,10 @@ public final class WriteAheadLog implements AutoCloseable {
                     }
                 }
             }
-            replay.apply(group, setup.groupDirectory().apply(group));
+            replay.apply(
+                    group,
+                    setup.groupDirectory().apply(group),
+                    setup.payloadDirectory().apply(group));
         }
         forget(group);
     }

@@ -42,7 +42,7 @@ final class PeerLinkTest {
     private PeerLink link(Duration silenceMax) {
         return new PeerLink(
                 "peer",
-                threads.next(),
+                threads.loop(0),
                 () -> Optional.ofNullable(address.get()),
                 PeerTls.NONE,
                 threads.lookup(),

@@ -2,10 +2,13 @@ package io.gq.raft.wal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gq.core.Feature;
 import io.gq.core.GroupId;
+import io.gq.core.replication.FileWrite;
 import io.gq.testing.FaultyFiles;
 import io.gq.testing.ManualScheduler;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -15,55 +18,136 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class LogWriterTest implements LogWriter.Listener {
+
     private static final Path GROUP = Path.of("/group");
 
     private final FaultyFiles disk = new FaultyFiles(1);
-    private final Queue<Runnable> tasks = new ArrayDeque<>();
+    private final Queue<Runnable> round = new ArrayDeque<>();
+    private final Queue<Runnable> pool = new ArrayDeque<>();
     private final ManualScheduler scheduler = new ManualScheduler();
     private final List<Long> payloadFlushes = new ArrayList<>();
+    private int featureLevel = Feature.JOURNALED_PAYLOADS.level();
+    private boolean payloadsNeedDisk;
+    private GroupLogFiles files;
+    private LogWriter writer;
 
-    @Test
-    void shouldTakeAsManyDiskOperationsForABacklogAsForOneEntry() throws IOException {
-        LogWriter writer = open();
-        append(writer, 0, 1); // completes the new segment
-        append(writer, 1, 2); // creates a file of the write-ahead log
+    @ParameterizedTest
+    @ValueSource(ints = {3, 4})
+    void shouldTakeOneWriteAndOneSyncForABacklog(int level) throws IOException {
+        featureLevel = level;
+        open();
         long before = disk.operations();
-        append(writer, 2, 3);
-        long forOne = disk.operations() - before;
 
-        append(writer, 3, 1_003);
+        append(2, 1_002);
+        runAll();
 
-        assertThat(writer.flushIndex()).isEqualTo(1_002);
-        assertThat(disk.operations() - before - forOne).isEqualTo(forOne);
-        assertThat(payloadFlushes).containsExactly(0L, 1L, 2L, 1_002L);
+        assertThat(writer.flushIndex()).isEqualTo(1_001);
+        assertThat(disk.operations() - before).isEqualTo(2);
+        assertThat(payloadFlushes).isEqualTo(level == 3 ? List.of(0L, 1L, 1_001L) : List.of());
     }
 
-    private LogWriter open() throws IOException {
+    @Test
+    void shouldNotWaitForARollOrAPurge() throws IOException {
+        open();
+        long before = disk.operations();
+
+        CompletableFuture<Long> rolled = writer.submitBehind(1, () -> files.rollBehind(1));
+        CompletableFuture<Long> purged = writer.submitBehind(1, () -> files.purgeBehind(GROUP.resolve("log_0-1")));
+        append(2, 3);
+        run(round);
+
+        assertThat(writer.flushIndex()).isEqualTo(2);
+        assertThat(disk.operations() - before).isEqualTo(2);
+        assertThat(files.sealedIndex()).isEqualTo(-1);
+        assertThat(purged).isNotDone();
+
+        runAll();
+        assertThat(rolled).isCompleted();
+        assertThat(purged).isCompleted();
+        assertThat(files.sealedIndex()).isEqualTo(1);
+        assertThat(disk.list(GROUP)).containsExactly(Path.of("log_inprogress_2"));
+    }
+
+    @Test
+    void shouldLeaveTheRoundForPayloadsThatNeedTheDisk() throws IOException {
+        open();
+        payloadsNeedDisk = true;
+
+        append(2, 3);
+        run(round);
+        assertThat(payloadFlushes).isEmpty();
+        assertThat(writer.flushIndex()).isEqualTo(1);
+
+        runAll();
+        assertThat(payloadFlushes).containsExactly(2L);
+        assertThat(writer.flushIndex()).isEqualTo(2);
+    }
+
+    @Test
+    void shouldLeaveTheRoundToSyncItsOwnFilesIfTheWriteAheadLogFails() throws IOException {
+        open();
+        disk.failForce(1);
+
+        append(2, 3);
+        run(round);
+        assertThat(writer.flushIndex()).isEqualTo(1);
+
+        runAll();
+        assertThat(writer.flushIndex()).isEqualTo(2);
+    }
+
+    /** Leaves a log with two entries, and an open file of the write-ahead log. */
+    private void open() throws IOException {
         WriteAheadLog wal = WriteAheadLog.open(new WriteAheadLog.Setup(
                 disk,
                 Path.of("/wal"),
                 group -> GROUP,
-                () -> true,
+                group -> GROUP,
+                () -> featureLevel,
                 1 << 20,
                 () -> 0,
                 scheduler,
-                tasks::add,
-                tasks::add));
+                round::add,
+                pool::add,
+                pool::add));
         disk.createDirectories(GROUP);
-        GroupLogFiles files = new GroupLogFiles(
-                new GroupId(new UUID(1, 2)), disk, GROUP, wal, RaftStorageMetadata.getDefault(), this::failed);
+        files = new GroupLogFiles(
+                new GroupId(new UUID(1, 2)),
+                disk,
+                GROUP,
+                wal,
+                RaftStorageMetadata.getDefault(),
+                () -> {},
+                this::failed);
         files.startSegment(0);
-        return new LogWriter(files, true, this, tasks::add, scheduler);
+        writer = new LogWriter(files, true, this, new LogWriter.Threads(round::add, pool::add, scheduler));
+        for (long index = 0; index < 2; index++) {
+            append(index, index + 1);
+            runAll();
+        }
     }
 
-    private void append(LogWriter writer, long fromIndex, long toIndex) {
+    private void append(long fromIndex, long toIndex) {
         for (long index = fromIndex; index < toIndex; index++) {
             var unused = writer.append(
                     LogEntryProto.newBuilder().setTerm(1).setIndex(index).build(), null);
         }
+    }
+
+    private void runAll() {
+        while (!round.isEmpty() || !pool.isEmpty()) {
+            run(round);
+            run(pool);
+        }
+    }
+
+    private static void run(Queue<Runnable> tasks) {
         while (!tasks.isEmpty()) {
             tasks.remove().run();
         }
@@ -76,7 +160,14 @@ final class LogWriterTest implements LogWriter.Listener {
     }
 
     @Override
-    public void flushed() {}
+    public @Nullable List<FileWrite> journalPayloads(int bytesMax) {
+        return payloadsNeedDisk ? null : List.of(new FileWrite("0.log", 0, ByteBuffer.allocate(100)));
+    }
+
+    @Override
+    public void flushed(Runnable complete) {
+        complete.run();
+    }
 
     @Override
     public void failed(IOException cause) {

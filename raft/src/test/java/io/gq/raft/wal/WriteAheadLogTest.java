@@ -3,7 +3,9 @@ package io.gq.raft.wal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gq.core.Feature;
 import io.gq.core.GroupId;
+import io.gq.core.replication.FileWrite;
 import io.gq.testing.FaultyFiles;
 import io.gq.testing.ManualScheduler;
 import java.io.IOException;
@@ -17,6 +19,8 @@ import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class WriteAheadLogTest {
     private static final Path DIRECTORY = Path.of("/wal");
@@ -27,17 +31,24 @@ final class WriteAheadLogTest {
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private final ManualScheduler scheduler = new ManualScheduler();
     private long nanos;
+    private long clockStepNanos;
+    private int slowWrites;
 
     private WriteAheadLog open(long fileBytes) throws IOException {
         return WriteAheadLog.open(new WriteAheadLog.Setup(
                 disk,
                 DIRECTORY,
                 group -> Path.of("/groups"),
-                () -> true,
+                group -> Path.of("/payloads"),
+                () -> Feature.LEVEL_KNOWN,
                 fileBytes,
-                () -> nanos,
+                () -> nanos += clockStepNanos,
                 scheduler,
                 tasks::add,
+                task -> {
+                    slowWrites++;
+                    tasks.add(task);
+                },
                 tasks::add));
     }
 
@@ -59,8 +70,8 @@ final class WriteAheadLogTest {
     @Test
     void shouldStoreTheReleasedFormat() throws IOException {
         WriteAheadLog wal = open(1 << 20);
-        CompletableFuture<?> unused = wal.append(record(GROUP), SYNCS);
-        unused = wal.append(WalRecord.vote(GROUP, ByteBuffer.wrap(new byte[] {7})), SYNCS);
+        CompletableFuture<?> unused = wal.append(List.of(record(GROUP)), SYNCS);
+        unused = wal.append(List.of(WalRecord.vote(GROUP, ByteBuffer.wrap(new byte[] {7}))), SYNCS);
         wal.appendNow(WalRecord.release(GROUP), SYNCS);
 
         String group = "0000000000000001" + "0000000000000002";
@@ -73,13 +84,58 @@ final class WriteAheadLogTest {
     }
 
     @Test
+    void shouldStoreTheFormatOfFeatureLevel4() throws IOException {
+        WalRecord payload = WalRecord.payload(GROUP, new FileWrite("a.log", 4, ByteBuffer.wrap(new byte[] {5, 6})));
+        WalRecord roll = WalRecord.roll(GROUP, 3, 4, 9);
+        ByteBuffer bytes = ByteBuffer.allocate(payload.sizeBytes() + roll.sizeBytes());
+        payload.encode(bytes);
+        roll.encode(bytes);
+
+        String group = "0000000000000001" + "0000000000000002";
+        assertThat(HexFormat.of().formatHex(bytes.array()))
+                .isEqualTo("03" + group + "0".repeat(16) + "0000000000000004" + "00000002" + "0506" + "05612e6c6f67"
+                        + "04" + group + "0000000000000003" + "0000000000000004" + "00000008" + "0000000000000009");
+        assertThat(List.of(WalRecord.decode(bytes.flip()), WalRecord.decode(bytes)))
+                .containsExactly(payload, roll);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "..", "../a.log", "/a.log"})
+    void shouldRejectAPayloadOutsideTheGroupsDirectory(String file) {
+        WalRecord payload = WalRecord.payload(GROUP, new FileWrite(file, 0, ByteBuffer.allocate(1)));
+        ByteBuffer bytes = ByteBuffer.allocate(payload.sizeBytes());
+        payload.encode(bytes);
+
+        assertThatThrownBy(() -> WalRecord.decode(bytes.flip())).hasMessageContaining("name of a payload file");
+    }
+
+    @Test
+    void shouldSyncOnAnotherThreadOnlyWhileNearlyAllSyncsAreSlow() throws IOException {
+        WriteAheadLog wal = open(1 << 20);
+
+        assertThat(slowWrites(wal, 100, 200_000, 50_000_000, 50_000_000)).isZero();
+        assertThat(slowWrites(wal, 100, 2_000_000)).isGreaterThan(60);
+        assertThat(slowWrites(wal, 100, 200_000)).isBetween(1, 5);
+    }
+
+    private int slowWrites(WriteAheadLog wal, int writes, long... syncNanos) {
+        slowWrites = 0;
+        for (int i = 0; i < writes; i++) {
+            clockStepNanos = syncNanos[i % syncNanos.length];
+            CompletableFuture<?> unused = wal.append(List.of(record(GROUP)), SYNCS);
+            runTasks();
+        }
+        return slowWrites;
+    }
+
+    @Test
     void shouldTakeOneWriteAndOneSyncForAllWaitingGroups() throws IOException {
         WriteAheadLog wal = open(1 << 20);
         wal.appendNow(record(GROUP), SYNCS);
         long before = disk.operations();
         List<CompletableFuture<Boolean>> logged = new ArrayList<>();
         for (int i = 0; i < 500; i++) {
-            logged.add(wal.append(record(new GroupId(new UUID(0, i))), SYNCS));
+            logged.add(wal.append(List.of(record(new GroupId(new UUID(0, i)))), SYNCS));
         }
         assertThat(logged).noneMatch(CompletableFuture::isDone);
 

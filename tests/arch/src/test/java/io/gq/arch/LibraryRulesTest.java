@@ -50,7 +50,8 @@ class LibraryRulesTest {
     void shouldKnowNettyOnlyInNetworkModules() {
         noClasses()
                 .that()
-                .resideOutsideOfPackages("io.gq.raft..", "io.gq.kafka..")
+                .resideOutsideOfPackages(
+                        "io.gq.raft..", "io.gq.kafka..", "io.gq.broker", "io.gq.broker.grpc", "io.gq.broker.peer")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.netty..")

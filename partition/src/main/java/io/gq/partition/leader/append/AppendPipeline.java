@@ -2,6 +2,7 @@ package io.gq.partition.leader.append;
 
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.Feature;
 import io.gq.core.record.RecordBatch;
 import io.gq.core.replication.Leadership;
 import io.gq.core.replication.Outcome;
@@ -236,7 +237,7 @@ final class AppendPipeline {
             Attachments attachments = new Attachments(machine, companions);
             CompletableFuture<Outcome> answer;
             try {
-                ProposedEntry.Encoded encoded = entry.encode(config.inlineBytesMax(), attachments);
+                ProposedEntry.Encoded encoded = entry.encode(inlineBytesMax(), attachments);
                 limits.checkEntry(encoded);
                 metrics.proposed(entry.batches().size(), entry.bytes(), inFlight);
                 answer = group.propose(encoded.command(), encoded.payload());
@@ -248,6 +249,11 @@ final class AppendPipeline {
             }
             var unused = answer.whenComplete((outcome, failure) -> answered(entry, attachments, outcome, failure));
         }
+    }
+
+    /** A journaled payload needs no sync of its own either, and does not fill the Raft log. */
+    private int inlineBytesMax() {
+        return machine.features().has(Feature.JOURNALED_PAYLOADS) ? 0 : config.inlineBytesMax();
     }
 
     private void answered(

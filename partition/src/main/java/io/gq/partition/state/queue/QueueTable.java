@@ -213,6 +213,12 @@ public final class QueueTable implements FeatureTable {
         }
     }
 
+    public boolean isEmpty() {
+        synchronized (partitionRows) {
+            return queues.isEmpty();
+        }
+    }
+
     /** Reads a queue between two entries. The function must be short and keep no reference to the view. */
     public <T> Optional<T> read(QueueId id, Function<QueueView, @Nullable T> function) {
         synchronized (partitionRows) {

@@ -7,14 +7,17 @@ import java.util.concurrent.Executor;
 final class GroupRuntime implements Executor {
 
     private final Executor pool;
+    private final Executor rounds;
     private final Scheduler scheduler;
 
     /**
      * @param pool grows with need: a step may wait for a disk, or for a step of another group
+     * @param rounds runs short steps without waking a thread
      * @param scheduler for what is due later
      */
-    GroupRuntime(Executor pool, Scheduler scheduler) {
+    GroupRuntime(Executor pool, Executor rounds, Scheduler scheduler) {
         this.pool = pool;
+        this.rounds = rounds;
         this.scheduler = scheduler;
     }
 
@@ -22,6 +25,10 @@ final class GroupRuntime implements Executor {
     @Override
     public void execute(Runnable step) {
         pool.execute(() -> Turn.runWithFollowing(step));
+    }
+
+    Executor rounds() {
+        return rounds;
     }
 
     /** What is due later; its tasks must be short. */

@@ -28,11 +28,12 @@ final class GroupTasks extends AbstractExecutorService {
      * not: who is told something by the call may go on to another group, with what has to wait.
      */
     <T, E extends Exception> T inPlace(CheckedSupplier<T, E> call) throws E {
+        GroupTasks outer = IN_PLACE.get();
         IN_PLACE.set(this);
         try {
             return call.get();
         } finally {
-            IN_PLACE.remove();
+            IN_PLACE.set(outer);
         }
     }
 

@@ -3,13 +3,10 @@ package org.apache.ratis.server.impl;
 import io.gq.core.replication.LogPosition;
 import io.gq.core.time.Scheduler;
 import io.gq.raft.internals.RatisInternals;
+import io.gq.raft.transport.IoThreads;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.function.LongSupplier;
-import java.util.function.Predicate;
-import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.server.RaftServer;
@@ -25,24 +22,18 @@ public final class PooledDivision {
     /**
      * To be called when the group's machine is initialized: nothing of the group runs before that.
      *
-     * @param kept whether members are stored already
-     * @param checkpointEntries how many entries are applied between two checkpoints
-     * @param backgroundCheckpoint returns the index of a new checkpoint that the machine took on its own, or -1
      * @param dismissal see {@link VotingRights#isSuspended}
-     * @param pool grows with need
      */
     public static void install(
             RaftServer.Division division,
-            Predicate<RaftConfigurationProto> kept,
-            LongSupplier checkpointEntries,
-            LongSupplier backgroundCheckpoint,
+            UpdatedMachine machine,
             LogPosition dismissal,
-            Executor pool,
+            IoThreads threads,
             Scheduler scheduler) {
         RaftServerImpl server = (RaftServerImpl) division;
-        GroupRuntime runtime = new GroupRuntime(pool, scheduler);
-        MemoizedSupplier<StateMachineUpdater> updater = JavaUtils.memoize(
-                () -> new PooledUpdater(server, kept, checkpointEntries, backgroundCheckpoint, runtime));
+        GroupRuntime runtime = new GroupRuntime(threads.groups(), threads::inRound, scheduler);
+        MemoizedSupplier<StateMachineUpdater> updater =
+                JavaUtils.memoize(() -> new PooledUpdater(server, machine, runtime));
         try {
             ((ExecutorService) RatisInternals.value(server, "serverExecutor")).shutdown();
             RatisInternals.set(server, "serverExecutor", new GroupTasks(runtime));

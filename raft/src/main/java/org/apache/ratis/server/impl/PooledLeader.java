@@ -33,6 +33,7 @@ final class PooledLeader extends LeaderStateImpl {
     private final Queue<StateUpdateEvent> events;
     private boolean prepared; // of the turn
     private volatile boolean checkDue;
+    private volatile boolean steppingDown;
     private volatile CatchUpRounds rounds = new CatchUpRounds(0);
     private final AtomicBoolean checkScheduled = new AtomicBoolean();
 
@@ -43,7 +44,7 @@ final class PooledLeader extends LeaderStateImpl {
         super(server);
         this.server = server;
         this.runtime = runtime;
-        this.turn = new Turn(runtime, this::step);
+        this.turn = new Turn(runtime, this::step, runtime.rounds(), this::tryCommit);
         this.events = events();
     }
 
@@ -93,12 +94,18 @@ final class PooledLeader extends LeaderStateImpl {
         }
     }
 
+    /** Ratis would also serve watch requests, which gq does not make, and wake every appender. */
+    @Override
+    public void onFollowerCommitIndex(FollowerInfo follower, long commitIndex) {
+        follower.updateCommitIndex(commitIndex);
+    }
+
     /** Called for each answer and each sync, of which a commit needs a majority only. */
     @Override
     void submitUpdateCommitEvent() {
         if (mayCommit()) {
             super.submitUpdateCommitEvent();
-            turn.wake();
+            turn.wakeSoon();
         }
     }
 
@@ -123,6 +130,7 @@ final class PooledLeader extends LeaderStateImpl {
         if (reason == StepDownReason.JVM_PAUSE && server.getRaftConf().isSingleton()) {
             return; // no other replica can have been elected during the pause
         }
+        steppingDown = true;
         super.submitStepDownEvent(term, reason);
         turn.wake();
     }
@@ -194,14 +202,37 @@ final class PooledLeader extends LeaderStateImpl {
         return appender.getFollower().getLastRpcResponseTime().elapsedTimeMs() > server.getMaxTimeoutMs();
     }
 
+    /** Executes the events if they can only advance the commit index. Changing the members or the role writes files. */
+    private boolean tryCommit() {
+        int count = events.size(); // first: a step-down is flagged before it is queued
+        if (!prepared
+                || steppingDown
+                || checkDue
+                || inStagingState()
+                || server.getRaftConf().getLogEntryIndex() > server.getRaftLog().getLastCommittedIndex()) {
+            return false;
+        }
+        step(count);
+        return true;
+    }
+
     private void step() {
+        steppingDown = false;
+        step(events.size());
+        if (checkDue) {
+            checkDue = false;
+            checkMembers();
+        }
+    }
+
+    /** Events that arrive meanwhile wait for the next step, so that what was committed is applied first. */
+    private void step(int eventCount) {
         try {
             if (!prepared) {
                 prepared = true;
                 PREPARE.invokeExact((LeaderStateImpl) this);
             }
-            // What comes in meanwhile waits for the next step: what was committed is applied before.
-            for (int left = events.size(); left > 0; left--) {
+            for (int left = eventCount; left > 0; left--) {
                 StateUpdateEvent event = events.remove();
                 synchronized (server) {
                     if (isRunning()) {
@@ -209,29 +240,29 @@ final class PooledLeader extends LeaderStateImpl {
                     }
                 }
             }
-            if (checkDue) {
-                checkDue = false;
-                checkMembers();
-            }
         } catch (Throwable e) { // of a method handle
             LOG.warn("leader task failed group={}", server.getMemberId(), e);
         }
         if (!events.isEmpty()) {
-            turn.wake();
+            turn.wakeSoon();
         }
     }
 
-    private void checkMembers() throws Throwable {
-        synchronized (server) {
-            if (isRunning()
-                    && inStagingState()
-                    && getLogAppenders()
-                            .noneMatch(appender -> !isSilent(appender) && isCopying(appender.getFollower()))) {
-                CHECK_STAGING.invokeExact((LeaderStateImpl) this);
+    private void checkMembers() {
+        try {
+            synchronized (server) {
+                if (isRunning()
+                        && inStagingState()
+                        && getLogAppenders()
+                                .noneMatch(appender -> !isSilent(appender) && isCopying(appender.getFollower()))) {
+                    CHECK_STAGING.invokeExact((LeaderStateImpl) this);
+                }
+                if (isRunning()) {
+                    checkLeadership(); // Ratis skips this during an admission, which can take hours
+                }
             }
-            if (isRunning()) {
-                checkLeadership(); // Ratis skips this during an admission, which can take hours
-            }
+        } catch (Throwable e) { // of a method handle
+            LOG.warn("leader task failed group={}", server.getMemberId(), e);
         }
     }
 }

@@ -1,5 +1,7 @@
 package org.apache.ratis.server.impl;
 
+import io.gq.core.replication.FileWrite;
+import io.gq.core.replication.PayloadStore;
 import io.gq.core.time.Scheduler;
 import io.gq.raft.internals.LogCacheEviction;
 import io.gq.raft.internals.RatisInternals;
@@ -8,6 +10,7 @@ import io.gq.raft.wal.GroupLogFiles;
 import io.gq.raft.wal.LogWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.server.RaftServer;
@@ -18,6 +21,7 @@ import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
 import org.apache.ratis.server.storage.RaftStorageMetadataFile;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.util.JavaUtils;
+import org.jspecify.annotations.Nullable;
 
 /** Gives a group a Raft log that has no threads of its own. */
 public final class PooledLog {
@@ -29,9 +33,18 @@ public final class PooledLog {
      * @param synced whether entries are acknowledged only when they are durable
      */
     public static LogWriter install(
-            RaftServer.Division division, GroupLogFiles files, boolean synced, IoThreads threads, Scheduler scheduler) {
+            RaftServer.Division division,
+            GroupLogFiles files,
+            @Nullable PayloadStore payloads,
+            boolean synced,
+            IoThreads threads,
+            Scheduler scheduler) {
         RaftServerImpl server = (RaftServerImpl) division;
-        LogWriter writer = new LogWriter(files, synced, new Events(server), threads.logWrites(), scheduler);
+        LogWriter writer = new LogWriter(
+                files,
+                synced,
+                new Events(server, payloads),
+                new LogWriter.Threads(threads::inRound, threads.logWrites(), scheduler));
         try {
             @SuppressWarnings("unchecked")
             AtomicReference<RaftStorageMetadataFile> vote = (AtomicReference<RaftStorageMetadataFile>)
@@ -77,15 +90,25 @@ public final class PooledLog {
         }
     }
 
-    private record Events(RaftServerImpl server) implements LogWriter.Listener {
+    private record Events(RaftServerImpl server, @Nullable PayloadStore payloads) implements LogWriter.Listener {
         @Override
         public CompletableFuture<?> flushPayloads(long index) {
             return server.getStateMachine().data().flush(index);
         }
 
         @Override
-        public void flushed() {
+        public @Nullable List<FileWrite> journalPayloads(int bytesMax) {
+            return payloads == null ? List.of() : payloads.journal(bytesMax);
+        }
+
+        /** Ratis would build a follower's response on another thread. */
+        @Override
+        public void flushed(Runnable complete) {
             server.submitUpdateCommitEvent();
+            PooledDivision.inPlace(server, () -> {
+                complete.run();
+                return true;
+            });
         }
 
         @Override

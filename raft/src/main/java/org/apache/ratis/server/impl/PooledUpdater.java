@@ -5,11 +5,8 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.statemachine.SnapshotInfo;
@@ -27,6 +24,9 @@ final class PooledUpdater extends StateMachineUpdater {
 
     private static final Logger LOG = LoggerFactory.getLogger(PooledUpdater.class);
 
+    /** A longer backlog would hold up the loop, and its entries may have left the log's cache. */
+    private static final int ROUND_ENTRIES_MAX = 64;
+
     private enum State {
         RUNNING,
         RELOAD,
@@ -36,10 +36,8 @@ final class PooledUpdater extends StateMachineUpdater {
 
     private final RaftServerImpl server;
     private final StateMachine machine;
-    private final Predicate<RaftConfigurationProto> kept;
-    private final LongSupplier backgroundCheckpoint;
+    private final UpdatedMachine updated;
     private final RaftLog log;
-    private final LongSupplier checkpointEntries;
     private final Turn turn;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final AtomicBoolean stopping = new AtomicBoolean();
@@ -49,13 +47,7 @@ final class PooledUpdater extends StateMachineUpdater {
     private long applied;
     private long checkpointed;
 
-    /** @param kept whether the members are stored already */
-    PooledUpdater(
-            RaftServerImpl server,
-            Predicate<RaftConfigurationProto> kept,
-            LongSupplier checkpointEntries,
-            LongSupplier backgroundCheckpoint,
-            GroupRuntime runtime) {
+    PooledUpdater(RaftServerImpl server, UpdatedMachine updated, GroupRuntime runtime) {
         super(
                 server.getStateMachine(),
                 server,
@@ -65,13 +57,11 @@ final class PooledUpdater extends StateMachineUpdater {
                 server.getState().getReadRequests().getAppliedIndexConsumer());
         this.server = server;
         this.machine = server.getStateMachine();
-        this.kept = kept;
-        this.backgroundCheckpoint = backgroundCheckpoint;
+        this.updated = updated;
         this.log = server.getState().getLog();
-        this.checkpointEntries = checkpointEntries;
         this.applied = log.getSnapshotIndex();
         this.checkpointed = applied;
-        this.turn = new Turn(runtime, this::step);
+        this.turn = new Turn(runtime, this::step, runtime.rounds(), this::tryApply);
     }
 
     @Override
@@ -128,19 +118,46 @@ final class PooledUpdater extends StateMachineUpdater {
             if (state == State.RUNNING) {
                 apply();
                 if (state == State.RUNNING && !stopping.get()) {
-                    purge(backgroundCheckpoint.getAsLong());
+                    purge(updated.adoptCheckpoint());
                 }
                 if (isCheckpointDue()) {
                     checkpoint();
                 }
             }
         } catch (IOException | RuntimeException | Error e) {
-            LOG.error("entries cannot be applied group={} applied={}", server.getMemberId(), applied, e);
-            state = State.BROKEN;
-            server.close();
+            fail(e);
         }
         if (stopping.get() && state != State.STOPPED) {
             stop();
+        }
+    }
+
+    private void fail(Throwable cause) {
+        LOG.error("entries cannot be applied group={} applied={}", server.getMemberId(), applied, cause);
+        state = State.BROKEN;
+        server.close();
+    }
+
+    /** Applies entries until one may wait for the disk. Returns false if any work is left. */
+    private boolean tryApply() {
+        try {
+            long committed = log.getLastCommittedIndex();
+            if (committed - applied > ROUND_ENTRIES_MAX) {
+                return false;
+            }
+            while (state == State.RUNNING && applied < committed) {
+                LogEntryProto entry = log.get(applied + 1);
+                if (entry == null
+                        || !entry.hasStateMachineLogEntry()
+                        || !updated.appliesFromMemory(entry.getStateMachineLogEntry())) {
+                    return false;
+                }
+                apply(entry);
+            }
+            return state == State.RUNNING && !stopping.get() && !updated.hasNewCheckpoint() && !isCheckpointDue();
+        } catch (IOException | RuntimeException | Error e) {
+            fail(e);
+            return false;
         }
     }
 
@@ -150,18 +167,22 @@ final class PooledUpdater extends StateMachineUpdater {
             if (entry == null) {
                 return; // covered by a snapshot that is about to be loaded
             }
-            if (entry.hasConfigurationEntry() && kept.test(entry.getConfigurationEntry())) {
-                confirm(entry);
-            } else if (entry.hasStateMachineLogEntry()
-                    && server.getRole().getLeaderState().isEmpty()) {
-                applyAsFollower(entry);
-            } else {
-                // a machine that breaks sees to itself
-                CompletableFuture<?> unused = server.applyLogToStateMachine(entry);
-            }
-            applied++;
-            server.getState().getReadRequests().getAppliedIndexConsumer().accept(applied);
+            apply(entry);
         }
+    }
+
+    private void apply(LogEntryProto entry) throws IOException {
+        if (entry.hasConfigurationEntry() && updated.isKept(entry.getConfigurationEntry())) {
+            confirm(entry);
+        } else if (entry.hasStateMachineLogEntry()
+                && server.getRole().getLeaderState().isEmpty()) {
+            applyAsFollower(entry);
+        } else {
+            // a machine that breaks sees to itself
+            CompletableFuture<?> unused = server.applyLogToStateMachine(entry);
+        }
+        applied++;
+        server.getState().getReadRequests().getAppliedIndexConsumer().accept(applied);
     }
 
     /** Ratis would also build a client's response and keep it in its retry cache, although nobody waits for one here. */
@@ -190,7 +211,7 @@ final class PooledUpdater extends StateMachineUpdater {
     private boolean isCheckpointDue() {
         return state == State.RUNNING
                 && (server.getSnapshotRequestHandler().shouldTriggerTakingSnapshot()
-                        || (!stopping.get() && applied - checkpointed >= checkpointEntries.getAsLong()));
+                        || (!stopping.get() && applied - checkpointed >= updated.checkpointEntries()));
     }
 
     private void checkpoint() {

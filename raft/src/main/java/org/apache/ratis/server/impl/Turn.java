@@ -4,9 +4,13 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** A step that runs in a pool, once at a time, and once more where it was woken meanwhile. Thread-safe. */
+/**
+ * A step that runs once at a time, and once more if it was woken meanwhile. It runs in a pool, or as a short step in the round of the event
+ * loop that woke it. Thread-safe.
+ */
 final class Turn implements Runnable {
 
     /** What a thread of the pool does after its present task; null in other threads. */
@@ -14,12 +18,20 @@ final class Turn implements Runnable {
 
     private final Executor pool;
     private final Runnable step;
+    private final Executor rounds;
+    private final BooleanSupplier shortStep;
+    private final Runnable inRound = this::runShort;
     private final AtomicInteger woken = new AtomicInteger();
 
-    /** @param step must not throw */
-    Turn(Executor pool, Runnable step) {
+    /**
+     * @param step must not throw
+     * @param shortStep does as much of the step as needs no waiting, and returns false if the step has to do the rest; must not throw
+     */
+    Turn(Executor pool, Runnable step, Executor rounds, BooleanSupplier shortStep) {
         this.pool = pool;
         this.step = step;
+        this.rounds = rounds;
+        this.shortStep = shortStep;
     }
 
     /** Runs a task of the pool, and then the turn that it left for later. Of several it runs one: none may have to wait for another. */
@@ -50,15 +62,24 @@ final class Turn implements Runnable {
     }
 
     /**
-     * After the present task a thread of the pool takes the turn itself: to hand it on costs more than most turns do. Until then the turn is
-     * anybody's, so the task may wait for one that it wakes.
+     * The calling thread takes the turn after its present task, because handing it on costs more than most turns do. The task may still
+     * wait for the turn.
      */
     void wakeSoon() {
         Set<Turn> following = FOLLOWING.get();
-        if (following == null) {
-            wake();
-        } else {
+        if (following != null) {
             following.add(this);
+        } else if (woken.getAndIncrement() == 0) {
+            rounds.execute(inRound);
+        }
+    }
+
+    private void runShort() {
+        int seen = woken.get();
+        if (!shortStep.getAsBoolean()) {
+            pool.execute(this);
+        } else if (woken.addAndGet(-seen) > 0) {
+            rounds.execute(inRound);
         }
     }
 

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -20,9 +21,33 @@ class TurnTest {
     private final Queue<Runnable> pool = new ArrayDeque<>();
     private final List<String> steps = new ArrayList<>();
 
+    private static Turn turn(Executor pool, Runnable step) {
+        return new Turn(pool, step, pool, () -> false);
+    }
+
+    @Test
+    void shouldTakeTheShortStepInTheRoundAndTheRestInThePool() {
+        Queue<Runnable> round = new ArrayDeque<>();
+        Turn turn = new Turn(pool::add, () -> steps.add("step"), round::add, () -> {
+            steps.add("short");
+            return steps.size() == 1;
+        });
+
+        turn.wakeSoon();
+        round.remove().run();
+        assertThat(pool).isEmpty();
+
+        turn.wakeSoon();
+        round.remove().run();
+        turn.wakeSoon();
+        assertThat(round).as("the turn is not over").isEmpty();
+        pool.remove().run();
+        assertThat(steps).containsExactly("short", "short", "step");
+    }
+
     @Test
     void shouldRunOnceHoweverOftenItIsWokenBefore() {
-        Turn turn = new Turn(pool::add, () -> steps.add("step"));
+        Turn turn = turn(pool::add, () -> steps.add("step"));
         turn.wake();
         turn.wake();
         assertThat(pool).hasSize(1);
@@ -35,7 +60,7 @@ class TurnTest {
     @Test
     void shouldRunOnceMoreWhereItIsWokenWhileItRuns() {
         Turn[] turn = new Turn[1];
-        turn[0] = new Turn(pool::add, () -> {
+        turn[0] = turn(pool::add, () -> {
             steps.add("step");
             if (steps.size() == 1) {
                 turn[0].wake();
@@ -49,7 +74,7 @@ class TurnTest {
 
     @Test
     void shouldFollowTheTaskThatWokeItInTheSameThread() {
-        Turn turn = new Turn(pool::add, () -> steps.add("step"));
+        Turn turn = turn(pool::add, () -> steps.add("step"));
         Turn.runWithFollowing(() -> {
             turn.wakeSoon();
             turn.wakeSoon();
@@ -63,9 +88,9 @@ class TurnTest {
 
     @Test
     void shouldNotKeepWhatFollowsWaitingForOneStepMore() {
-        Turn applying = new Turn(pool::add, () -> steps.add("apply"));
+        Turn applying = turn(pool::add, () -> steps.add("apply"));
         Turn[] leading = new Turn[1];
-        leading[0] = new Turn(pool::add, () -> {
+        leading[0] = turn(pool::add, () -> {
             steps.add("commit");
             if (steps.size() == 1) {
                 applying.wakeSoon();
@@ -83,8 +108,8 @@ class TurnTest {
 
     @Test
     void shouldLetNoTurnThatFollowsWaitForAnother() {
-        Turn first = new Turn(pool::add, () -> steps.add("first"));
-        Turn second = new Turn(pool::add, () -> {
+        Turn first = turn(pool::add, () -> steps.add("first"));
+        Turn second = turn(pool::add, () -> {
             steps.add("second");
             assertThat(pool).as("the other turn").hasSize(1);
         });
@@ -103,7 +128,7 @@ class TurnTest {
         ExecutorService threads = Executors.newCachedThreadPool();
         try {
             CountDownLatch taken = new CountDownLatch(1);
-            Turn turn = new Turn(threads, taken::countDown);
+            Turn turn = turn(threads, taken::countDown);
             threads.submit(() -> Turn.runWithFollowing(() -> {
                         turn.wakeSoon();
                         turn.wake();
@@ -128,7 +153,7 @@ class TurnTest {
         AtomicInteger most = new AtomicInteger();
         AtomicInteger seen = new AtomicInteger();
         ExecutorService threads = Executors.newCachedThreadPool();
-        Turn turn = new Turn(threads, () -> {
+        Turn turn = turn(threads, () -> {
             most.accumulateAndGet(running.incrementAndGet(), Math::max);
             seen.set(wanted.get());
             running.decrementAndGet();

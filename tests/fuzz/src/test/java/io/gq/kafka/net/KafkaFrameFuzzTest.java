@@ -112,6 +112,7 @@ public final class KafkaFrameFuzzTest {
                                 () -> 0,
                                 new ManualClock(),
                                 Runnable::run,
+                                Runnable::run,
                                 budgets,
                                 budget,
                                 () -> 1 << 20,

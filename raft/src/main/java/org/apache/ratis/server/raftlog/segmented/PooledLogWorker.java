@@ -80,7 +80,7 @@ public final class PooledLogWorker extends SegmentedRaftLogWorker {
 
     @Override
     long getSafeCacheEvictIndex() {
-        return evictableIndex.get();
+        return Math.max(evictableIndex.get(), files.sealedIndex());
     }
 
     @Override
@@ -99,16 +99,18 @@ public final class PooledLogWorker extends SegmentedRaftLogWorker {
     @Override
     void closeLogSegment(LogSegment segment) {
         long lastIndex = segment.getEndIndex();
-        CompletableFuture<?> unused = writer.submit(lastIndex, () -> {
-            files.sealSegment(lastIndex);
-            evictableIndex.accumulateAndGet(lastIndex, Math::max);
-        });
+        CompletableFuture<?> unused = writer.submit(lastIndex, () -> files.sealSegment(lastIndex));
     }
 
     @Override
     void rollLogSegment(LogSegment segment) {
-        closeLogSegment(segment);
-        startLogSegment(segment.getEndIndex() + 1);
+        long lastIndex = segment.getEndIndex();
+        if (files.isJournaling() && lastIndex >= segment.getStartIndex()) {
+            CompletableFuture<?> unused = writer.submitBehind(lastIndex, () -> files.rollBehind(lastIndex));
+        } else {
+            closeLogSegment(segment);
+            startLogSegment(lastIndex + 1);
+        }
     }
 
     @Override
@@ -136,9 +138,9 @@ public final class PooledLogWorker extends SegmentedRaftLogWorker {
     @Override
     Task purge(TruncationSegments segments) {
         List<Path> deleted = paths(segments, Comparator.comparingLong(SegmentFileInfo::getStartIndex));
-        return new Submitted(writer.submit(segments.maxEndIndex(), () -> {
+        return new Submitted(writer.submitBehind(segments.maxEndIndex(), () -> {
             for (Path path : deleted) {
-                files.purge(path);
+                files.purgeBehind(path);
             }
         }));
     }

@@ -1,0 +1,11 @@
+package io.gq.core.replication;
+
+import java.nio.ByteBuffer;
+
+/**
+ * Bytes that belong at a position of an existing file, in the directory that holds a group's payloads. Repeating the write is harmless.
+ *
+ * @param file the file's name, without a directory
+ * @param bytes never modified
+ */
+public record FileWrite(String file, long position, ByteBuffer bytes) {}

@@ -1,0 +1,36 @@
+package io.gq.partition.log;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/** The segments with payloads that are durable only in the host's journal. Thread-safe. */
+final class JournaledSegments {
+
+    private final Set<LogSegment> segments = ConcurrentHashMap.newKeySet();
+    private @Nullable IOException failure;
+
+    /** Called after each such write. Does not wait for a sync in progress. */
+    void add(LogSegment segment) {
+        segments.add(segment);
+    }
+
+    /** Makes those payloads durable in their segments. After a failure, every call fails, so that the journal keeps them. */
+    synchronized void sync() throws IOException {
+        if (failure != null) {
+            throw new IOException("an earlier sync of journaled payloads failed: " + failure.getMessage(), failure);
+        }
+        try {
+            for (LogSegment segment : List.copyOf(segments)) {
+                segments.remove(segment);
+                segment.syncLog();
+                segment.flush();
+            }
+        } catch (IOException | RuntimeException | OutOfMemoryError e) {
+            failure = e instanceof IOException io ? io : new IOException(e);
+            throw failure;
+        }
+    }
+}

@@ -1,0 +1,149 @@
+package io.gq.partition.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.gq.core.io.StorageFile;
+import io.gq.core.replication.FileWrite;
+import io.gq.testing.Seeds;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A log whose host makes payloads durable in a journal. */
+final class JournaledLogTest {
+
+    private static final int JOURNALED_BYTES_MAX = 200;
+
+    private final List<FileWrite> journal = new ArrayList<>();
+
+    @Test
+    void shouldServeAndScrubJournaledPayloadsWithoutHavingTouchedTheDisk() throws Exception {
+        LogHarness harness = withSegment();
+        long before = harness.faulty.operations();
+
+        append(harness, 2);
+        append(harness, 3);
+        harness.commit();
+
+        assertThat(journal).hasSize(2);
+        assertThat(harness.readAll(1000)).containsExactly(0L, 1L, 2L);
+        assertThat(harness.faulty.operations()).isEqualTo(before);
+        try (LogScrub scrub = new LogScrub(harness.log, LogScrub.Visitor.NONE)) {
+            assertThat(scrub.step(1 << 20)).matches(step -> step.atEnd() && step.damage() == null);
+        }
+    }
+
+    @Test
+    void shouldLeaveNewFilesAndLargePayloadsToAFlush() throws Exception {
+        LogHarness harness = new LogHarness();
+
+        append(harness, 1);
+        append(harness, LongStream.range(0, 30).toArray());
+
+        assertThat(journal).isEmpty();
+        harness.powerLoss();
+        assertThat(harness.readAll(1000)).hasSize(31);
+    }
+
+    @Test
+    void shouldSyncJournaledPayloadsWhenItCloses() throws Exception {
+        LogHarness harness = withSegment();
+        append(harness, 2);
+
+        harness.log.close();
+        harness.log.syncJournaled();
+
+        harness.powerLoss();
+        assertThat(harness.readAll(1000)).containsExactly(0L, 1L);
+    }
+
+    @Test
+    void shouldNeverReportJournaledPayloadsAsSyncedAfterAFailure() throws Exception {
+        LogHarness harness = withSegment();
+        append(harness, 2);
+        harness.faulty.failForce(1);
+
+        assertThatThrownBy(harness.log::syncJournaled).isInstanceOf(IOException.class);
+        harness.log.close();
+
+        assertThatThrownBy(harness.log::syncJournaled).isInstanceOf(IOException.class);
+        assertThat(harness.failures).isOne();
+        assertThat(harness.faulty.forcesAfterFailure()).isZero();
+    }
+
+    @Test
+    @Tag("simulation")
+    void shouldKeepEveryEntryThroughPowerLossGivenTheJournal() {
+        Seeds.check(Seeds.scaled(1000), seeds -> {
+            journal.clear();
+            LogHarness harness = new LogHarness(seeds.seed());
+            long committed = -1;
+            for (int step = seeds.between(5, 80); step > 0; step--) {
+                int action = seeds.between(0, 11);
+                if (action < 7 || harness.raftLog.isEmpty()) {
+                    append(harness, LongStream.range(0, seeds.oneIn(8) ? 20 : 2).toArray());
+                } else if (action == 7 && harness.nextIndex - 1 > committed) {
+                    harness.truncate(seeds.between((int) committed + 1, (int) harness.nextIndex - 1));
+                } else if (action == 8) {
+                    harness.log.syncJournaled();
+                    journal.clear();
+                } else {
+                    if (action == 9) {
+                        harness.commit();
+                        harness.checkpoint();
+                    } else {
+                        losePower(harness);
+                    }
+                    committed = harness.nextIndex - 1;
+                    long end = harness.raftLog.get(harness.raftLog.size() - 1).endOffset();
+                    assertThat(harness.readAll(300))
+                            .isEqualTo(LongStream.range(0, end).boxed().toList());
+                }
+            }
+            assertThat(harness.damages).isEmpty();
+        });
+    }
+
+    private static LogHarness withSegment() throws Exception {
+        LogHarness harness = new LogHarness();
+        harness.append(1);
+        return harness;
+    }
+
+    /** As the Raft log's writer does. */
+    private void append(LogHarness harness, long... timestamps) {
+        ByteBuffer batch = LogHarness.batch(timestamps);
+        StoredEntry entry = harness.entry(batch);
+        CompletableFuture<Void> stored = harness.log.write(entry, batch);
+        List<FileWrite> writes = harness.log.journal(JOURNALED_BYTES_MAX);
+        if (writes == null) {
+            harness.log.flush(entry.index()).join();
+        } else {
+            journal.addAll(writes);
+        }
+        assertThat(stored).isCompleted();
+        harness.raftLog.add(entry);
+    }
+
+    private void losePower(LogHarness harness) throws Exception {
+        harness.faulty.crash();
+        for (FileWrite write : journal) {
+            Path path = harness.directory.resolve(write.file());
+            if (harness.files.exists(path)) {
+                try (StorageFile file = harness.files.open(path)) {
+                    file.write(write.bytes().duplicate(), write.position());
+                    file.force();
+                }
+            }
+        }
+        journal.clear();
+        harness.open();
+    }
+}

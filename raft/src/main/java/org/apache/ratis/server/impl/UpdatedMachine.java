@@ -1,0 +1,23 @@
+package org.apache.ratis.server.impl;
+
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
+
+/** What {@link PooledUpdater} needs from a state machine beyond the interface of Ratis. */
+public interface UpdatedMachine {
+
+    /** Whether these members are stored already. */
+    boolean isKept(RaftConfigurationProto members);
+
+    /** Whether the entry can be applied now without waiting for a disk. */
+    boolean appliesFromMemory(StateMachineLogEntryProto entry);
+
+    /** How many entries are applied between two checkpoints. */
+    long checkpointEntries();
+
+    /** Whether the machine has taken a checkpoint on its own that {@link #adoptCheckpoint} would accept. */
+    boolean hasNewCheckpoint();
+
+    /** Accepts such a checkpoint and returns its index, or -1 if there is none. May wait for the disk. */
+    long adoptCheckpoint();
+}
