@@ -39,7 +39,7 @@ final class LeaseExpiry {
     }
 
     static boolean isDue(QueueView queue, long nowMs) {
-        return queue.leases().stream().anyMatch(lease -> lease.untilMs() <= nowMs);
+        return queue.firstExpiryMs() <= nowMs;
     }
 
     static Map<String, Long> heldByWorker(QueueView queue) {
@@ -48,9 +48,7 @@ final class LeaseExpiry {
     }
 
     void expire(EntryDraft draft) {
-        List<Lease> expired = draft.view().leases().stream()
-                .filter(lease -> lease.untilMs() <= draft.nowMs)
-                .toList();
+        List<Lease> expired = draft.view().expiredLeases(draft.nowMs);
         if (expired.isEmpty()) {
             return;
         }

@@ -67,8 +67,8 @@ final class LeaseTask {
         if (recordsLeft <= 0) {
             return;
         }
-        holdsSuspect = draft.view().leases().stream()
-                .anyMatch(lease -> lease.holdsSuspects() && lease.worker().equals(request.worker()));
+        holdsSuspect = draft.view().suspectLeases().stream()
+                .anyMatch(lease -> lease.worker().equals(request.worker()));
 
         if (draft.layout.indexed()) {
             var unused = backlog.enter(false);

@@ -1,7 +1,6 @@
 package io.gq.partition.leader.queue;
 
 import io.gq.partition.state.queue.Delivery;
-import io.gq.partition.state.queue.Lease;
 import io.gq.partition.state.queue.OffsetRange;
 import io.gq.partition.state.queue.QueueResult;
 import io.gq.partition.state.queue.QueueStep;
@@ -39,7 +38,7 @@ record MaintenanceTask(LeaseExpiry expiry, boolean ages) implements QueueTask<Bo
 
     /** A new leader resumes the log time at the last entry, so time has to be logged while something waits for it. */
     private static boolean needsTick(QueueView queue, long nowMs) {
-        long dueMs = queue.leases().stream().mapToLong(Lease::untilMs).reduce(queue.nextDueMs(), Math::min);
+        long dueMs = Math.min(queue.firstExpiryMs(), queue.nextDueMs());
         long intervalMs = Math.max(TICK_MS_MIN, Math.min(TICK_MS_MAX, (dueMs - nowMs) / TICKS_PER_WAIT));
         return dueMs != Long.MAX_VALUE
                 && (dueMs <= nowMs || nowMs - queue.head().timeMs() >= intervalMs);

@@ -3,20 +3,16 @@ package io.gq.partition.state.queue;
 import io.gq.partition.table.Row;
 import io.gq.partition.table.Rows;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** A queue's leases, as ranges. They are kept on the heap as well as in rows, because workers, not the backlog, determine their number. */
 final class LeaseTable {
 
-    private final NavigableMap<Long, Lease> leases;
+    private LeaseTree leases = LeaseTree.EMPTY;
 
     /** The starts of the ranges that changed since the last save, and whether each had a row then. */
     private final Map<Long, Boolean> changed = new HashMap<>();
@@ -24,16 +20,15 @@ final class LeaseTable {
     private long records;
 
     LeaseTable(Rows rows, QueueKeys keys) {
-        leases = new TreeMap<>();
         for (Row row : rows.scan(keys.leases, Integer.MAX_VALUE)) {
             Lease lease = Lease.decode(row);
-            leases.put(lease.from(), lease);
+            leases = leases.with(lease);
             records += lease.size();
         }
     }
 
     LeaseTable(LeaseTable original) {
-        leases = new TreeMap<>(original.leases);
+        leases = original.leases;
         records = original.records;
     }
 
@@ -41,19 +36,32 @@ final class LeaseTable {
         return records;
     }
 
-    /** In offset order. */
-    Collection<Lease> all() {
-        return Collections.unmodifiableCollection(leases.values());
+    LeaseTree tree() {
+        return leases;
     }
 
     long firstOffset() {
-        return leases.isEmpty() ? Long.MAX_VALUE : leases.firstKey();
+        return leases.firstOffset();
     }
 
     @Nullable
     Lease at(long offset) {
-        Map.Entry<Long, Lease> floor = leases.floorEntry(offset);
-        return floor != null && floor.getValue().to() > offset ? floor.getValue() : null;
+        Lease floor = leases.floor(offset);
+        return floor != null && floor.to() > offset ? floor : null;
+    }
+
+    private @Nullable Lease startingAt(long offset) {
+        Lease floor = leases.floor(offset);
+        return floor != null && floor.from() == offset ? floor : null;
+    }
+
+    /** The leases with records in the range, in offset order. */
+    List<Lease> overlapping(long from, long to) {
+        if (from >= to) {
+            return List.of();
+        }
+        Lease first = at(from);
+        return leases.startingIn(first == null ? from : first.from(), to);
     }
 
     /** Adds a lease on offsets that have none. */
@@ -69,15 +77,10 @@ final class LeaseTable {
 
     /** Removes the parts of matching leases that lie in a range, and returns them in offset order. */
     List<Lease> take(long from, long to, Predicate<Lease> matches) {
-        if (from >= to) {
-            return List.of();
-        }
-        Lease first = at(from);
         List<Lease> taken = new ArrayList<>();
-        for (Lease lease : new ArrayList<>(
-                leases.subMap(first == null ? from : first.from(), to).values())) {
+        for (Lease lease : overlapping(from, to)) {
             if (matches.test(lease)) {
-                leases.remove(lease.from());
+                leases = leases.without(lease.from());
                 changed.putIfAbsent(lease.from(), true);
                 if (lease.from() < from) {
                     put(lease.over(lease.from(), from));
@@ -94,12 +97,13 @@ final class LeaseTable {
     }
 
     private void put(Lease lease) {
-        changed.putIfAbsent(lease.from(), leases.put(lease.from(), lease) != null);
+        changed.putIfAbsent(lease.from(), startingAt(lease.from()) != null);
+        leases = leases.with(lease);
     }
 
     void save(Rows rows, QueueKeys keys) {
         changed.forEach((from, stored) -> {
-            Lease lease = leases.get(from);
+            Lease lease = startingAt(from);
             if (lease != null && stored) {
                 rows.put(QueueKeys.of(keys.leases, from), lease.encode());
             } else if (lease != null) {

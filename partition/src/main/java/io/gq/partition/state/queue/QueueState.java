@@ -82,7 +82,22 @@ final class QueueState implements QueueView {
 
     @Override
     public Collection<Lease> leases() {
-        return leases.all();
+        return leases.overlapping(0, Long.MAX_VALUE);
+    }
+
+    @Override
+    public long firstExpiryMs() {
+        return leases.tree().firstExpiryMs();
+    }
+
+    @Override
+    public List<Lease> expiredLeases(long nowMs) {
+        return leases.tree().expired(nowMs);
+    }
+
+    @Override
+    public List<Lease> suspectLeases() {
+        return leases.tree().holdingSuspects();
     }
 
     @Override
@@ -108,7 +123,7 @@ final class QueueState implements QueueView {
     public NavigableMap<Long, Delivery> deliveries(List<State> states, long from, long to, int max) {
         NavigableMap<Long, Delivery> found = deliveries.scan(states, from, to, max);
         if (states.contains(State.LEASED) && leases.records() > head.count(State.LEASED)) {
-            leases.all().stream()
+            leases.overlapping(from, to).stream()
                     .filter(lease -> lease.kind() == Lease.Kind.FRESH)
                     .flatMapToLong(lease -> LongStream.range(Math.max(from, lease.from()), Math.min(to, lease.to())))
                     .limit(max)

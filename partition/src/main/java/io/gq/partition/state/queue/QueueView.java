@@ -15,8 +15,17 @@ public interface QueueView {
 
     QueueHead head();
 
-    /** In offset order. */
+    /** Copies all leases, in offset order. Too slow for every entry. */
     Collection<Lease> leases();
+
+    /** The earliest end of a lease; {@code Long.MAX_VALUE} if there is none. */
+    long firstExpiryMs();
+
+    /** In offset order. */
+    List<Lease> expiredLeases(long nowMs);
+
+    /** The leases that {@link Lease#holdsSuspects}. */
+    List<Lease> suspectLeases();
 
     long leasedRecords();
 
