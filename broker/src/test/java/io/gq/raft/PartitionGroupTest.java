@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.Feature;
 import io.gq.core.GroupId;
 import io.gq.core.PeerId;
 import io.gq.core.io.NioStorageFiles;
@@ -204,10 +205,36 @@ final class PartitionGroupTest {
     }
 
     @Test
-    void shouldSyncOnAMajorityBeforeItAcknowledgesWhenFsync() throws Exception {
+    void shouldSyncTheWriteAheadLogOnAMajorityBeforeItAcknowledges() throws Exception {
+        SyncCount logged =
+                new SyncCount(new NioStorageFiles(), path -> path.toString().endsWith(".wal"));
         try (TestCluster cluster = cluster(TestCluster.quickConfig())) {
+            for (TestCluster.Host host : cluster.hosts.values()) {
+                host.stop();
+                host.files = logged;
+                host.start();
+            }
             GroupId group = cluster.create();
+            appendAll(cluster, group, 0, 2);
+            awaitEqual(cluster, group, 2);
+            int segmentSyncs = synced.forces();
+            int walSyncs = logged.forces();
 
+            for (int appends = 1; appends <= 10; appends++) {
+                append(cluster, group, 1 + appends);
+                assertThat(logged.forces() - walSyncs)
+                        .as("after %d appends", appends)
+                        .isGreaterThanOrEqualTo(2 * appends);
+            }
+            assertThat(synced.forces() - segmentSyncs).as("syncs of segments").isLessThan(10);
+        }
+    }
+
+    @Test
+    void shouldSyncSegmentsOnAMajorityBeforeItAcknowledgesAtFeatureLevel3() throws Exception {
+        try (TestCluster cluster = cluster(TestCluster.quickConfig())) {
+            cluster.hosts.values().forEach(host -> host.featureLevel = Feature.WRITE_AHEAD_LOG.level());
+            GroupId group = cluster.create();
             for (int sequence = 0; sequence < 20; sequence++) {
                 append(cluster, group, sequence);
                 assertThat(synced.forces())

@@ -207,9 +207,27 @@ public final class KafkaFrontDoor implements FrontDoor {
                 open.decrementAndGet();
                 env.metrics().connectionClosed();
             });
+            if (apis.isDone()) {
+                addHandlers(channel, limits);
+            } else { // the loop is shared with Raft, and must not wait for the classes to load
+                channel.config().setAutoRead(false);
+                apis.whenCompleteAsync(
+                        (loaded, failure) -> {
+                            if (failure == null && channel.isActive()) {
+                                addHandlers(channel, limits);
+                                channel.config().setAutoRead(true);
+                            } else {
+                                channel.close();
+                            }
+                        },
+                        channel.eventLoop());
+            }
+        }
+
+        private void addHandlers(Channel channel, ConnectionLimits limits) {
             KafkaConnection connection = new KafkaConnection(shared, apis.join(), listener, channel);
             tls.ifPresent(context -> {
-                SslHandler handler = context.get().newHandler(channel.alloc());
+                SslHandler handler = context.get().newHandler(channel.alloc(), env.workers());
                 handler.setHandshakeTimeoutMillis(limits.handshakeTimeout().toMillis());
                 channel.pipeline().addLast(handler);
             });

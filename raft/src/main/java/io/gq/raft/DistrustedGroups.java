@@ -8,6 +8,7 @@ import io.gq.core.replication.DamagedReplicaException;
 import io.gq.core.replication.LogPosition;
 import io.gq.core.replication.PayloadExtent;
 import io.gq.raft.disk.LogSalvage;
+import io.gq.raft.wal.WriteAheadLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -32,13 +33,15 @@ public final class DistrustedGroups {
 
     private final GroupRegistry registry;
     private final Function<GroupId, Path> directory;
+    private final WriteAheadLog wal;
     private final int entryBytesMax;
     private final Set<GroupId> marked = ConcurrentHashMap.newKeySet();
 
     /** @param directory of a group's files */
-    DistrustedGroups(GroupRegistry registry, Function<GroupId, Path> directory, int entryBytesMax) {
+    DistrustedGroups(GroupRegistry registry, Function<GroupId, Path> directory, WriteAheadLog wal, int entryBytesMax) {
         this.registry = registry;
         this.directory = directory;
+        this.wal = wal;
         this.entryBytesMax = entryBytesMax;
         registry.all().forEach((group, entry) -> {
             if (entry.state() == GroupRegistry.State.DISTRUSTED) {
@@ -104,7 +107,7 @@ public final class DistrustedGroups {
     }
 
     /**
-     * What a distrusted group holds whole. Changes nothing.
+     * What a distrusted group holds whole, including what only the write-ahead log has. Discards nothing.
      *
      * @throws BrokerException INVALID_REQUEST where it is not distrusted, REPLICA_DAMAGED where it holds nothing of use, STORAGE_ERROR
      *     where it cannot be read
@@ -146,6 +149,7 @@ public final class DistrustedGroups {
             throw notDistrusted(group);
         }
         try {
+            wal.restoreIfAbandoned(group);
             Path current = directory.apply(group).resolve("current");
             LogSalvage salvage = LogSalvage.of(current, entryBytesMax);
             PayloadExtent extent = payloads.examine(group, salvage.tail());

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -97,6 +98,20 @@ final class HostedGroup implements AppendGate.Log {
     /** Held by who answers a notice to install a snapshot, and while the group is renewed. */
     ReentrantLock notices() {
         return notices;
+    }
+
+    /**
+     * Waits for a notice that passed the gate before the group ended, because it may still write the configuration. The wait is bounded,
+     * since a renewal holds the same lock and may be waiting for the caller.
+     */
+    void awaitNotice() {
+        try {
+            if (notices.tryLock(1, TimeUnit.SECONDS)) {
+                notices.unlock();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     RatisStateMachine machine() {

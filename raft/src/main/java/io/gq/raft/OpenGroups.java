@@ -213,6 +213,7 @@ final class OpenGroups {
     }
 
     private void release(HostedGroup hosted) {
+        hosted.awaitNotice();
         hosted.proposals().abandon();
         try {
             hosted.machine().close();

@@ -139,6 +139,9 @@ final class PayloadData extends LogData {
         }
 
         private void write() {
+            if (isDone()) {
+                return; // a flush would sync later payloads, which may still be journaled
+            }
             CompletableFuture<Void> flushed = flush(index);
             if (flushed.isCompletedExceptionally()) {
                 CompletableFuture<Void> unused =

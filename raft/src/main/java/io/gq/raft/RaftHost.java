@@ -79,15 +79,19 @@ public final class RaftHost implements AutoCloseable {
         this.environment = environment;
         this.appendTimes = new AppendTimes(environment.nanoClock());
         this.files = new GroupFiles(node.directory(), node.self(), environment.clock());
-        this.distrusted = new DistrustedGroups(files.registry(), files::directory, config.storedEntryBytesMax());
         this.wal = openWal();
+        this.distrusted = new DistrustedGroups(files.registry(), files::directory, wal, config.storedEntryBytesMax());
+        if (wal.isCorrupt()) {
+            distrusted.addAll(new Distrust(false, "the broker's write-ahead log was corrupt or missing after a crash"));
+        }
+        wal.reclaim();
         this.groups = new OpenGroups(node, config, environment, files, wal, appendTimes);
     }
 
     /** The controller has no group to share syncs with, and groups with replicated durability wait for none. */
     private WriteAheadLog openWal() throws IOException {
         boolean shared = node.kind() == RaftHostKind.PARTITIONS;
-        WriteAheadLog opened = WriteAheadLog.open(new WriteAheadLog.Setup(
+        return WriteAheadLog.open(new WriteAheadLog.Setup(
                 environment.files(),
                 node.directory().resolve(WAL_DIRECTORY),
                 group -> files.directory(group).resolve("current"),
@@ -99,11 +103,6 @@ public final class RaftHost implements AutoCloseable {
                 environment.io()::afterRound,
                 environment.io().groups(),
                 environment.background()));
-        if (opened.isCorrupt()) {
-            distrusted.addAll(new Distrust(false, "the broker's write-ahead log was corrupt or missing after a crash"));
-        }
-        opened.reclaim();
-        return opened;
     }
 
     /**

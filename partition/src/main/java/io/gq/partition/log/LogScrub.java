@@ -106,7 +106,7 @@ public final class LogScrub implements Closeable {
 
     private void open(LogSegment found) throws IOException {
         try {
-            check = found.check();
+            check = found.check(log::syncJournaled);
             segment = found;
         } catch (IOException e) {
             log.checkWritable();

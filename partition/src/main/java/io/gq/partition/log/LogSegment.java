@@ -3,6 +3,7 @@ package io.gq.partition.log;
 import io.gq.core.io.StorageFile;
 import io.gq.core.io.StorageFiles;
 import io.gq.core.replication.FileWrite;
+import java.io.Flushable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -362,8 +363,8 @@ final class LogSegment {
     // ---- readers' side
 
     /** Its entries read from the disk, through file handles of their own. */
-    SegmentCheck check() throws IOException {
-        return SegmentCheck.open(name, directory, files, this::flush);
+    SegmentCheck check(Flushable writer) throws IOException {
+        return SegmentCheck.open(name, directory, files, writer);
     }
 
     /** Rows that are written and not cut. */

@@ -41,6 +41,19 @@ final class JournaledLogTest {
     }
 
     @Test
+    void shouldNotTakeAFailedWriteForDamageWhileScrubbing() throws Exception {
+        LogHarness harness = withSegment();
+        append(harness, 2);
+        harness.commit();
+        harness.faulty.failWrite(1);
+
+        try (LogScrub scrub = new LogScrub(harness.log, LogScrub.Visitor.NONE)) {
+            assertThatThrownBy(() -> scrub.step(1 << 20)).isInstanceOf(IOException.class);
+        }
+        assertThat(harness.failures).isOne();
+    }
+
+    @Test
     void shouldLeaveNewFilesAndLargePayloadsToAFlush() throws Exception {
         LogHarness harness = new LogHarness();
 

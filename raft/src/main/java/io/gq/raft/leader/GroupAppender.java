@@ -45,7 +45,6 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupAppender.class);
 
-    private static final long FAR_BEHIND_ENTRIES = 128;
     /** The files of the log that are kept in memory hold some 150 entries of the largest kind. */
     private static final long UNCACHED_ENTRIES = 128;
 
@@ -206,7 +205,7 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
         if (turns.isStopped()) {
             return true;
         }
-        if (unsent() > UNCACHED_ENTRIES && link.loop().inEventLoop()) {
+        if (link.loop().inEventLoop() && mayReadDisk()) {
             turns.moveToPool();
             return false;
         }
@@ -234,6 +233,15 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
         if (turns.isStopped()) {
             idle.stop(); // the notice of stopAsync may have preceded the suspension
         }
+    }
+
+    /** The payload of an entry stays in memory until the entry is applied. */
+    private boolean mayReadDisk() {
+        long unsent = unsent();
+        return unsent > UNCACHED_ENTRIES
+                || (unsent > 0
+                        && link.isUp()
+                        && getFollower().getNextIndex() <= getServer().getInfo().getLastAppliedIndex());
     }
 
     private long unsent() {
@@ -555,7 +563,7 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
     }
 
     private void noteDistance() {
-        if (entries.slow() || unsent() > FAR_BEHIND_ENTRIES) {
+        if (entries.slow() || mayReadDisk()) {
             turns.moveToPool();
         } else {
             turns.moveToLoop();

@@ -32,7 +32,7 @@ final class RoundLoop extends SingleThreadIoEventLoop {
     private static final ThreadLocal<@Nullable RoundLoop> CURRENT = new ThreadLocal<>();
     private static final int QUIET_TICKS_BEFORE_PARKING = 4;
 
-    /** How long steps and tasks that cause each other may keep the loop from its sockets. */
+    /** After this long, the remaining steps or tasks wait until the loop has read its sockets again. */
     private static final long SETTLE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private final Executor pool;
@@ -113,7 +113,7 @@ final class RoundLoop extends SingleThreadIoEventLoop {
                     ioHandler().prepareToDestroy();
                 }
                 settle();
-                if (runSteps(lastSteps)) {
+                if (runSteps(lastSteps, lastSteps.size())) { // any that they add belong to the next round
                     settle();
                 }
             } while (!confirmShutdown());
@@ -129,20 +129,21 @@ final class RoundLoop extends SingleThreadIoEventLoop {
     private void settle() {
         long start = ticker().nanoTime();
         do {
-            runSteps(steps);
+            runSteps(steps, Integer.MAX_VALUE);
             runAllTasks(SETTLE_NANOS);
         } while (!steps.isEmpty() && ticker().nanoTime() - start < SETTLE_NANOS);
     }
 
-    /** Returns whether there were any. Those that arrive at the end of a round belong to the next one. */
+    /** Returns whether there were any. */
     @SuppressWarnings("NonAtomicVolatileUpdate") // only the loop's own thread writes it
-    private boolean runSteps(Queue<Runnable> queue) {
+    private boolean runSteps(Queue<Runnable> queue, int countMax) {
         if (queue.isEmpty()) {
             return false;
         }
         progress++;
         owner.set(null);
-        for (int left = queue.equals(steps) ? Integer.MAX_VALUE : queue.size(); left > 0; left--) {
+        long start = ticker().nanoTime();
+        for (int left = countMax; left > 0 && ticker().nanoTime() - start < SETTLE_NANOS; left--) {
             Runnable step = queue.poll();
             if (step == null) {
                 break;

@@ -64,6 +64,8 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
     private long endPosition;
     private List<Change> unwritten = new ArrayList<>();
     private @Nullable List<ByteBuffer> unwrittenEntries;
+    private boolean unwrittenRoll;
+    private List<Path> unpurged = new ArrayList<>();
     private final List<WalRecord> unloggedRolls = new ArrayList<>();
 
     /** A segment's first sync makes its name durable; until then, logged records would have no file to be replayed into. */
@@ -162,15 +164,12 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
         return record;
     }
 
-    private synchronized void enqueue(Change change) throws IOException {
-        checkOpen();
-        unwritten.add(change);
-        unwrittenEntries = null;
-    }
-
     /** Ends the open segment and starts the next one, without waiting for the disk. The files change at the next {@link #sync}. */
     public synchronized void rollBehind(long lastIndex) throws IOException {
-        enqueue(() -> {
+        checkOpen();
+        unwrittenEntries = null;
+        unwrittenRoll = true;
+        unwritten.add(() -> {
             seal(lastIndex);
             segments.start(lastIndex + 1);
             files.syncDirectory(directory);
@@ -181,9 +180,38 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
         unloggedRolls.add(enqueue(RaftLogFiles.magic()));
     }
 
-    /** Deletes a sealed segment at the start of the log, at the next {@link #sync}. Durable once the directory is synced too. */
-    public void purgeBehind(Path sealed) throws IOException {
-        enqueue(() -> files.delete(sealed));
+    /** Marks a sealed segment at the start of the log for {@link #finishPurge}, without waiting for the disk. */
+    public synchronized void purgeBehind(Path sealed) throws IOException {
+        checkOpen();
+        unpurged.add(sealed);
+    }
+
+    /** Deletes the marked segments in order. Durable once the directory is synced. */
+    public void finishPurge() throws IOException {
+        change(() -> {
+            List<Path> purged;
+            synchronized (this) {
+                purged = unwrittenRoll ? null : takeUnpurged();
+            }
+            if (purged == null) {
+                writeUnwritten(); // a marked segment may not have its name yet
+                segments.sync();
+            } else {
+                delete(purged);
+            }
+        });
+    }
+
+    private synchronized List<Path> takeUnpurged() {
+        List<Path> taken = unpurged;
+        unpurged = new ArrayList<>();
+        return taken;
+    }
+
+    private void delete(List<Path> purged) throws IOException {
+        for (Path path : purged) {
+            files.delete(path);
+        }
     }
 
     /** Makes all changes so far durable in the group's own files. */
@@ -197,7 +225,10 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
     /** Payloads come first, so that the group's own files never hold an entry without its payload. */
     private void writeUnwritten() throws IOException {
         List<Change> changes;
+        List<Path> purged;
         synchronized (this) {
+            purged = takeUnpurged();
+            unwrittenRoll = false;
             changes = unwritten;
             unwritten = new ArrayList<>();
             unwrittenEntries = null;
@@ -208,6 +239,7 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
         for (Change change : changes) {
             change.run();
         }
+        delete(purged);
     }
 
     /** Syncs the open segment and gives it its final name. */

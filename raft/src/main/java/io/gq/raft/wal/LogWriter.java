@@ -72,7 +72,7 @@ public final class LogWriter {
     private record Append(LogEntryProto entry, @Nullable CompletableFuture<?> payload, CompletableFuture<Long> done)
             implements Task {}
 
-    private record Other(Operation operation, long result, boolean behind, CompletableFuture<Long> done)
+    private record Other(Operation operation, @Nullable Operation behind, long result, CompletableFuture<Long> done)
             implements Task {}
 
     private static final Logger LOG = LoggerFactory.getLogger(LogWriter.class);
@@ -88,8 +88,6 @@ public final class LogWriter {
     private final boolean synced;
     private final Listener listener;
     private final Threads threads;
-    private final Runnable shortStep = () -> step(false);
-    private final Runnable fullStep = () -> step(true);
 
     private final Queue<Task> tasks = new ConcurrentLinkedQueue<>();
     private final AtomicLong flushIndex = new AtomicLong();
@@ -143,12 +141,16 @@ public final class LogWriter {
 
     /** Returns a future that completes with {@code result} once the operation has run. */
     public CompletableFuture<Long> submit(long result, Operation operation) {
-        return add(new Other(operation, result, false, new CompletableFuture<>()));
+        return add(new Other(operation, null, result, new CompletableFuture<>()));
     }
 
-    /** As {@link #submit}, for an operation that only queues a change of the files. Later entries do not wait until that is made. */
-    public CompletableFuture<Long> submitBehind(long result, Operation operation) {
-        return add(new Other(operation, result, true, new CompletableFuture<>()));
+    /**
+     * As {@link #submit}, for an operation that only queues a change of the files.
+     *
+     * @param behind makes the change, while later entries are appended
+     */
+    public CompletableFuture<Long> submitBehind(long result, Operation operation, Operation behind) {
+        return add(new Other(operation, behind, result, new CompletableFuture<>()));
     }
 
     private CompletableFuture<Long> add(Task task) {
@@ -160,15 +162,23 @@ public final class LogWriter {
     private void wake() {
         if (busy.compareAndSet(false, true)) {
             if (isJournaling()) {
-                threads.rounds().execute(shortStep);
+                threads.rounds().execute(this::shortStep);
             } else {
-                threads.pool().execute(fullStep);
+                threads.pool().execute(this::fullStep);
             }
         }
     }
 
     private boolean isJournaling() {
         return synced && files.isJournaling();
+    }
+
+    private void shortStep() {
+        step(false);
+    }
+
+    private void fullStep() {
+        step(true);
     }
 
     private void step(boolean mayWait) {
@@ -178,11 +188,12 @@ public final class LogWriter {
         try {
             Progress progress = failure == null ? advance(mayWait) : Progress.DONE;
             if (progress == Progress.AWAITS_LOG) {
-                CompletableFuture<?> unused = Objects.requireNonNull(logged).thenRunAsync(shortStep, threads.rounds());
+                CompletableFuture<?> unused =
+                        Objects.requireNonNull(logged).thenRunAsync(this::shortStep, threads.rounds());
                 return;
             }
             if (progress == Progress.NEEDS_POOL) {
-                threads.pool().execute(fullStep);
+                threads.pool().execute(this::fullStep);
                 return;
             }
         } catch (IOException | RuntimeException | Error e) {
@@ -238,13 +249,14 @@ public final class LogWriter {
     /** Returns false if the next operation has to wait for the disk, and may not. */
     private boolean runOperations(boolean mayWait) throws IOException {
         while (tasks.peek() instanceof Other other) {
-            if (!other.behind() && !mayWait) {
+            Operation behind = other.behind();
+            if (behind == null && !mayWait) {
                 return false;
             }
             other.operation().run();
             tasks.remove();
-            if (other.behind()) {
-                threads.pool().execute(() -> syncBehind(other));
+            if (behind != null) {
+                threads.pool().execute(() -> finish(other, behind));
             } else {
                 other.done().complete(other.result());
             }
@@ -252,9 +264,9 @@ public final class LogWriter {
         return true;
     }
 
-    private void syncBehind(Other other) {
+    private static void finish(Other other, Operation behind) {
         try {
-            files.sync();
+            behind.run();
             other.done().complete(other.result());
         } catch (IOException e) { // the files have reported it, or are closed
             other.done().completeExceptionally(e);

@@ -407,9 +407,15 @@ public final class WriteAheadLog implements AutoCloseable {
         if (unrestored.contains(group)) {
             WalReplay replay = new WalReplay(setup.files());
             synchronized (reclaiming) {
-                synchronized (writing) {
-                    for (Part part : parts) {
+                for (Part part : parts) {
+                    Part written = active;
+                    if (written == null
+                            || written.file().sequence() != part.file().sequence()) {
                         readGroup(part.file(), group, replay);
+                    } else {
+                        synchronized (writing) { // only for the file that can change, because it delays all groups
+                            readGroup(part.file(), group, replay);
+                        }
                     }
                 }
             }
@@ -419,6 +425,13 @@ public final class WriteAheadLog implements AutoCloseable {
                     setup.payloadDirectory().apply(group));
         }
         forget(group);
+    }
+
+    /** As {@link #restore}, for reading the files of a group that may still be closing. */
+    public void restoreIfAbandoned(GroupId group) throws IOException {
+        if (unrestored.contains(group)) {
+            restore(group);
+        }
     }
 
     private static void readGroup(WalFile file, GroupId group, WalReplay replay) throws IOException {

@@ -85,6 +85,23 @@ final class RoundLoopTest {
     }
 
     @Test
+    void shouldRunItsTasksBetweenManyStepsThatAreEachShort() {
+        CompletableFuture<Integer> stepsBeforeTask = new CompletableFuture<>();
+        AtomicInteger steps = new AtomicInteger();
+        loop.execute(() -> {
+            threads.inRound(() -> loop.execute(() -> stepsBeforeTask.complete(steps.get())));
+            for (int i = 0; i < 200; i++) {
+                threads.inRound(() -> {
+                    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2));
+                    steps.incrementAndGet();
+                });
+            }
+        });
+
+        assertThat(stepsBeforeTask.join()).isLessThan(100);
+    }
+
+    @Test
     void shouldLetAStepWaitForALaterOne() {
         String thread = threadOf(task -> loop.execute(() -> threads.inRound(() -> {
             threads.inRound(blocker::release);

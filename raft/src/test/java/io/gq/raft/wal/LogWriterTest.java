@@ -57,8 +57,9 @@ final class LogWriterTest implements LogWriter.Listener {
         open();
         long before = disk.operations();
 
-        CompletableFuture<Long> rolled = writer.submitBehind(1, () -> files.rollBehind(1));
-        CompletableFuture<Long> purged = writer.submitBehind(1, () -> files.purgeBehind(GROUP.resolve("log_0-1")));
+        CompletableFuture<Long> rolled = writer.submitBehind(1, () -> files.rollBehind(1), files::sync);
+        CompletableFuture<Long> purged =
+                writer.submitBehind(1, () -> files.purgeBehind(GROUP.resolve("log_0-1")), files::finishPurge);
         append(2, 3);
         run(round);
 
@@ -72,6 +73,22 @@ final class LogWriterTest implements LogWriter.Listener {
         assertThat(purged).isCompleted();
         assertThat(files.sealedIndex()).isEqualTo(1);
         assertThat(disk.list(GROUP)).containsExactly(Path.of("log_inprogress_2"));
+    }
+
+    @Test
+    void shouldPurgeASealedSegmentWithoutASync() throws IOException {
+        open();
+        var unused = writer.submitBehind(1, () -> files.rollBehind(1), files::sync);
+        runAll();
+        append(2, 3);
+        runAll();
+        long before = disk.operations();
+
+        unused = writer.submitBehind(1, () -> files.purgeBehind(GROUP.resolve("log_0-1")), files::finishPurge);
+        runAll();
+
+        assertThat(disk.list(GROUP)).containsExactly(Path.of("log_inprogress_2"));
+        assertThat(disk.operations() - before).isOne();
     }
 
     @Test

@@ -186,7 +186,7 @@ final class SimulatedGroupLog {
         long end = entries.isEmpty() ? segment : entries.get(0).segment();
         files.purgeBehind(LogDirectory.sealedSegment(directory, oldest, end - 1));
         if (seeds.oneIn(2)) {
-            files.sync();
+            files.finishPurge();
             disk.syncDirectory(directory);
             purgedEnd = end;
         }

@@ -46,6 +46,7 @@ final class PooledUpdater extends StateMachineUpdater {
     // of the turn
     private long applied;
     private long checkpointed;
+    private boolean checkpointRequested;
 
     PooledUpdater(RaftServerImpl server, UpdatedMachine updated, GroupRuntime runtime) {
         super(
@@ -209,12 +210,15 @@ final class PooledUpdater extends StateMachineUpdater {
     }
 
     private boolean isCheckpointDue() {
-        return state == State.RUNNING
-                && (server.getSnapshotRequestHandler().shouldTriggerTakingSnapshot()
-                        || (!stopping.get() && applied - checkpointed >= updated.checkpointEntries()));
+        if (state != State.RUNNING) {
+            return false;
+        }
+        checkpointRequested |= server.getSnapshotRequestHandler().shouldTriggerTakingSnapshot(); // true only once
+        return checkpointRequested || (!stopping.get() && applied - checkpointed >= updated.checkpointEntries());
     }
 
     private void checkpoint() {
+        checkpointRequested = false;
         long index;
         try {
             index = machine.takeSnapshot();

@@ -106,7 +106,8 @@ public final class PooledLogWorker extends SegmentedRaftLogWorker {
     void rollLogSegment(LogSegment segment) {
         long lastIndex = segment.getEndIndex();
         if (files.isJournaling() && lastIndex >= segment.getStartIndex()) {
-            CompletableFuture<?> unused = writer.submitBehind(lastIndex, () -> files.rollBehind(lastIndex));
+            CompletableFuture<?> unused =
+                    writer.submitBehind(lastIndex, () -> files.rollBehind(lastIndex), files::sync);
         } else {
             closeLogSegment(segment);
             startLogSegment(lastIndex + 1);
@@ -138,11 +139,14 @@ public final class PooledLogWorker extends SegmentedRaftLogWorker {
     @Override
     Task purge(TruncationSegments segments) {
         List<Path> deleted = paths(segments, Comparator.comparingLong(SegmentFileInfo::getStartIndex));
-        return new Submitted(writer.submitBehind(segments.maxEndIndex(), () -> {
-            for (Path path : deleted) {
-                files.purgeBehind(path);
-            }
-        }));
+        return new Submitted(writer.submitBehind(
+                segments.maxEndIndex(),
+                () -> {
+                    for (Path path : deleted) {
+                        files.purgeBehind(path);
+                    }
+                },
+                files::finishPurge));
     }
 
     private List<Path> paths(TruncationSegments segments, Comparator<SegmentFileInfo> order) {
