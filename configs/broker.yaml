@@ -179,8 +179,8 @@ append:
   # Maximum number of uncommitted entries per partition. raft.pending_bytes_max must be large enough for this many
   # full entries. A batch above 2MB counts as one entry per 2MB.
   entries_in_flight_max: 8
-  # Payloads up to this size are written to the Raft log as well as the segment, so they need only one fsync; the
-  # segment is synced at the next checkpoint. At most 4KB. 0 disables this.
+  # Below feature level 4, payloads up to this size are written to the Raft log as well as the segment, so they need
+  # only one fsync. At most 4KB. 0 disables this. From level 4, the write-ahead log does that for up to 128KB.
   inline_bytes_max: 4KB
   # Maximum bytes of batches waiting for an entry, per partition. Above it, produce requests fail with THROTTLED.
   queue_bytes_max: 32MB
@@ -270,7 +270,7 @@ raft:
   # Number of entries retained before the checkpoint for lagging followers. A follower that is further behind receives a
   # snapshot.
   log_entries_kept: 20000
-  # Size of a Raft log file. The log holds entry headers, and payloads up to append.inline_bytes_max. Keep it small:
+  # Size of a Raft log file. The log holds entry headers and inlined payloads. Keep it small:
   # deleted records stay on disk until the log file that refers to them is removed.
   log_segment_bytes: 64KB
   # Number of entries between the controller's checkpoints.
