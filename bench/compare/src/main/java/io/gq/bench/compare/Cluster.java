@@ -9,4 +9,9 @@ interface Cluster extends Servers {
     String durability();
 
     Driver connect();
+
+    /** Connects with Kafka's client, if that is not the product's own. */
+    default Driver connectKafka() {
+        return connect();
+    }
 }

@@ -21,7 +21,8 @@ import picocli.CommandLine.Option;
         sortOptions = false,
         description = {
             "Puts the same load on a three-node gq cluster and on a three-node Kafka cluster on this machine, one at a time, "
-                    + "alternating, and prints both figures and the ratio pair by pair.",
+                    + "alternating, and prints the medians and each pair.",
+            "Beside the rows for small records it prints the floor: a minimal program that replicates and syncs.",
             "A ratio above 1 is in gq's favour in every row. Figures go to standard output, what happens to standard error."
         },
         footer = {"", "Exit codes: 0 measured, 1 error, 2 usage."})
@@ -57,7 +58,7 @@ public final class Compare implements Callable<Integer> {
             names = "--warm-up",
             paramLabel = "SECONDS",
             description =
-                    "Load on a cluster just started. Each workload is then repeated until it is steady. Default: 60; with --quick 30.")
+                    "Load on a cluster just started, divided among the kinds of workload. Default: 300; with --quick 120.")
     @Nullable
     Integer warmUpSeconds;
 
@@ -68,7 +69,8 @@ public final class Compare implements Callable<Integer> {
             names = "--port-offset",
             paramLabel = "P",
             defaultValue = "20000",
-            description = "Added to every port: gq as in start-cluster.sh, Kafka 9191+n and 9291+n. Default: 20000.")
+            description =
+                    "Added to every port: gq as in start-cluster.sh, Kafka 9191+n and 9291+n, the floor 9391+n. Default: 20000.")
     int portOffset = 20000;
 
     @Option(names = "--dir", paramLabel = "DIR", required = true, description = "Where data and logs go.")
@@ -87,7 +89,7 @@ public final class Compare implements Callable<Integer> {
             names = {"-o", "--output"},
             paramLabel = "table|json",
             defaultValue = "table",
-            description = "json: an array of {work, gq, peer, ratio, target, unit, pairs, limit, met, reason}.")
+            description = "json: an array of {work, gq, peer, ratio, target, unit, pairs, limit, met, reason, floor}.")
     Output output = Output.TABLE;
 
     public static void main(String[] args) {
@@ -111,15 +113,18 @@ public final class Compare implements Callable<Integer> {
         Cluster gq = new GqCluster(home, dir.resolve("gq").toAbsolutePath(), portOffset, heap);
         Cluster kafka =
                 new KafkaCluster(kafkaVersion, kafkaJars, dir.resolve("kafka").toAbsolutePath(), portOffset, heap);
-        Duration clusterWarmUp = Duration.ofSeconds(warmUpSeconds == null ? quick ? 30 : 60 : warmUpSeconds);
+        Cluster floor = new FloorCluster(
+                dir.resolve("floor").toAbsolutePath(),
+                List.of(9392 + portOffset, 9393 + portOffset, 9394 + portOffset));
+        Duration clusterWarmUp = Duration.ofSeconds(warmUpSeconds == null ? quick ? 120 : 300 : warmUpSeconds);
         Scale scale = new Scale(
                 Duration.ofSeconds(quick ? 5 : 10),
                 Duration.ofSeconds(seconds > 0 ? seconds : quick ? 20 : 30),
                 (quick ? 512 : 1024) * MB);
-        Comparison comparison = new Comparison(gq, kafka, rows, clusterWarmUp, scale, err);
+        Comparison comparison = new Comparison(gq, kafka, floor, rows, clusterWarmUp, scale, err);
         Thread onInterrupt = new Thread(comparison::cancel, "compare-interrupt");
         Runtime.getRuntime().addShutdownHook(onInterrupt);
-        List<String> setting = setting(gq, kafka);
+        List<String> setting = setting(gq, kafka, floor);
         setting.forEach(err::println);
         try {
             List<RowResult> results = comparison.run(pairs > 0 ? pairs : quick ? 1 : 3);
@@ -148,11 +153,12 @@ public final class Compare implements Callable<Integer> {
                 .toList();
     }
 
-    private List<String> setting(Cluster gq, Cluster kafka) {
+    private List<String> setting(Cluster gq, Cluster kafka, Cluster floor) {
         return Arrays.asList(
                 "three nodes each, heap " + heap + ", Java " + Runtime.version() + ", "
                         + Runtime.getRuntime().availableProcessors() + " processors, clients on the same machine",
                 gq.name() + ": " + gq.durability(),
-                kafka.name() + ": " + kafka.durability());
+                kafka.name() + ": " + kafka.durability(),
+                floor.name() + ": " + floor.durability());
     }
 }

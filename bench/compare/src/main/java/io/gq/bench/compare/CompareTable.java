@@ -12,14 +12,16 @@ final class CompareTable {
 
     static String text(List<RowResult> results, String peer) {
         StringBuilder text = new StringBuilder();
-        text.append(form("work", "unit", "gq", peer, "ratio", "target", "met", "pair by pair (gq / peer = ratio)"));
-        text.append("|---|---|---|---|---|---|---|---|\n");
+        text.append(form(
+                "work", "unit", "gq", peer, "floor", "ratio", "target", "met", "pair by pair (gq / peer = ratio)"));
+        text.append("|---|---|---|---|---|---|---|---|---|\n");
         for (RowResult result : results) {
             text.append(form(
                     result.row().work(),
                     result.row().unit(),
                     figure(result.gq()),
                     figure(result.peer()),
+                    figure(result.floor()),
                     figure(result.ratio()),
                     target(result.row()),
                     result.met().map(met -> met ? "yes" : "no").orElse("-"),
@@ -29,7 +31,7 @@ final class CompareTable {
     }
 
     private static String form(Object... cells) {
-        return String.format(Locale.ROOT, "| %-25s | %-15s | %9s | %11s | %6s | %8s | %-3s | %s |%n", cells);
+        return String.format(Locale.ROOT, "| %-25s | %-15s | %9s | %11s | %7s | %6s | %8s | %-3s | %s |%n", cells);
     }
 
     private static String target(Row row) {

@@ -1,7 +1,6 @@
 package io.gq.bench.compare;
 
 import io.gq.bench.compare.Trial.Scale;
-import io.gq.bench.compare.Trial.Shape;
 import io.gq.bench.load.Driver;
 import io.gq.bench.load.LoadResult;
 import java.io.IOException;
@@ -22,11 +21,11 @@ import java.util.stream.Stream;
  */
 final class Comparison {
 
-    private static final int PARTITIONS = 6;
     private static final int REPLICAS = 3;
 
     private final Cluster gq;
     private final Cluster peer;
+    private final Cluster floor;
     private final List<Row> rows;
     private final Duration clusterWarmUp;
     private final Scale scale;
@@ -34,10 +33,18 @@ final class Comparison {
     private int topics;
     private boolean cancelled;
 
-    /** @param clusterWarmUp load on a cluster just started, before its first trial */
-    Comparison(Cluster gq, Cluster peer, List<Row> rows, Duration clusterWarmUp, Scale scale, PrintStream log) {
+    /** @param clusterWarmUp load on a cluster just started, before its first trial; shared by the kinds of load that follow */
+    Comparison(
+            Cluster gq,
+            Cluster peer,
+            Cluster floor,
+            List<Row> rows,
+            Duration clusterWarmUp,
+            Scale scale,
+            PrintStream log) {
         this.gq = gq;
         this.peer = peer;
+        this.floor = floor;
         this.rows = rows;
         this.clusterWarmUp = clusterWarmUp;
         this.scale = scale;
@@ -50,14 +57,20 @@ final class Comparison {
     List<RowResult> run(int pairs) {
         List<Map<Trial, Attempt>> ofGq = new ArrayList<>();
         List<Map<Trial, Attempt>> ofPeer = new ArrayList<>();
+        List<Map<Trial, Attempt>> ofFloor = new ArrayList<>();
         for (int pair = 1; pair <= pairs; pair++) {
-            ofGq.add(measure(gq, rows.stream().map(Row::gq), pair));
-            ofPeer.add(measure(peer, rows.stream().map(Row::peer), pair));
+            ofGq.add(measure(gq, rows.stream().map(Row::gq), clusterWarmUp, pair));
+            ofPeer.add(measure(peer, rows.stream().map(Row::peer), clusterWarmUp, pair));
+            ofFloor.add(measure(floor, rows.stream().flatMap(row -> row.floor().stream()), Duration.ZERO, pair));
         }
-        return rows.stream().map(row -> result(row, ofGq, ofPeer)).toList();
+        return rows.stream().map(row -> result(row, ofGq, ofPeer, ofFloor)).toList();
     }
 
-    private static RowResult result(Row row, List<Map<Trial, Attempt>> ofGq, List<Map<Trial, Attempt>> ofPeer) {
+    private static RowResult result(
+            Row row,
+            List<Map<Trial, Attempt>> ofGq,
+            List<Map<Trial, Attempt>> ofPeer,
+            List<Map<Trial, Attempt>> ofFloor) {
         List<RowResult.Pair> pairs = new ArrayList<>();
         Optional<String> reason = Optional.empty();
         for (int i = 0; i < ofGq.size(); i++) {
@@ -75,20 +88,24 @@ final class Comparison {
                         .findFirst();
             }
         }
-        return new RowResult(row, pairs, reason);
+        List<Double> floors = ofFloor.stream()
+                .flatMap(attempts -> row.floor().map(attempts::get).flatMap(Attempt::measured).stream())
+                .map(row.figure()::applyAsDouble)
+                .toList();
+        return new RowResult(row, pairs, floors, reason);
     }
 
-    private Map<Trial, Attempt> measure(Cluster cluster, Stream<Trial> wanted, int pair) {
+    private Map<Trial, Attempt> measure(Cluster cluster, Stream<Trial> wanted, Duration warmUp, int pair) {
+        List<Trial> trials = wanted.distinct().toList();
         Map<Trial, Attempt> attempts = new LinkedHashMap<>();
+        if (trials.isEmpty()) {
+            return attempts;
+        }
         say("pair " + pair + ", " + cluster.name() + ": starting");
         try {
             start(cluster);
-            try (Driver driver = cluster.connect()) {
-                warmUp(cluster, driver);
-                for (Trial trial : wanted.distinct().toList()) {
-                    attempts.put(trial, attempt(cluster, driver, trial));
-                }
-            }
+            warmUp(cluster, trials, warmUp);
+            trials.forEach(trial -> attempts.put(trial, attempt(cluster, trial, scale, "measured")));
         } finally {
             stop(cluster);
         }
@@ -111,38 +128,38 @@ final class Comparison {
         cancelled = true;
         gq.stop();
         peer.stop();
+        floor.stop();
     }
 
-    private void warmUp(Cluster cluster, Driver driver) {
-        if (clusterWarmUp.isZero()) {
+    /** The time is fixed, because a rate that has stopped rising on a noisy machine does not show that the compiler has finished. */
+    private void warmUp(Cluster cluster, List<Trial> trials, Duration time) {
+        if (time.isZero()) {
             return;
         }
-        Scale once = new Scale(Duration.ZERO, clusterWarmUp, scale.consumeBytes());
-        Attempt warm = attempt(cluster, driver, new Trial(Shape.PRODUCE_1K_64K, Map.of()), once, "warm-up");
-        if (warm.measured.isEmpty()) {
-            throw new CompareFailure(cluster.name() + ": " + warm.reason);
+        List<Trial> kinds = trials.stream()
+                .map(trial -> new Trial(trial.shape(), Map.of(), Trial.PARTITIONS, trial.kafkaClient()))
+                .distinct()
+                .toList();
+        Scale share = new Scale(Duration.ZERO, time.dividedBy(kinds.size()), scale.consumeBytes());
+        for (Trial kind : kinds) {
+            Attempt warm = attempt(cluster, kind, share, "warm-up");
+            if (warm.measured.isEmpty()) {
+                throw new CompareFailure(warm.reason);
+            }
         }
     }
 
-    private Attempt attempt(Cluster cluster, Driver driver, Trial trial) {
-        if (!scale.warmUp().isZero()) {
-            Scale round = new Scale(Duration.ZERO, scale.warmUp(), scale.consumeBytes());
-            boolean steady = Warming.untilSteady(() -> attempt(cluster, driver, trial, round, "warm-up")
-                    .measured
-                    .map(Measured::megabytesPerBrokerCpuSecond)
-                    .orElse(0.0));
-            if (!steady) {
-                say("  " + cluster.name() + " " + name(trial) + " is still getting faster");
-            }
+    private Attempt attempt(Cluster cluster, Trial trial, Scale howLong, String what) {
+        try (Driver driver = trial.kafkaClient() ? cluster.connectKafka() : cluster.connect()) {
+            return attempt(cluster, driver, trial, howLong, what);
         }
-        return attempt(cluster, driver, trial, scale, "measured");
     }
 
     private Attempt attempt(Cluster cluster, Driver driver, Trial trial, Scale howLong, String what) {
         settle();
         String topic = "compare-" + ++topics;
         try {
-            driver.createTopic(topic, PARTITIONS, REPLICAS, trial.topicConfig());
+            driver.createTopic(topic, trial.partitions(), REPLICAS, trial.topicConfig());
         } catch (RuntimeException e) {
             return refused(cluster, trial, cluster.name() + " refused the topic: " + e.getMessage());
         }
@@ -196,7 +213,10 @@ final class Comparison {
 
     private static String name(Trial trial) {
         String shape = trial.shape().name().toLowerCase(Locale.ROOT).replace('_', '-');
-        return trial.topicConfig().isEmpty() ? shape : shape + " " + trial.topicConfig();
+        return shape
+                + (trial.topicConfig().isEmpty() ? "" : " " + trial.topicConfig())
+                + (trial.partitions() == Trial.PARTITIONS ? "" : " on " + trial.partitions() + " partitions")
+                + (trial.kafkaClient() ? " with Kafka's client" : "");
     }
 
     /** What the one before left to be written to disk is written before the next begins. */

@@ -89,6 +89,11 @@ final class GqCluster implements Cluster, QueueServers {
     }
 
     @Override
+    public Driver connectKafka() {
+        return new KafkaDriver(kafkaBootstrap());
+    }
+
+    @Override
     public String confirmed() {
         return "synced by a majority";
     }

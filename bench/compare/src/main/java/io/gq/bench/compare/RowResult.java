@@ -12,12 +12,14 @@ import org.jspecify.annotations.Nullable;
  * A row, measured.
  *
  * @param pairs one run of each product, one after the other
+ * @param floors the floor's figure, measured after each pair
  * @param reason why there are no pairs, or fewer than wanted
  */
-record RowResult(Row row, List<Pair> pairs, Optional<String> reason) {
+record RowResult(Row row, List<Pair> pairs, List<Double> floors, Optional<String> reason) {
 
     RowResult {
         pairs = List.copyOf(pairs);
+        floors = List.copyOf(floors);
     }
 
     /** @param ratio more is better for gq */
@@ -34,6 +36,10 @@ record RowResult(Row row, List<Pair> pairs, Optional<String> reason) {
 
     OptionalDouble peer() {
         return median(pairs.stream().map(Pair::peer).toList());
+    }
+
+    OptionalDouble floor() {
+        return median(floors);
     }
 
     /** The median of the ratios pair by pair, not the ratio of the medians: what disturbed one pair disturbed both of its runs. */
@@ -77,6 +83,7 @@ record RowResult(Row row, List<Pair> pairs, Optional<String> reason) {
         json.put("limit", rounded(row.limit()));
         json.put("met", met().orElse(null));
         json.put("reason", reason.orElse(null));
+        json.put("floor", rounded(floor()));
         return json;
     }
 

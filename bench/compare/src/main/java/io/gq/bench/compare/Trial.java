@@ -17,10 +17,17 @@ import java.util.SplittableRandom;
  * One load on one product's topic; several rows may read their figures from the same one.
  *
  * @param topicConfig settings of the topic, in the product's words
+ * @param kafkaClient whether it uses Kafka's client instead of the product's own
  */
-record Trial(Shape shape, Map<String, String> topicConfig) {
+record Trial(Shape shape, Map<String, String> topicConfig, int partitions, boolean kafkaClient) {
+
+    static final int PARTITIONS = 6;
 
     private static final long SEED = 1;
+
+    Trial(Shape shape, Map<String, String> topicConfig) {
+        this(shape, topicConfig, PARTITIONS, false);
+    }
 
     /** What clients do; the same for both products. */
     enum Shape {
@@ -34,6 +41,8 @@ record Trial(Shape shape, Map<String, String> topicConfig) {
         MANY_PRODUCERS,
         /** 1,000 records a second of 1 KB, no linger, one consumer. */
         LATENCY_1000,
+        /** The same without the consumer. */
+        PUBLISH_1000,
         /** One consumer of 1 KB records, written just before. */
         CONSUME_1K
     }
@@ -45,7 +54,7 @@ record Trial(Shape shape, Map<String, String> topicConfig) {
     LoadResult run(Driver driver, String topic, Scale scale, LoadWatcher watcher) {
         LoadSpec spec = spec(topic, scale);
         return switch (shape) {
-            case PRODUCE_1K_64K, PRODUCE_1K_DEFAULT, PRODUCE_100B_DEFAULT, MANY_PRODUCERS ->
+            case PRODUCE_1K_64K, PRODUCE_1K_DEFAULT, PRODUCE_100B_DEFAULT, MANY_PRODUCERS, PUBLISH_1000 ->
                 Load.produce(driver, spec, watcher);
             case LATENCY_1000 -> Load.endToEnd(driver, spec, watcher);
             case CONSUME_1K -> {
@@ -62,7 +71,7 @@ record Trial(Shape shape, Map<String, String> topicConfig) {
                 Payloads.generated(shape == Shape.PRODUCE_100B_DEFAULT ? 100 : 1 << 10, new SplittableRandom(SEED)),
                 many ? 64 : 1,
                 many ? 1 : 0,
-                shape == Shape.LATENCY_1000 ? 1000 : 0,
+                shape == Shape.LATENCY_1000 || shape == Shape.PUBLISH_1000 ? 1000 : 0,
                 options(),
                 scale.warmUp(),
                 scale.time());
@@ -72,7 +81,8 @@ record Trial(Shape shape, Map<String, String> topicConfig) {
         return switch (shape) {
             case PRODUCE_1K_64K, CONSUME_1K ->
                 new SenderOptions(OptionalInt.of(64 << 10), Optional.of(Duration.ofMillis(5)));
-            case MANY_PRODUCERS, LATENCY_1000 -> new SenderOptions(OptionalInt.empty(), Optional.of(Duration.ZERO));
+            case MANY_PRODUCERS, LATENCY_1000, PUBLISH_1000 ->
+                new SenderOptions(OptionalInt.empty(), Optional.of(Duration.ZERO));
             case PRODUCE_1K_DEFAULT, PRODUCE_100B_DEFAULT -> SenderOptions.DEFAULTS;
         };
     }

@@ -20,6 +20,7 @@ class ComparisonTest {
 
     private final List<String> events = new ArrayList<>();
     private final ByteArrayOutputStream log = new ByteArrayOutputStream();
+    private Duration warmUp = Duration.ZERO;
 
     @Test
     void shouldAlternateAndNeverRunBothClustersAtOnce() {
@@ -62,6 +63,23 @@ class ComparisonTest {
     }
 
     @Test
+    void shouldWarmBothWithEachKindOfLoadAndMeasureTheFloorForSmallRecords() {
+        warmUp = Duration.ofMillis(100);
+        List<Row> rows = List.of(row("produce-1k-64k"), row("many-producers"), row("many-producers-30"));
+
+        List<RowResult> results =
+                compare(rows, new FakeCluster("gq"), new FakeCluster("peer")).run(1);
+
+        for (String name : List.of("gq", "peer")) {
+            assertThat(log.toString(UTF_8).lines())
+                    .filteredOn(line -> line.startsWith("  " + name) && line.contains("warm-up:"))
+                    .hasSize(2);
+        }
+        assertThat(events).endsWith("peer down", "floor up", "floor topic {}", "floor down");
+        assertThat(results).extracting(result -> result.floor().isPresent()).containsExactly(false, true, true);
+    }
+
+    @Test
     void shouldReportARowWhoseTopicIsRefusedAndGoOn() {
         FakeCluster gq = new FakeCluster("gq");
         gq.refused = Map.of("durability", "replicated");
@@ -88,7 +106,8 @@ class ComparisonTest {
     }
 
     private Comparison compare(List<Row> rows, Cluster gq, Cluster peer) {
-        return new Comparison(gq, peer, rows, Duration.ZERO, SHORT, new PrintStream(log, true, UTF_8));
+        return new Comparison(
+                gq, peer, new FakeCluster("floor"), rows, warmUp, SHORT, new PrintStream(log, true, UTF_8));
     }
 
     private static Row row(String work) {

@@ -26,11 +26,12 @@ class RowResultTest {
     @Test
     void shouldTakeTheMedianOfTheRatiosPairByPair() {
         // the machine was twice as slow in the second pair, for both
-        RowResult result = result(SPEED, Pair.of(SPEED, 100, 80), Pair.of(SPEED, 50, 40), Pair.of(SPEED, 110, 100));
+        RowResult result =
+                result(SPEED, Pair.of(SPEED, 100, 62.5), Pair.of(SPEED, 50, 31.25), Pair.of(SPEED, 110, 100));
 
         assertThat(result.gq()).hasValue(100);
-        assertThat(result.peer()).hasValue(80);
-        assertThat(result.ratio()).hasValue(1.25);
+        assertThat(result.peer()).hasValue(62.5);
+        assertThat(result.ratio()).hasValue(1.6);
         assertThat(result.met()).contains(true);
     }
 
@@ -44,20 +45,21 @@ class RowResultTest {
     }
 
     @Test
-    void shouldHoldALimitWhateverThePeerDoes() {
-        assertThat(result(P50, Pair.of(P50, 2.9, 1.0)).met()).contains(true);
+    void shouldNeedBothTheLimitAndTheRatio() {
+        assertThat(result(P50, Pair.of(P50, 2.9, 3.0)).met()).contains(true);
+        assertThat(result(P50, Pair.of(P50, 2.9, 1.0)).met()).contains(false);
         assertThat(result(P50, Pair.of(P50, 3.1, 9.0)).met()).contains(false);
     }
 
     @Test
     void shouldSayWhatWasNotRun() {
-        RowResult result = new RowResult(SPEED, List.of(), Optional.of("gq refused the topic: no\nmore"));
+        RowResult result = new RowResult(SPEED, List.of(), List.of(), Optional.of("gq refused the topic: no\nmore"));
 
         assertThat(result.met()).isEmpty();
         assertThat(result.json())
                 .containsEntry("gq", null)
                 .containsEntry("ratio", null)
-                .containsEntry("target", 1.0)
+                .containsEntry("target", 1.3)
                 .containsEntry("pairs", List.of())
                 .containsEntry("reason", "gq refused the topic: no\nmore");
         assertThat(CompareTable.text(List.of(result), "Kafka")).contains("not run: gq refused the topic: no |");
@@ -68,7 +70,8 @@ class RowResultTest {
         Map<String, Object> json = result(SPEED, Pair.of(SPEED, 90.12345, 45)).json();
 
         assertThat(json.keySet())
-                .containsExactly("work", "gq", "peer", "ratio", "target", "unit", "pairs", "limit", "met", "reason");
+                .containsExactly(
+                        "work", "gq", "peer", "ratio", "target", "unit", "pairs", "limit", "met", "reason", "floor");
         assertThat(json)
                 .containsEntry("work", "produce-1k-64k")
                 .containsEntry("gq", 90.123)
@@ -85,7 +88,7 @@ class RowResultTest {
     }
 
     private static RowResult result(Row row, Pair... pairs) {
-        return new RowResult(row, List.of(pairs), Optional.empty());
+        return new RowResult(row, List.of(pairs), List.of(), Optional.empty());
     }
 
     private static Row row(String work) {

@@ -1,0 +1,78 @@
+package io.gq.bench.compare;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.gq.bench.load.Driver;
+import io.gq.bench.load.Driver.RecordSender;
+import io.gq.bench.load.Driver.SenderOptions;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(120)
+final class FloorClusterTest {
+
+    @Test
+    void shouldAcknowledgeOnlyWhatAMajorityHasWritten(@TempDir Path directory) throws IOException {
+        List<Integer> ports = freePorts();
+        FloorCluster floor = new FloorCluster(directory, ports);
+        try {
+            floor.start();
+            try (Driver driver = floor.connect();
+                    RecordSender sender = driver.sender("", SenderOptions.DEFAULTS)) {
+                send(sender, "with-three").join();
+
+                kill(floor, 2);
+                send(sender, "with-two").join();
+                for (int port : ports.subList(0, 2)) {
+                    assertThat(Files.readString(floor.file(port), ISO_8859_1).startsWith("with-threewith-two"))
+                            .isTrue();
+                }
+
+                kill(floor, 1);
+                assertThatThrownBy(() -> send(sender, "alone").get(300, TimeUnit.MILLISECONDS))
+                        .isInstanceOf(TimeoutException.class);
+            }
+        } finally {
+            floor.stop();
+        }
+    }
+
+    private static CompletableFuture<Boolean> send(RecordSender sender, String text) {
+        CompletableFuture<Boolean> acknowledged = new CompletableFuture<>();
+        sender.send(text.getBytes(ISO_8859_1), failure -> {
+            if (failure == null) {
+                acknowledged.complete(true);
+            } else {
+                acknowledged.completeExceptionally(failure);
+            }
+        });
+        return acknowledged;
+    }
+
+    private static void kill(FloorCluster floor, int node) {
+        ProcessHandle process = ProcessHandle.of(floor.pids().get(node)).orElseThrow();
+        process.destroyForcibly();
+        process.onExit().join();
+    }
+
+    private static List<Integer> freePorts() throws IOException {
+        InetAddress loopback = InetAddress.getLoopbackAddress();
+        try (ServerSocket first = new ServerSocket(0, 1, loopback);
+                ServerSocket second = new ServerSocket(0, 1, loopback);
+                ServerSocket third = new ServerSocket(0, 1, loopback)) {
+            return List.of(first.getLocalPort(), second.getLocalPort(), third.getLocalPort());
+        }
+    }
+}
