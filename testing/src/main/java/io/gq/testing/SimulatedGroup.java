@@ -12,10 +12,12 @@ import io.gq.core.replication.StateMachine;
 import io.gq.core.store.StateStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -46,6 +48,11 @@ public final class SimulatedGroup {
 
         /** The replica's process is gone. */
         void crashed(int replica);
+
+        /** The directory of the machines' payloads, if the replicas are to journal some of them. */
+        default Optional<Path> journaledDirectory() {
+            return Optional.empty();
+        }
 
         /** Time for clients to do something. */
         void act(RandomGenerator random);
@@ -93,7 +100,10 @@ public final class SimulatedGroup {
         this.workload = workload;
         this.id = new GroupId(new UUID(7, seed));
         for (int i = 0; i < replicas; i++) {
-            nodes.add(new SimulatedNode(i, new FaultyFiles(random.nextLong())));
+            nodes.add(new SimulatedNode(
+                    i,
+                    new FaultyFiles(random.nextLong()),
+                    workload.journaledDirectory().map(SimulatedJournal::new).orElse(null)));
         }
     }
 
@@ -181,6 +191,9 @@ public final class SimulatedGroup {
         Disk disk = new Disk(node.files, node.store, node.diskWork::add);
         StateMachine machine = workload.create(node.id, disk);
         try {
+            if (node.journal != null) {
+                node.journal.replay(node.files);
+            }
             LogPosition position = machine.open(node.log.tail());
             if (node.log.termAt(position.index()) != position.term() && position.index() >= 0) {
                 node.log.reset(position); // the process ended between installing a snapshot and dropping the log
@@ -380,9 +393,15 @@ public final class SimulatedGroup {
         if (command != null && payload != null) {
             PayloadStore payloads = payloads(node);
             durable = payloads.write(item.term(), item.index(), command.asReadOnlyBuffer(), payload.asReadOnlyBuffer());
-            node.diskWork.add(() -> {
-                CompletableFuture<Void> unused = payloads.flush(item.index());
-            });
+            SimulatedJournal journal = node.journal;
+            // Every third payload stands for one that is too large for the journal.
+            if (journal == null || item.index() % 3 == 0 || !journal.take(payloads)) {
+                node.diskWork.add(() -> {
+                    CompletableFuture<Void> unused = payloads.flush(item.index());
+                });
+            } else if (journal.isFull()) {
+                node.diskWork.add(() -> journal.reclaim(payloads));
+            }
         }
         node.log.append(item, durable);
     }
@@ -480,7 +499,7 @@ public final class SimulatedGroup {
     private void restart(SimulatedNode node) throws IOException {
         note(node, "closed");
         node.machine().close();
-        crash(node, "stopped", false);
+        crash(node, "stopped", node.powerLost()); // closing syncs journaled payloads
         start(node);
     }
 
@@ -497,6 +516,7 @@ public final class SimulatedGroup {
     private void replace(SimulatedNode node, String why, long learnerUntil) {
         crash(node, why, false);
         node.files = new FaultyFiles(random.nextLong());
+        node.journal = workload.journaledDirectory().map(SimulatedJournal::new).orElse(null);
         node.powerOffAtOperation = Long.MAX_VALUE;
         node.store = new MemoryStateStore();
         nodes.forEach(n -> n.matchIndex.remove(node.id));

@@ -24,6 +24,10 @@ final class SimulatedNode {
     final Map<Integer, Long> matchIndex = new HashMap<>();
 
     FaultyFiles files;
+
+    @Nullable
+    SimulatedJournal journal;
+
     MemoryStateStore store = new MemoryStateStore();
 
     @Nullable
@@ -41,7 +45,8 @@ final class SimulatedNode {
     /** Rebuilt from nothing: neither votes nor counts before it holds again what it once held. */
     long learnerUntil = -1;
 
-    SimulatedNode(int id, FaultyFiles files) {
+    SimulatedNode(int id, FaultyFiles files, @Nullable SimulatedJournal journal) {
+        this.journal = journal;
         this.id = id;
         this.files = files;
     }

@@ -41,7 +41,7 @@ class HalfMessageSimulationTest {
         List<Workload> runs = new ArrayList<>();
         Seeds.check(SEEDS, seeds -> {
             Workload workload = new Workload();
-            new SimulatedGroup(seeds.seed(), 3, workload).run(2_500);
+            new SimulatedGroup(seeds.seed(), 3, workload).run(4_000);
             runs.add(workload);
         });
         assertThat(runs)

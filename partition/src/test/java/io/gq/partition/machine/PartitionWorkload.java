@@ -123,6 +123,11 @@ class PartitionWorkload implements SimulatedGroup.Workload {
                 .create(GROUP, DIRECTORY, config, ReplicaListener.NONE);
     }
 
+    @Override
+    public Optional<Path> journaledDirectory() {
+        return Optional.of(DIRECTORY);
+    }
+
     /** The partition behind what {@link #create} made. */
     PartitionStateMachine partition(StateMachine machine) {
         return (PartitionStateMachine) machine;

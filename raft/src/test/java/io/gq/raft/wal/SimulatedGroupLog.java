@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /** One group of {@link WalSimulationTest}: changes its files at random, and knows what they must hold. */
 final class SimulatedGroupLog {
 
+    @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Entry(long index, long segment, long position, byte[] bytes, long payloadPosition, byte[] payload) {}
 
     private static final String PAYLOAD_FILE = "0.log";

@@ -48,6 +48,7 @@ class GroupCommandsTest {
                     .until(() -> admin.run("describe-group", "typists")
                             .out()
                             .matches("(?s)group typists: 2 members.*terminals +0 .*terminals +3 .*"));
+            awaitBothReading(cluster);
             produce(cluster, 0, 200);
             await().atMost(LONG).until(() -> read("first", "second").size() == 200);
             assertThat(read("first")).isNotEmpty();
@@ -94,6 +95,15 @@ class GroupCommandsTest {
         Tool.Run run = new AdminTool(cluster).run(arguments);
         assertThat(run.exit()).as(run.toString()).isZero();
         return run.out();
+    }
+
+    /** A member is listed before the other one has handed over any partition. */
+    private static void awaitBothReading(ClusterFixture cluster) {
+        try (GqClient client = GqClient.connect(cluster.bootstrap())) {
+            await().atMost(LONG)
+                    .until(() -> client.groups().describe("typists").members().stream()
+                            .allMatch(member -> member.partitions().size() == 2));
+        }
     }
 
     private Process consume(ClusterFixture cluster, String name) throws IOException {

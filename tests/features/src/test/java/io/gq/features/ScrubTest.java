@@ -27,7 +27,6 @@ class ScrubTest {
     @Test
     void shouldFindAndMendAFlippedByteThatNobodyReads() {
         try (ClusterFixture cluster = ClusterFixture.named("scrub")
-                .set("append.inline_bytes_max", "0") // what lies in the Raft log too is mended from there
                 .set("scrub.bytes_per_second", "64MB")
                 .set("scrub.interval", "1s")
                 .start()) {

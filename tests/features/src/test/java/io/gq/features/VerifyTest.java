@@ -58,6 +58,7 @@ class VerifyTest {
                 .toList();
         markers.forEach(marker -> topics.append("two-rotten", 0, bytes(marker + "y".repeat(1_500))));
         topics.awaitReplicasEqual("two-rotten");
+        topics.writeSegments("two-rotten");
         BrokerProcess leader = topics.leader("two-rotten", 0);
         BrokerProcess follower = topics.followers("two-rotten", 0).get(0);
         Rot.in(leader, topics, "two-rotten", markers.get(20));
@@ -82,6 +83,7 @@ class VerifyTest {
         IntStream.range(0, RECORDS)
                 .forEach(i -> topics.append("asked", 0, bytes((i == 20 ? marker : "x") + "y".repeat(500))));
         topics.awaitReplicasEqual("asked");
+        topics.writeSegments("asked");
         BrokerProcess victim = topics.followers("asked", 0).get(0);
         Rot.in(victim, topics, "asked", marker);
 

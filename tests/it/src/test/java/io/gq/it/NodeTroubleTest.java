@@ -249,6 +249,7 @@ class NodeTroubleTest {
             topics.append("torn", 0, bytes("whole " + i));
         }
         String group = topics.groupId("torn", 0);
+        topics.writeSegments("torn");
         cluster.node(1).kill();
         List<Path> segments = DataFiles.segments(cluster.node(1).dataDir(), group);
         Path last = segments.get(segments.size() - 1);

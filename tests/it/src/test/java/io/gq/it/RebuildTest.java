@@ -63,12 +63,11 @@ class RebuildTest {
         List<String> markers = IntStream.range(0, 60)
                 .mapToObj(i -> "<" + UUID.randomUUID() + ">")
                 .toList();
-        // more than the Raft log holds too: that would be mended from there
         markers.forEach(marker -> topics.append("rotten", 0, bytes(marker + "y".repeat(5000))));
         topics.awaitReplicasEqual("rotten");
         BrokerProcess victim = topics.followers("rotten", 0).get(0);
         String group = topics.groupId("rotten", 0);
-        victim.kill();
+        victim.terminate(); // after a kill, the write-ahead log would repair the segment
         Path segment = DataFiles.segments(victim.dataDir(), group).get(0);
         int at = DataFiles.indexOf(DataFiles.read(segment), bytes(markers.get(20)), 0);
         assertThat(at).as("place of a committed record").isPositive();

@@ -46,14 +46,19 @@ class StoredOnceTest {
             topics.append("once", 0, bytes(marker + "x".repeat(4_000)));
         }
         topics.awaitReplicasEqual("once");
+        // A deletion ends the current file of the write-ahead log, which otherwise keeps its copies for 30 s.
+        topics.create("once-deleted", 1, 3);
+        topics.delete("once-deleted");
 
-        for (BrokerProcess broker : cluster.brokers()) {
-            for (String marker : markers) {
-                assertThat(DataFiles.occurrences(broker.dataDir(), marker))
-                        .as("copies of %s in %s", marker, broker.dataDir())
-                        .isEqualTo(1);
+        await("write-ahead logs emptied").atMost(Duration.ofSeconds(60)).untilAsserted(() -> {
+            for (BrokerProcess broker : cluster.brokers()) {
+                for (String marker : markers) {
+                    assertThat(DataFiles.occurrences(broker.dataDir(), marker))
+                            .as("copies of %s in %s", marker, broker.dataDir())
+                            .isEqualTo(1);
+                }
             }
-        }
+        });
     }
 
     @Test

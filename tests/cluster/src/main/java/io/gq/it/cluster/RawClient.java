@@ -25,6 +25,7 @@ import io.gq.proto.v1.ReadLevel;
 import io.gq.proto.v1.ReplicaStatus;
 import io.gq.proto.v1.TopicInfo;
 import io.gq.proto.v1.TopicRef;
+import io.gq.proto.v1.VerifyReplicaRequest;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
@@ -99,6 +100,16 @@ public final class RawClient implements AutoCloseable {
                         .setClusterId(hello().getClusterId())
                         .setGroupId(groupId)
                         .setWithDigest(true)
+                        .build());
+    }
+
+    /** Has this broker read its replica from the disk. */
+    public void verify(String groupId) {
+        var unused = PeerGrpc.newBlockingStub(channel)
+                .withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS)
+                .verifyReplica(VerifyReplicaRequest.newBuilder()
+                        .setClusterId(hello().getClusterId())
+                        .setGroupId(groupId)
                         .build());
     }
 

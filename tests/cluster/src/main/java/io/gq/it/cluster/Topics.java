@@ -201,6 +201,17 @@ public final class Topics {
                                 .toList()));
     }
 
+    /** Makes every replica write the committed records that only its write-ahead log holds to its segments. */
+    public void writeSegments(String name) {
+        for (PartitionInfo partition : info(name).getPartitionsList()) {
+            for (int node : partition.getReplicasList()) {
+                try (RawClient client = new RawClient(cluster.node(node).address())) {
+                    client.verify(partition.getGroupId());
+                }
+            }
+        }
+    }
+
     private ReplicaStatus replica(int node, String groupId) {
         try (RawClient client = new RawClient(cluster.node(node).address())) {
             return client.replica(groupId);
