@@ -89,13 +89,16 @@ for_brokers() {
 
 # Each line of a sample is: build, counter, source, value, time in ms.
 sample_metrics() {
+  local attempts=1
+  until http_get "$(http_port "$2")" /metrics > "$work/metrics"; do # a saturated broker is slow to respond
+    [ $((attempts += 1)) -le 10 ] || fail "broker$2 of ${builds[$1]} does not serve its metrics"
+  done
   # The JVM adds to its total when it collects; what is in Eden has been allocated since.
-  http_get "$(http_port "$2")" /metrics | awk -v build="$1" -v node="$2" -v ms="$(now_ms)" '
+  awk -v build="$1" -v node="$2" -v ms="$(now_ms)" '
     /^jvm_gc_memory_allocated_bytes_total|^jvm_memory_used_bytes.*Eden/ { sum["allocated"] += $NF }
     /^gq_partition_committed_records_total/ { sum["records"] += $NF }
     /^gq_partition_proposed_entries_total/ { sum["entries"] += $NF }
-    END { for (counter in sum) printf "%s %s %s %.0f %s
-", build, counter, node, sum[counter], ms }'
+    END { for (counter in sum) printf "%s %s %s %.0f %s\n", build, counter, node, sum[counter], ms }' "$work/metrics"
 }
 
 sample_process() {
