@@ -5,6 +5,7 @@ import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.SingleThreadIoEventLoop;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
@@ -47,7 +48,7 @@ final class RoundLoop extends SingleThreadIoEventLoop {
     private volatile boolean reclaiming;
     private volatile long progress;
     private volatile boolean standbyParked = true;
-    private volatile boolean ended;
+    private final CountDownLatch ended = new CountDownLatch(1);
 
     RoundLoop(
             IoEventLoopGroup parent,
@@ -120,7 +121,7 @@ final class RoundLoop extends SingleThreadIoEventLoop {
         } finally {
             CURRENT.remove();
             spill();
-            ended = true;
+            ended.countDown();
             LockSupport.unpark(standby);
         }
     }
@@ -163,13 +164,7 @@ final class RoundLoop extends SingleThreadIoEventLoop {
     private void standBy() {
         long seen = -1;
         int quietTicks = 0;
-        while (!ended) {
-            if (quietTicks >= QUIET_TICKS_BEFORE_PARKING) {
-                parkWhileIdle();
-                quietTicks = 0;
-                seen = -1;
-            }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(TICK_MS));
+        while (awaitTick()) {
             if (progress != seen) {
                 seen = progress;
                 quietTicks = 0;
@@ -177,15 +172,27 @@ final class RoundLoop extends SingleThreadIoEventLoop {
                 standIn();
             } else if (hasSteps()) {
                 spill(); // the loop may be waiting for a lock whose holder waits for one of them
-            } else {
-                quietTicks++;
+            } else if (++quietTicks == QUIET_TICKS_BEFORE_PARKING) {
+                parkWhileIdle();
+                quietTicks = 0;
+                seen = -1;
             }
+        }
+    }
+
+    /** Returns false once the loop has ended. */
+    private boolean awaitTick() {
+        try {
+            return !ended.await(TICK_MS, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
         }
     }
 
     private void parkWhileIdle() {
         standbyParked = true;
-        while (standbyParked && !ended && !hasSteps() && owner.get() != null) {
+        while (standbyParked && ended.getCount() > 0 && !hasSteps() && owner.get() != null) {
             LockSupport.park();
         }
         standbyParked = false;
