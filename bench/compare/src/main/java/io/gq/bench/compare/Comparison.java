@@ -1,6 +1,7 @@
 package io.gq.bench.compare;
 
 import io.gq.bench.compare.Trial.Scale;
+import io.gq.bench.compare.Trial.Shape;
 import io.gq.bench.load.Driver;
 import io.gq.bench.load.LoadResult;
 import java.io.IOException;
@@ -136,7 +137,8 @@ final class Comparison {
         if (time.isZero()) {
             return;
         }
-        List<Trial> kinds = trials.stream()
+        // One producer first: 64 clients that connect at once in a cold JVM can exceed their connect timeout.
+        List<Trial> kinds = Stream.concat(Stream.of(new Trial(Shape.PRODUCE_1K_64K, Map.of())), trials.stream())
                 .map(trial -> new Trial(trial.shape(), Map.of(), Trial.PARTITIONS, trial.kafkaClient()))
                 .distinct()
                 .toList();
