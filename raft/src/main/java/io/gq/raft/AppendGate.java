@@ -3,15 +3,15 @@ package io.gq.raft;
 import io.gq.core.time.Scheduler;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
+import org.apache.ratis.util.function.CheckedRunnable;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +42,13 @@ final class AppendGate {
         CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException;
     }
 
+    /** A way of appending that never truncates, and completes only once the entries are flushed. */
+    interface Direct {
+        /** Returns null if it does not take the request. */
+        @Nullable
+        CompletableFuture<AppendEntriesReplyProto> tryAppend(AppendEntriesRequestProto request) throws IOException;
+    }
+
     /** A change of the log that is no append, as a future that completes when it has reached the file. */
     interface Change {
         CompletableFuture<?> begin() throws IOException;
@@ -54,7 +61,7 @@ final class AppendGate {
     private final Log log;
     private final Scheduler scheduler;
     private CompletableFuture<Void> previous = CompletableFuture.completedFuture(null);
-    private final Map<Object, CompletableFuture<?>> outstanding = new ConcurrentHashMap<>();
+    private final Queue<CompletableFuture<?>> outstanding = new ConcurrentLinkedQueue<>();
     private volatile @Nullable String closedReason;
     private volatile boolean open;
 
@@ -75,7 +82,7 @@ final class AppendGate {
     /** Nothing comes in and no SUCCESS goes out any more; who waits is told, for a log that is closed answers nobody. */
     void close(String reason) {
         closedReason = reason;
-        for (CompletableFuture<?> waiting : List.copyOf(outstanding.values())) {
+        for (CompletableFuture<?> waiting : outstanding) {
             waiting.completeExceptionally(new ServerNotReadyException("group " + group + " is closed: " + reason));
         }
     }
@@ -112,6 +119,26 @@ final class AppendGate {
                 before.thenCombine(reply, (nothing, done) -> done).thenCompose(done -> release(request, done)));
     }
 
+    /** As {@link #append}, if nothing that was let in before is unfinished. Returns null if the request has to take that way. */
+    @Nullable
+    CompletableFuture<AppendEntriesReplyProto> tryAppend(AppendEntriesRequestProto request, Direct direct)
+            throws IOException {
+        CompletableFuture<AppendEntriesReplyProto> reply;
+        synchronized (this) {
+            checkOpen();
+            reply = previous.isDone() ? direct.tryAppend(request) : null;
+        }
+        long term = request.getLeaderTerm();
+        return reply == null ? null : untilClosed(reply, () -> checkTerm(term));
+    }
+
+    private void checkTerm(long term) throws IOException {
+        checkOpen();
+        if (log.currentTerm() != term) {
+            throw new ServerNotReadyException("group " + group + ": the term has ended");
+        }
+    }
+
     /**
      * Makes a change in its place among the requests: no append runs meanwhile, and none that comes later is acknowledged before it.
      *
@@ -125,19 +152,28 @@ final class AppendGate {
         return inTurn;
     }
 
-    @SuppressWarnings("CollectionUndefinedEquality") // the very future is meant
     private <T> CompletableFuture<T> untilClosed(CompletableFuture<T> reply) {
+        return untilClosed(reply, () -> {});
+    }
+
+    /** @param check throws to turn a success into a failure */
+    @SuppressWarnings("CollectionUndefinedEquality") // the very future is meant
+    private <T> CompletableFuture<T> untilClosed(CompletableFuture<T> reply, CheckedRunnable<IOException> check) {
         CompletableFuture<T> answer = new CompletableFuture<>();
-        Object key = new Object();
-        outstanding.put(key, answer);
+        outstanding.add(answer);
         CompletableFuture<?> unused = reply.whenComplete((done, failure) -> {
-            if (failure == null) {
-                answer.complete(done);
-            } else {
+            outstanding.remove(answer);
+            if (failure != null) {
                 answer.completeExceptionally(failure);
+                return;
+            }
+            try {
+                check.run();
+                answer.complete(done);
+            } catch (IOException | RuntimeException e) {
+                answer.completeExceptionally(e);
             }
         });
-        unused = answer.whenComplete((done, failure) -> outstanding.remove(key));
         String reason = closedReason;
         if (reason != null) {
             close(reason); // closed since the request was let in
@@ -186,10 +222,7 @@ final class AppendGate {
 
     private void awaitFlush(long index, long term, CompletableFuture<Void> flushed, int polls) {
         try {
-            checkOpen();
-            if (log.currentTerm() != term) {
-                throw new ServerNotReadyException("group " + group + ": the term has ended");
-            }
+            checkTerm(term);
             if (log.flushIndex() >= index) {
                 flushed.complete(null);
             } else if (polls == FLUSH_POLLS_MAX) {

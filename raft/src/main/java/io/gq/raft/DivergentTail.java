@@ -1,10 +1,8 @@
 package io.gq.raft;
 
-import io.gq.raft.internals.RatisInternals;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -73,25 +71,12 @@ final class DivergentTail {
                     group.id(),
                     ours,
                     last);
-            for (long index = last.getIndex(); index >= first.getIndex(); index--) {
-                RatisInternals.notifyTruncated(log, log.getTermIndex(index));
-            }
-            return log.truncate(first.getIndex())
-                    .thenApply(end -> checked(end, log, first))
-                    .whenComplete((end, failure) -> {
-                        if (failure != null) { // whoever waits for it by now
-                            group.machine().storageFailed("truncation of the Raft log", new IOException(failure));
-                        }
-                    });
+            return log.truncate(first.getIndex()).whenComplete((end, failure) -> {
+                if (failure != null) { // whoever waits for it by now
+                    group.machine().storageFailed("truncation of the Raft log", new IOException(failure));
+                }
+            });
         }
-    }
-
-    /** Ratis' writer passes over a failure to truncate, taking it for one of a file that a snapshot has replaced. */
-    private static Long checked(Long end, RaftLog log, TermIndex first) {
-        if (log.getFlushIndex() >= first.getIndex()) {
-            throw new CompletionException(new IOException("the log still ends at index " + log.getFlushIndex()));
-        }
-        return end;
     }
 
     private static boolean follows(DivisionInfo info, RaftPeerId leader, long term) {

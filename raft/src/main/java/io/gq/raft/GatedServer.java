@@ -6,8 +6,10 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -20,9 +22,9 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
-import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.Candidacy;
+import org.apache.ratis.server.impl.DirectAppends;
 import org.apache.ratis.server.impl.PooledDivision;
 import org.apache.ratis.server.impl.VotingRights;
 import org.jspecify.annotations.Nullable;
@@ -93,7 +95,12 @@ final class GatedServer implements InvocationHandler {
             return server.appendEntriesAsync(request);
         }
         HostedGroup hosted = group.get();
-        return hosted.gate().append(committingWhatItHolds(request), committing -> append(hosted, committing));
+        CompletableFuture<AppendEntriesReplyProto> direct = request.getEntriesCount() == 0
+                ? null
+                : hosted.gate().tryAppend(request, next -> DirectAppends.tryAsFollower(hosted.division(), next));
+        return direct != null
+                ? direct
+                : hosted.gate().append(committingWhatItHolds(request), committing -> append(hosted, committing));
     }
 
     /** A heartbeat waits for no disk: it is answered where it is read. */
@@ -159,10 +166,15 @@ final class GatedServer implements InvocationHandler {
     }
 
     private Optional<HostedGroup> find(RaftRpcRequestProto request) {
-        return groups.find(new GroupId(raftId(request).getUuid()));
+        return groups.find(groupOf(request));
     }
 
-    private static RaftGroupId raftId(RaftRpcRequestProto request) {
-        return RaftGroupId.valueOf(request.getRaftGroupId().getId());
+    /** Ratis' own conversion goes through a process-wide map of weak references. */
+    static GroupId groupOf(RaftRpcRequestProto request) {
+        ByteBuffer id = request.getRaftGroupId().getId().asReadOnlyByteBuffer();
+        if (id.remaining() != 2 * Long.BYTES) {
+            throw new IllegalArgumentException("group id: " + id.remaining() + " bytes (expected: 16)");
+        }
+        return new GroupId(new UUID(id.getLong(), id.getLong()));
     }
 }

@@ -7,6 +7,7 @@ import io.gq.core.replication.StateMachine;
 import io.gq.core.time.Scheduler;
 import io.gq.raft.leader.Admission;
 import io.gq.raft.leader.ReadRounds;
+import io.gq.raft.log.RecoveredLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -45,6 +46,7 @@ final class HostedGroup implements AppendGate.Log {
             RaftServer server,
             Path directory,
             StateMachine machine,
+            RecoveredLog log,
             RaftConfig config,
             RaftEnvironment environment,
             MachineOwner owner) {
@@ -52,10 +54,10 @@ final class HostedGroup implements AppendGate.Log {
         this.raftId = RaftGroupId.valueOf(id.value());
         this.server = server;
         this.directory = directory;
-        this.machine = new RatisStateMachine(id, machine, config, environment, owner);
+        this.proposals = new Proposals(id, config);
+        this.machine = new RatisStateMachine(id, machine, log, proposals, config, environment, owner);
         this.gate = new AppendGate(id.toString(), this, environment.scheduler());
         this.machine.gatedBy(gate);
-        this.proposals = new Proposals(id, config);
     }
 
     GroupId id() {

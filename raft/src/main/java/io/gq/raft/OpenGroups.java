@@ -8,10 +8,9 @@ import io.gq.core.replication.LogPosition;
 import io.gq.core.replication.LogTail;
 import io.gq.core.replication.StateMachine;
 import io.gq.raft.disk.ConfigurationFile;
-import io.gq.raft.disk.DurableLog;
-import io.gq.raft.disk.RaftLogFiles;
 import io.gq.raft.internals.OpeningDirectories;
 import io.gq.raft.internals.ServerProperties;
+import io.gq.raft.log.RecoveredLog;
 import io.gq.raft.transport.PeerTls;
 import io.gq.raft.transport.PeerTransport;
 import io.gq.raft.wal.WriteAheadLog;
@@ -174,10 +173,13 @@ final class OpenGroups {
         takeOut(hosted);
         wal.restore(hosted.id());
         Path current = hosted.currentDirectory();
-        LogTail tail = DurableLog.read(current, config.storedEntryBytesMax(), config.syncedLog(), environment.files());
+        RecoveredLog log = new RecoveredLog(current, config.storedEntryBytesMax());
+        LogTail tail = log.read(config.syncedLog(), environment.files());
         new ConfigurationFile(current).mend(tail, machine.checkpointed());
-        RaftLogFiles.dropCovered(current, tail, machine.checkpointed().index());
-        hosted.renew(new RatisStateMachine(hosted.id(), machine, config, environment, owner), environment.scheduler());
+        log.continueFrom(machine.checkpointed().index());
+        hosted.renew(
+                new RatisStateMachine(hosted.id(), machine, log, hosted.proposals(), config, environment, owner),
+                environment.scheduler());
         add(hosted, files.founders(hosted.id()));
     }
 
@@ -214,7 +216,7 @@ final class OpenGroups {
 
     private void release(HostedGroup hosted) {
         hosted.awaitNotice();
-        hosted.proposals().abandon();
+        hosted.proposals().abandon("was closed");
         try {
             hosted.machine().close();
         } catch (IOException | RuntimeException e) {

@@ -81,13 +81,6 @@ final class PayloadData extends LogData {
 
     @Override
     public CompletableFuture<ByteString> read(LogEntryProto entry, @Nullable TransactionContext context) {
-        if (context != null) {
-            ByteString held =
-                    context.getStateMachineLogEntry().getStateMachineEntry().getStateMachineData();
-            if (!held.isEmpty()) {
-                return CompletableFuture.completedFuture(held);
-            }
-        }
         ByteBuffer command = entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer();
         return store.read(entry.getTerm(), entry.getIndex(), command)
                 .thenApply(UnsafeByteOperations::unsafeWrap)

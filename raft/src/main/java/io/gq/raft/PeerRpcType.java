@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.util.Optional;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
-import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.rpc.RpcFactory;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.DivisionInfo;
@@ -81,9 +80,7 @@ public final class PeerRpcType implements RpcType {
          * that do not answer, up to an election timeout. A new term it writes to the disk.
          */
         private boolean mayWait(AppendEntriesRequestProto request) {
-            RaftGroupId id = RaftGroupId.valueOf(
-                    request.getServerRequest().getRaftGroupId().getId());
-            Optional<HostedGroup> group = wiring.groups().find(new GroupId(id.getUuid()));
+            Optional<HostedGroup> group = wiring.groups().find(GatedServer.groupOf(request.getServerRequest()));
             try {
                 if (group.isEmpty()) {
                     return false;

@@ -56,7 +56,6 @@ public record RaftConfig(
 
     private static final int ENTRY_MARGIN_BYTES = 64 << 10;
     private static final int STANDARD_ENTRY_BYTES = BatchLimit.STANDARD.entryBytesMax();
-    private static final int UNUSED_WRITE_BUFFER_BYTES = 64;
     private static final int MESSAGE_BYTES_MAX = 64 << 20;
 
     public RaftConfig {
@@ -173,11 +172,6 @@ public record RaftConfig(
         RaftServerConfigKeys.setCloseThreshold(p, time(Duration.ofDays(10_000)));
         RaftServerConfigKeys.setStagingTimeout(p, time(stagingTimeout));
         RaftServerConfigKeys.setStagingCatchupGap(p, stagingGapEntries);
-        // Each proposal that StateMachine.verify refuses costs Ratis one of these for the rest of the term: RatisGroup
-        // counts by itself.
-        RaftServerConfigKeys.Write.setElementLimit(p, Integer.MAX_VALUE / 2);
-        RaftServerConfigKeys.Write.setByteLimit(p, SizeInBytes.valueOf(1L << 50));
-        RaftServerConfigKeys.RetryCache.setExpiryTime(p, time(Duration.ofSeconds(2)));
         // Neither fetches nor read barriers pass through Ratis' read requests; see ReadRounds.
         Read.setLeaderLeaseEnabled(p, false);
         return p;
@@ -200,21 +194,9 @@ public record RaftConfig(
         SizeInBytes appendBytes = SizeInBytes.valueOf(entryBytesMax + ENTRY_MARGIN_BYTES);
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(p, appendBytes);
         RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(p, false);
-        RaftServerConfigKeys.Log.setWriteBufferSize(p, SizeInBytes.valueOf(UNUSED_WRITE_BUFFER_BYTES));
-        RaftServerConfigKeys.Log.setSegmentSizeMax(p, SizeInBytes.valueOf(segmentBytes));
-
-        RaftServerConfigKeys.Log.setSegmentCacheNumMax(p, 2);
-        RaftServerConfigKeys.Log.setSegmentCacheSizeMax(p, SizeInBytes.valueOf(4 << 20));
         RaftServerConfigKeys.Log.setLogMetadataEnabled(p, commitEntries);
-        RaftServerConfigKeys.Log.setReadLockEnabled(p, false);
         // Safe behind AppendGate only; see docs/design/ratis.md.
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(p, false);
-        RaftServerConfigKeys.Log.setCorruptionPolicy(p, RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION);
-        RaftServerConfigKeys.Log.StateMachineData.setCachingEnabled(p, true);
-        RaftServerConfigKeys.Log.setPurgeGap(p, 1);
-        RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(p, false);
-        RaftServerConfigKeys.Log.setPurgePreservationLogNum(p, 0);
-
         RaftServerConfigKeys.Snapshot.setTriggerWhenStopEnabled(p, false);
         RaftServerConfigKeys.Snapshot.setTriggerWhenRemoveEnabled(p, false);
         RaftServerConfigKeys.Snapshot.setCreationGap(p, 1);

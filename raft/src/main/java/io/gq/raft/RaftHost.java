@@ -11,8 +11,7 @@ import io.gq.core.replication.LogPosition;
 import io.gq.core.replication.LogTail;
 import io.gq.core.replication.StateMachine;
 import io.gq.raft.disk.ConfigurationFile;
-import io.gq.raft.disk.DurableLog;
-import io.gq.raft.disk.RaftLogFiles;
+import io.gq.raft.log.RecoveredLog;
 import io.gq.raft.transport.PeerTransport;
 import io.gq.raft.wal.WriteAheadLog;
 import java.io.IOException;
@@ -258,7 +257,8 @@ public final class RaftHost implements AutoCloseable {
     private HostedGroup recover(GroupId group, StateMachineFactory factory)
             throws IOException, DamagedReplicaException {
         Path current = files.directory(group).resolve("current");
-        LogTail tail = DurableLog.read(current, config.storedEntryBytesMax(), config.syncedLog(), environment.files());
+        RecoveredLog log = new RecoveredLog(current, config.storedEntryBytesMax());
+        LogTail tail = log.read(config.syncedLog(), environment.files());
         StateMachine machine = factory.create(group);
         try {
             LogPosition position = machine.open(tail);
@@ -267,10 +267,10 @@ public final class RaftHost implements AutoCloseable {
                         "the checkpoint " + position + " precedes the start of the log at index " + tail.startIndex());
             }
             new ConfigurationFile(current).mend(tail, position);
-            RaftLogFiles.dropCovered(current, tail, position.index());
+            log.continueFrom(position.index());
             GroupOwner owner = new GroupOwner(groups, distrusted, environment);
             HostedGroup hosted =
-                    new HostedGroup(group, server(), files.directory(group), machine, config, environment, owner);
+                    new HostedGroup(group, server(), files.directory(group), machine, log, config, environment, owner);
             owner.owns(hosted);
             return hosted;
         } catch (DamagedReplicaException | IOException | RuntimeException e) {

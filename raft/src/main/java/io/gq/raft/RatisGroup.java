@@ -30,15 +30,14 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.ClientId;
-import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientReply;
-import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SnapshotManagementRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.Candidacy;
+import org.apache.ratis.server.impl.DirectAppends;
 import org.apache.ratis.server.impl.VotingRights;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
@@ -121,7 +120,13 @@ public final class RatisGroup implements ReplicatedGroup {
 
     @Override
     public CompletableFuture<Outcome> propose(ByteBuffer command, @Nullable ByteBuffer payload) {
-        return hosted.proposals().propose(command, payload, this::submit);
+        return hosted.proposals().propose(command, payload, next -> {
+            hosted.checkStands();
+            DirectAppends.asLeader(hosted.division(), (term, index) -> {
+                hosted.machine().verify(term, command);
+                return next.at(term, index);
+            });
+        });
     }
 
     @Override
@@ -184,19 +189,6 @@ public final class RatisGroup implements ReplicatedGroup {
                         RaftGroupIdProto.newBuilder().setId(hosted.raftId().toByteString()))
                 .setCallId(callIds.incrementAndGet())
                 .build();
-    }
-
-    private CompletableFuture<RaftClientReply> submit(Proposal proposal) {
-        RaftClientRequest request = RaftClientRequest.newBuilder()
-                .setClientId(clientId)
-                .setServerId(server.getId())
-                .setGroupId(hosted.raftId())
-                .setCallId(callIds.incrementAndGet())
-                .setType(RaftClientRequest.writeRequestType())
-                .setMessage(proposal)
-                .build();
-        // On our own thread: the order of calls is the order in the log.
-        return call(() -> ((RaftClientAsynchronousProtocol) hosted.division()).submitClientRequestAsync(request));
     }
 
     @Override

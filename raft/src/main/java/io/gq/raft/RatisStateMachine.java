@@ -1,7 +1,5 @@
 package io.gq.raft;
 
-import io.gq.core.BrokerException;
-import io.gq.core.ErrorCode;
 import io.gq.core.GroupId;
 import io.gq.core.PeerId;
 import io.gq.core.replication.DamagedReplicaException;
@@ -12,8 +10,12 @@ import io.gq.core.replication.PayloadStore;
 import io.gq.core.replication.StateMachine;
 import io.gq.raft.disk.LogPurge;
 import io.gq.raft.disk.MemberConfiguration;
+import io.gq.raft.log.PlainTermIndex;
+import io.gq.raft.log.RecoveredLog;
+import io.gq.raft.wal.GroupLogFiles;
 import io.gq.raft.wal.LogWriter;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Optional;
@@ -21,13 +23,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
-import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
-import org.apache.ratis.protocol.Message;
-import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -38,7 +38,6 @@ import org.apache.ratis.server.impl.PooledDivision;
 import org.apache.ratis.server.impl.PooledLog;
 import org.apache.ratis.server.impl.UpdatedMachine;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.TransactionContext;
@@ -64,6 +63,8 @@ final class RatisStateMachine extends BaseStateMachine implements UpdatedMachine
     private final MachineOwner owner;
     private final RaftEnvironment environment;
     private final RaftConfig config;
+    private final RecoveredLog recovered;
+    private final Proposals proposals;
     private final LogPurge purge;
     private final SnapshotCopy copy;
     private final LogData data;
@@ -83,12 +84,20 @@ final class RatisStateMachine extends BaseStateMachine implements UpdatedMachine
 
     /** @param machine open; owned by this adapter from now on */
     RatisStateMachine(
-            GroupId group, StateMachine machine, RaftConfig config, RaftEnvironment environment, MachineOwner owner) {
+            GroupId group,
+            StateMachine machine,
+            RecoveredLog recovered,
+            Proposals proposals,
+            RaftConfig config,
+            RaftEnvironment environment,
+            MachineOwner owner) {
         this.group = group;
         this.machine = machine;
         this.owner = owner;
         this.environment = environment;
         this.config = config;
+        this.recovered = recovered;
+        this.proposals = proposals;
         PayloadStore payloads = machine.payloads();
         this.data = payloads == null
                 ? new LogData(this::beforeTruncate)
@@ -146,11 +155,16 @@ final class RatisStateMachine extends BaseStateMachine implements UpdatedMachine
         super.initialize(server, id, storage);
         RaftServer.Division initialized = server.getDivision(id);
         PooledDivision.install(initialized, this, owner.dismissal(), environment.io(), environment.scheduler());
+        GroupLogFiles files = owner.openLogFiles(storage.getMetadataFile().getMetadata(), data::syncJournaled);
         logWriter = PooledLog.install(
                 initialized,
-                owner.openLogFiles(storage.getMetadataFile().getMetadata(), data::syncJournaled),
-                machine.payloads(),
-                config.syncedLog(),
+                new PooledLog.Setup(
+                        recovered,
+                        files,
+                        machine.payloads(),
+                        proposals::find,
+                        config.syncedLog(),
+                        config.segmentBytes()),
                 environment.io(),
                 environment.scheduler());
         division = initialized;
@@ -209,51 +223,21 @@ final class RatisStateMachine extends BaseStateMachine implements UpdatedMachine
 
     // Proposals
 
-    @Override
-    public TransactionContext startTransaction(RaftClientRequest request) throws IOException {
-        if (!(request.getMessage() instanceof Proposal proposal)) {
-            throw new StateMachineException("message: " + request.getMessage() + " (expected: a proposal)", false);
+    /** Throws unless the command may be appended next. Called under the group's monitor. */
+    void verify(long term, ByteBuffer command) throws StateMachineException {
+        if (broken) {
+            throw new StateMachineException("group " + group + " is closed here", false);
         }
-        return TransactionContext.newBuilder()
-                .setStateMachine(this)
-                .setClientRequest(request)
-                .setLogData(proposal.command())
-                .setStateMachineData(proposal.payload())
-                .setStateMachineContext(proposal)
-                .build();
-    }
-
-    /** On a follower, and for entries of earlier terms: holds no payload, which the log's writer has already got. */
-    @Override
-    public TransactionContext startTransaction(LogEntryProto entry, RaftPeerRole role) {
-        return TransactionContext.newBuilder()
-                .setStateMachine(this)
-                .setLogEntry(LogProtoUtils.removeStateMachineData(entry))
-                .setServerRole(role)
-                .build();
-    }
-
-    @Override
-    public TransactionContext preAppendTransaction(TransactionContext transaction) throws IOException {
-        if (transaction.getStateMachineContext() instanceof Proposal proposal) {
-            if (broken) {
-                throw new StateMachineException("group " + group + " is closed here", false);
-            }
-            String refusal;
-            try {
-                refusal = machine.verify(
-                        division().getInfo().getCurrentTerm(),
-                        proposal.command().asReadOnlyByteBuffer());
-            } catch (RuntimeException e) {
-                owner.failed(new GroupFailure(GroupFailure.Kind.DEFECT, "verify", e));
-                refusal = e.toString();
-            }
-            if (refusal != null) {
-                throw new StateMachineException(refusal, false);
-            }
-            proposal.enterLog();
+        String refusal;
+        try {
+            refusal = machine.verify(term, command.asReadOnlyBuffer());
+        } catch (RuntimeException e) {
+            owner.failed(new GroupFailure(GroupFailure.Kind.DEFECT, "verify", e));
+            refusal = e.toString();
         }
-        return transaction;
+        if (refusal != null) {
+            throw new StateMachineException(refusal, false);
+        }
     }
 
     boolean isWritingLog() {
@@ -288,58 +272,54 @@ final class RatisStateMachine extends BaseStateMachine implements UpdatedMachine
      * group whose machine threw applies nothing more; nothing of what Ratis then counts as applied outlives the group.
      */
     @Override
-    public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
-        LogEntryProto entry = transaction.getLogEntry();
-        LogPosition position = new LogPosition(entry.getTerm(), entry.getIndex());
-        Outcome[] outcome = new Outcome[1];
-        boolean done = advance(position, () -> {
-            outcome[0] = machine.apply(new Entry(
-                    position.term(),
-                    position.index(),
-                    entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer()));
-        });
-        if (transaction.getStateMachineContext() instanceof Proposal proposal) {
-            if (done) {
-                proposal.answer(outcome[0]);
-            } else {
-                proposal.fail(new BrokerException(
-                        ErrorCode.OUTCOME_UNKNOWN,
-                        "the state machine of group " + group + " failed after the entry was appended"));
-            }
+    public void apply(LogEntryProto logged) {
+        Entry entry = new Entry(
+                logged.getTerm(),
+                logged.getIndex(),
+                logged.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer());
+        LogPosition position = entry.position();
+        Outcome outcome = advance(position, () -> machine.apply(entry));
+        if (outcome != null) {
+            proposals.applied(position, outcome);
+        } else {
+            proposals.abandon("failed");
         }
-        return done
-                ? CompletableFuture.completedFuture(new OutcomeMessage(outcome[0]))
-                : CompletableFuture.failedFuture(new IllegalStateException("the state machine has failed"));
     }
 
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
         LogPosition position = new LogPosition(term, index);
-        advance(position, () -> machine.skip(position));
+        Outcome unused = advance(position, () -> {
+            machine.skip(position);
+            return Outcome.DONE;
+        });
     }
 
-    private boolean advance(LogPosition position, Runnable step) {
+    /** Returns null if the machine has failed. */
+    private @Nullable Outcome advance(LogPosition position, Supplier<Outcome> step) {
         if (broken) {
-            return false;
+            return null;
         }
+        Outcome outcome;
         lock.lock();
         try {
-            step.run();
+            outcome = step.get();
         } catch (RuntimeException | Error e) {
             broken = true;
             owner.failed(GroupFailure.of(GroupFailure.Kind.DEFECT, "apply " + position, e));
-            return false;
+            return null;
         } finally {
             lock.unlock();
         }
         applied = position;
         waiters.applied(position.index());
-        return true;
+        return outcome;
     }
 
     @Override
     public TermIndex getLastAppliedTermIndex() {
-        return TermIndex.valueOf(applied.term(), applied.index());
+        LogPosition position = applied;
+        return new PlainTermIndex(position.term(), position.index());
     }
 
     /** Completes when this replica has applied the index; exceptionally when it closes or breaks before. */
@@ -517,6 +497,7 @@ final class RatisStateMachine extends BaseStateMachine implements UpdatedMachine
 
     @Override
     public void notifyNotLeader(Collection<TransactionContext> pending) {
+        proposals.abandon("lost its leader");
         owner.notLeader();
         machine.follow();
         owner.leadershipChanged();

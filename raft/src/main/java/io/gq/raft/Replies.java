@@ -2,7 +2,6 @@ package io.gq.raft;
 
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
-import io.gq.core.replication.Outcome;
 import java.util.concurrent.CompletionException;
 import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
@@ -26,25 +25,7 @@ final class Replies {
 
     private Replies() {}
 
-    /** The outcome of a proposal; throws a {@link BrokerException} where there is none. */
-    static Outcome outcome(Proposal proposal, @Nullable RaftClientReply reply, @Nullable Throwable failure) {
-        if (failure == null && reply != null && reply.isSuccess()) {
-            if (reply.getMessage() instanceof OutcomeMessage message) {
-                return message.outcome();
-            }
-            throw new BrokerException(ErrorCode.OUTCOME_UNKNOWN, "the Raft reply contains no outcome");
-        }
-        Throwable cause = failure != null ? unwrap(failure) : reply == null ? null : reply.getException();
-        if (proposal.enteredLog()) {
-            // Even a NotLeaderException comes for entries that stay in the log and may yet be committed by the next
-            // leader.
-            throw new BrokerException(
-                    ErrorCode.OUTCOME_UNKNOWN, "failed after the entry was appended: " + text(cause), cause);
-        }
-        throw exception(cause);
-    }
-
-    /** Checks the reply to anything but a proposal. */
+    /** Throws unless the reply reports success. */
     static void check(@Nullable RaftClientReply reply, @Nullable Throwable failure) {
         if (failure != null) {
             throw exception(unwrap(failure));

@@ -25,14 +25,6 @@ final class RaftConfigTest {
         assertThat(RaftServerConfigKeys.Log.Appender.bufferByteLimit(p).getSize())
                 .as("Ratis rejects a larger entry")
                 .isGreaterThan(BatchLimit.LARGE.entryBytesMax());
-        assertThat(RaftServerConfigKeys.Log.writeBufferSize(p).getSize())
-                .as("outside the heap, for each group")
-                .isEqualTo(64);
-        assertThat(RaftServerConfigKeys.Log.Appender.bufferByteLimit(p).getSize())
-                .as("what the writer of a log asks right after its buffer's size")
-                .isEqualTo(64 - 8);
-        assertThat(RaftServerConfigKeys.Log.Appender.bufferByteLimit(p).getSize())
-                .isGreaterThan(BatchLimit.LARGE.entryBytesMax());
         assertThat(RaftServerConfigKeys.Read.leaderLeaseEnabled(p)).isFalse();
         assertThat(RaftServerConfigKeys.Log.Appender.installSnapshotEnabled(p)).isFalse();
         assertThat(RaftServerConfigKeys.Log.logMetadataEnabled(p)).isFalse();

@@ -2,7 +2,6 @@ package io.gq.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,18 +14,12 @@ import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupManagementRequest;
-import org.apache.ratis.protocol.Message;
-import org.apache.ratis.protocol.RaftClientReply;
-import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.protocol.exceptions.ResourceUnavailableException;
-import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
-import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.util.AwaitForSignal;
 import org.apache.ratis.util.TimeDuration;
@@ -89,31 +82,6 @@ final class RatisAloneTest {
         }
     }
 
-    /** A refused append keeps its permit. */
-    @Test
-    void shouldLoseAPermitWhenAnAppendIsRefused() throws Exception {
-        BaseStateMachine refusing = new BaseStateMachine() {
-            @Override
-            public TransactionContext preAppendTransaction(TransactionContext transaction) throws IOException {
-                throw new StateMachineException("no", false);
-            }
-        };
-        try (RaftServer server = server(refusing)) {
-            server.start();
-            server.groupManagement(GroupManagementRequest.newAdd(
-                    ClientId.randomId(), server.getId(), callIds++, RaftGroup.valueOf(GROUP, SELF), true));
-            await().until(() -> server.getDivision(GROUP).getInfo().isLeaderReady());
-
-            for (int i = 0; i < 4; i++) {
-                assertThat(write(server).getException()).isInstanceOf(StateMachineException.class);
-            }
-
-            assertThatThrownBy(() -> write(server))
-                    .as("nothing is pending")
-                    .hasRootCauseInstanceOf(ResourceUnavailableException.class);
-        }
-    }
-
     /** A signal that comes while nobody waits is lost. */
     @Test
     void shouldSleepThroughASignalWhenItCameBefore() throws Exception {
@@ -123,23 +91,10 @@ final class RatisAloneTest {
         assertThat(signal.await(10, TimeUnit.MILLISECONDS)).isFalse();
     }
 
-    private RaftClientReply write(RaftServer server) throws Exception {
-        return server.submitClientRequestAsync(RaftClientRequest.newBuilder()
-                        .setClientId(ClientId.randomId())
-                        .setServerId(server.getId())
-                        .setGroupId(GROUP)
-                        .setCallId(callIds++)
-                        .setType(RaftClientRequest.writeRequestType())
-                        .setMessage(Message.valueOf("x"))
-                        .build())
-                .get(10, TimeUnit.SECONDS);
-    }
-
     private RaftServer server(BaseStateMachine machine) throws IOException {
         RaftProperties properties = new RaftProperties();
         RaftServerConfigKeys.setStorageDir(properties, List.of(directory.toFile()));
         GrpcConfigKeys.Server.setPort(properties, 0);
-        RaftServerConfigKeys.Write.setElementLimit(properties, 4);
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(
                 properties, TimeDuration.valueOf(Duration.ofMillis(50).toMillis(), TimeUnit.MILLISECONDS));
         return RaftServer.newBuilder()

@@ -54,18 +54,4 @@ final class RepliesTest {
         assertThat(Replies.exception(own)).isSameAs(own);
         assertThat(Replies.exception(null).code()).isEqualTo(ErrorCode.INTERNAL);
     }
-
-    @Test
-    void shouldNotPromiseAnythingWhenTheEntryHadEnteredTheLog() {
-        CODES.keySet().forEach(cause -> {
-            Proposal proposal = new Proposal(ToyMachine.bytes("x"), null, closed -> {});
-            assertThatThrownBy(() -> Replies.outcome(proposal, null, cause))
-                    .extracting(e -> ((BrokerException) e).code())
-                    .isEqualTo(CODES.get(cause));
-            proposal.enterLog();
-            assertThatThrownBy(() -> Replies.outcome(proposal, null, cause))
-                    .extracting(e -> ((BrokerException) e).code())
-                    .isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
-        });
-    }
 }

@@ -46,8 +46,9 @@ final class LoggedCommands {
     /** Whether the command only appends batches, without an effect on a feature's table. */
     static boolean isPlainAppend(ByteBuffer command) {
         try {
-            return CommandCodec.decode(command) instanceof PartitionCommand.Append append
-                    && append.effects().isEmpty();
+            return CommandCodec.isBareAppend(command)
+                    || (CommandCodec.decode(command) instanceof PartitionCommand.Append append
+                            && append.effects().isEmpty());
         } catch (MalformedCommandException e) {
             return false;
         }

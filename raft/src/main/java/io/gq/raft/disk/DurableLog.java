@@ -28,9 +28,10 @@ public final class DurableLog {
      * @param synced whether entries are acknowledged only when they are synced
      * @return what the disk has as well
      */
-    public static LogTail read(Path directory, int entryBytesMax, boolean synced, StorageFiles files)
+    public static LogTail read(
+            Path directory, int entryBytesMax, boolean synced, StorageFiles files, RaftLogFiles.Visitor visitor)
             throws IOException, DamagedReplicaException {
-        LogTail tail = read(directory, entryBytesMax);
+        LogTail tail = read(directory, entryBytesMax, visitor);
         if (synced) {
             List<RaftLogFiles.Segment> segments = RaftLogFiles.segments(directory);
             if (!segments.isEmpty() && segments.get(segments.size() - 1).open()) {
@@ -41,9 +42,10 @@ public final class DurableLog {
         return tail;
     }
 
-    private static LogTail read(Path directory, int entryBytesMax) throws IOException, DamagedReplicaException {
+    private static LogTail read(Path directory, int entryBytesMax, RaftLogFiles.Visitor visitor)
+            throws IOException, DamagedReplicaException {
         try {
-            return RaftLogFiles.read(directory, entryBytesMax);
+            return RaftLogFiles.read(directory, entryBytesMax, visitor);
         } catch (FileSystemException e) {
             throw e; // of names, permissions and the like
         } catch (IOException e) {

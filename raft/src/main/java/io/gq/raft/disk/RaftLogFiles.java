@@ -84,11 +84,16 @@ public final class RaftLogFiles {
         return ByteBuffer.wrap(MAGIC).asReadOnlyBuffer();
     }
 
+    /** The size of an entry in a segment. */
+    public static int storedBytes(LogEntryProto entry) {
+        return CodedOutputStream.computeMessageSizeNoTag(entry) + CHECKSUM_BYTES;
+    }
+
     /** Returns the entries as a segment stores them. */
     public static ByteBuffer encode(List<LogEntryProto> entries) throws IOException {
         int size = 0;
         for (LogEntryProto entry : entries) {
-            size += CodedOutputStream.computeMessageSizeNoTag(entry) + CHECKSUM_BYTES;
+            size += storedBytes(entry);
         }
         ByteBuffer bytes = ByteBuffer.allocate(size);
         CRC32C crc = new CRC32C();
@@ -111,7 +116,12 @@ public final class RaftLogFiles {
      * @throws DamagedReplicaException where something is missing or does not fit its checksum
      */
     public static LogTail read(Path directory, int entryBytesMax) throws IOException, DamagedReplicaException {
-        return new RaftLogFiles(directory, entryBytesMax, (segment, position, end, entry) -> {}, Mode.OPEN).read();
+        return read(directory, entryBytesMax, (segment, position, end, entry) -> {});
+    }
+
+    static LogTail read(Path directory, int entryBytesMax, Visitor visitor)
+            throws IOException, DamagedReplicaException {
+        return new RaftLogFiles(directory, entryBytesMax, visitor, Mode.OPEN).read();
     }
 
     /**
@@ -134,23 +144,29 @@ public final class RaftLogFiles {
         return new RaftLogFiles(directory, entryBytesMax, visitor, Mode.SALVAGE).read();
     }
 
-    /**
-     * Deletes the log's files where a snapshot goes beyond their end: Ratis leaves an open file standing and then meets a gap.
-     *
-     * @param tail what {@link #read} returned
-     * @param checkpointIndex everything up to it (inclusive) is durable in the machine
-     */
-    public static void dropCovered(Path directory, LogTail tail, long checkpointIndex) throws IOException {
-        if (tail.endIndex() > checkpointIndex) {
-            return;
-        }
-        for (Path file : Directories.list(directory)) {
-            if (SEGMENT.matcher(file.getFileName().toString()).matches()) {
-                LOG.info("log file covered by the checkpoint file={} checkpointIndex={}", file, checkpointIndex);
-                Files.delete(file);
+    /** Returns the entries of one sealed file. */
+    public static List<LogEntryProto> readSealed(Path file, int entryBytesMax)
+            throws IOException, DamagedReplicaException {
+        List<LogEntryProto> entries = new ArrayList<>();
+        Visitor collect = (segment, position, end, entry) -> entries.add(entry);
+        new RaftLogFiles(Directories.parent(file), entryBytesMax, collect, Mode.VERIFY)
+                .readSegment(segment(file).orElseThrow(), true);
+        return entries;
+    }
+
+    /** Durably deletes the files that start at or after the index, oldest first. */
+    public static void deleteFrom(Path directory, long index) throws IOException {
+        boolean deleted = false;
+        for (Segment segment : segments(directory)) {
+            if (segment.startIndex() >= index) {
+                LOG.info("obsolete log file deleted file={}", segment.file());
+                Files.delete(segment.file());
+                deleted = true;
             }
         }
-        Directories.sync(directory);
+        if (deleted) {
+            Directories.sync(directory);
+        }
     }
 
     private LogTail read() throws IOException, DamagedReplicaException {
@@ -231,7 +247,7 @@ public final class RaftLogFiles {
         }
         byte[] bytes = Files.readAllBytes(file);
         if (segment.open() && allZero(bytes, commonPrefix(bytes))) {
-            return; // made, but nothing was written yet: Ratis removes it
+            return; // created, but nothing was written yet
         }
         if (commonPrefix(bytes) < MAGIC.length) {
             throw damaged(file, "magic", "different", "RaftLog1");

@@ -27,7 +27,6 @@ public final class IoThreads implements AutoCloseable {
     private static final int NOTICE_THREADS = 4;
     private static final int NAME_THREADS = 2;
     private static final int CATCH_UP_THREADS = 2;
-    private static final int EVICTION_THREADS = 2;
     private static final int LOG_WRITES_MIN = 16;
     private static final long IDLE_S = 30;
     private static final long CLOSE_WAIT_S = 5;
@@ -38,7 +37,6 @@ public final class IoThreads implements AutoCloseable {
     private final ThreadPoolExecutor waiting;
     private final ThreadPoolExecutor notices;
     private final ThreadPoolExecutor catchUp;
-    private final ThreadPoolExecutor eviction;
     private final ThreadPoolExecutor names;
     private final GroupPool groups;
     private final Executor logWrites;
@@ -63,7 +61,6 @@ public final class IoThreads implements AutoCloseable {
         this.lookup = new NameLookup(names);
         this.catchUp = pool(CATCH_UP_THREADS, named.apply("gq-raft-catch-up"));
         this.logWrites = new LimitedExecutor(groups, Math.max(LOG_WRITES_MIN, 8 * lanes));
-        this.eviction = pool(EVICTION_THREADS, named.apply("gq-raft-eviction"));
     }
 
     private static EventLoopGroup roundLoops(int count, ThreadFactory threads, ThreadFactory standby, Executor pool) {
@@ -157,17 +154,12 @@ public final class IoThreads implements AutoCloseable {
         return logWrites;
     }
 
-    /** Cuts down caches of logs, each under the lock of its log. */
-    public ExecutorService eviction() {
-        return eviction;
-    }
-
     /** Ends the threads; the servers were closed before. */
     @Override
     public void close() {
         loops.shutdownGracefully(0, CLOSE_WAIT_S, TimeUnit.SECONDS)
                 .awaitUninterruptibly(CLOSE_WAIT_S, TimeUnit.SECONDS);
-        List.of(votes, waiting, notices, catchUp, eviction, names).forEach(ThreadPoolExecutor::shutdown);
+        List.of(votes, waiting, notices, catchUp, names).forEach(ThreadPoolExecutor::shutdown);
         groups.shutdown();
         lookup.close();
     }

@@ -53,7 +53,6 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
     private volatile RaftStorageMetadata vote;
     private volatile @Nullable IOException failure;
     private volatile boolean closed;
-    private volatile long sealedIndex = -1;
 
     private final Object writing = new Object();
     private final LogDirectory segments;
@@ -99,14 +98,12 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
         return wal.isJournaling();
     }
 
-    /** The last index of the latest segment that has its final name; -1 if none got it since the last truncation. */
-    public long sealedIndex() {
-        return sealedIndex;
-    }
-
-    /** Continues a synced open segment that ends with its last entry. */
-    public void resumeSegment(long firstIndex) throws IOException {
-        change(() -> continueAt(firstIndex, segments.resume(firstIndex), false));
+    /** Continues a synced open segment, whose entries end at the position. */
+    public void resumeSegment(long firstIndex, long position) throws IOException {
+        change(() -> {
+            segments.resume(firstIndex, position);
+            continueAt(firstIndex, position, false);
+        });
     }
 
     public void startSegment(long firstIndex) throws IOException {
@@ -170,7 +167,7 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
         unwrittenEntries = null;
         unwrittenRoll = true;
         unwritten.add(() -> {
-            seal(lastIndex);
+            segments.seal(lastIndex);
             segments.start(lastIndex + 1);
             files.syncDirectory(directory);
         });
@@ -246,13 +243,8 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
     public void sealSegment(long lastIndex) throws IOException {
         change(() -> {
             writeUnwritten();
-            seal(lastIndex);
+            segments.seal(lastIndex);
         });
-    }
-
-    private void seal(long lastIndex) throws IOException {
-        segments.seal(lastIndex);
-        sealedIndex = lastIndex;
     }
 
     /**
@@ -264,7 +256,6 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
         change(() -> {
             finish();
             wal.release(group);
-            sealedIndex = -1;
             segments.truncate(deleted, remainder);
         });
     }

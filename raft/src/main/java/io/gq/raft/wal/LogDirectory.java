@@ -10,7 +10,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the log segments of one group, in the format of Ratis. Every call may wait for the disk. Not thread-safe. */
-final class LogDirectory {
+public final class LogDirectory {
 
     private static final int PREALLOCATE_BYTES = 64 << 10;
     private static final ByteBuffer ZEROS =
@@ -30,22 +30,21 @@ final class LogDirectory {
         this.directory = directory;
     }
 
-    static Path openSegment(Path directory, long startIndex) {
+    public static Path openSegment(Path directory, long startIndex) {
         return directory.resolve("log_inprogress_" + startIndex);
     }
 
-    static Path sealedSegment(Path directory, long startIndex, long lastIndex) {
+    public static Path sealedSegment(Path directory, long startIndex, long lastIndex) {
         return directory.resolve("log_" + startIndex + "-" + lastIndex);
     }
 
-    /** Continues a synced open segment that ends with its last entry, and returns its size. */
-    long resume(long firstIndex) throws IOException {
+    /** Continues a synced open segment, in which only zeros follow the position. */
+    void resume(long firstIndex, long position) throws IOException {
         StorageFile file = files.open(openSegment(directory, firstIndex));
         segment = file;
         startIndex = firstIndex;
-        endPosition = file.size();
-        allocatedBytes = endPosition;
-        return endPosition;
+        endPosition = position;
+        allocatedBytes = file.size();
     }
 
     /** Creates an empty open segment. */

@@ -443,19 +443,6 @@ final class RaftLogFilesTest {
         Files.move(half, file, StandardCopyOption.REPLACE_EXISTING);
     }
 
-    @Test
-    void shouldDropFilesOnlyWhenTheCheckpointGoesBeyondThem() throws Exception {
-        write("log_0-1", entries(1, 0, "a", "b"));
-        write("log_inprogress_2", entries(1, 2, "c"));
-
-        RaftLogFiles.dropCovered(directory, read(), 1);
-        assertThat(read().endIndex()).isEqualTo(3);
-        RaftLogFiles.dropCovered(directory, read(), 2);
-        assertThat(read().endIndex()).as("Ratis goes on after its last entry").isEqualTo(3);
-        RaftLogFiles.dropCovered(directory, read(), 3);
-        assertThat(read()).isEqualTo(LogTail.EMPTY);
-    }
-
     private LogTail read() throws IOException, DamagedReplicaException {
         return RaftLogFiles.read(directory, ENTRY_BYTES_MAX);
     }

@@ -65,13 +65,12 @@ final class LogWriterTest implements LogWriter.Listener {
 
         assertThat(writer.flushIndex()).isEqualTo(2);
         assertThat(disk.operations() - before).isEqualTo(2);
-        assertThat(files.sealedIndex()).isEqualTo(-1);
+        assertThat(rolled).isNotDone();
         assertThat(purged).isNotDone();
 
         runAll();
         assertThat(rolled).isCompleted();
         assertThat(purged).isCompleted();
-        assertThat(files.sealedIndex()).isEqualTo(1);
         assertThat(disk.list(GROUP)).containsExactly(Path.of("log_inprogress_2"));
     }
 

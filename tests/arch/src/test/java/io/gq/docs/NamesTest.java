@@ -45,7 +45,6 @@ class NamesTest {
             "O_DIRECT",
             "PutObject",
             "RaftServerImpl",
-            "SegmentedRaftLogWorker",
             "TruncateLog",
             "serverExecutor");
 

@@ -158,6 +158,13 @@ public final class CommandCodec {
         return form != null && form.inline;
     }
 
+    /** Whether an encoded command has the form of an append without effects. Does not change the buffer. */
+    public static boolean isBareAppend(ByteBuffer command) {
+        return command.remaining() >= 2
+                && command.get(command.position()) == VERSION
+                && command.get(command.position() + 1) == Form.APPEND.code;
+    }
+
     /** Stands in for an inlined payload, because only entries with a payload are passed to the log. */
     public static ByteBuffer payloadPlaceholder() {
         return ByteBuffer.allocate(1);

@@ -5,15 +5,21 @@ import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.MemoizedSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,14 +32,17 @@ final class PooledLeader extends LeaderStateImpl {
     private static final Logger LOG = LoggerFactory.getLogger(PooledLeader.class);
     private static final MethodHandle PREPARE = step("prepare");
     private static final MethodHandle CHECK_STAGING = step("checkStaging");
+    private static final int APPENDS_PER_COMMIT_INFO = 16;
 
     private final RaftServerImpl server;
     private final GroupRuntime runtime;
     private final Turn turn;
     private final Queue<StateUpdateEvent> events;
+    private final Iterable<LogAppender> appenders;
+    private final boolean logsCommits;
     private boolean prepared; // of the turn
     private volatile boolean checkDue;
-    private volatile boolean steppingDown;
+    private volatile boolean commitDue;
     private volatile CatchUpRounds rounds = new CatchUpRounds(0);
     private final AtomicBoolean checkScheduled = new AtomicBoolean();
 
@@ -46,6 +55,8 @@ final class PooledLeader extends LeaderStateImpl {
         this.runtime = runtime;
         this.turn = new Turn(runtime, this::step, runtime.rounds(), this::tryCommit);
         this.events = events();
+        this.appenders = (SenderList) kept("senders");
+        this.logsCommits = (Boolean) kept("logMetadataEnabled");
     }
 
     private static MethodHandle step(String name) {
@@ -100,29 +111,72 @@ final class PooledLeader extends LeaderStateImpl {
         follower.updateCommitIndex(commitIndex);
     }
 
-    /** Called for each answer and each sync, of which a commit needs a majority only. */
+    /** Followers need the members' commit indexes only to purge their logs, so most appends with entries omit them. */
+    @Override
+    public AppendEntriesRequestProto newAppendEntriesRequestProto(
+            FollowerInfo follower, List<LogEntryProto> entries, @Nullable TermIndex previous, long callId) {
+        long commitIndex = server.getRaftLog().getLastCommittedIndex(); // before the term, which throws if it has ended
+        boolean withMembers = entries.isEmpty() || callId % APPENDS_PER_COMMIT_INFO == 0;
+        return ServerProtoUtils.toAppendEntriesRequestProto(
+                server.getMemberId(),
+                follower.getId(),
+                getCurrentTerm(),
+                entries,
+                ServerImplUtils.effectiveCommitIndex(commitIndex, previous, entries.size()),
+                isFollowerBootstrapping(follower),
+                previous,
+                withMembers ? server.getCommitInfos() : null,
+                callId,
+                null);
+    }
+
+    /** Called for each response and each sync, of which a commit needs only a majority. */
     @Override
     void submitUpdateCommitEvent() {
-        if (mayCommit()) {
-            super.submitUpdateCommitEvent();
+        if (!hasSettledMembers() || majorityIndex() > server.getRaftLog().getLastCommittedIndex()) {
+            commitDue = true;
             turn.wakeSoon();
         }
     }
 
-    /** False where too few replicas hold more than is committed; true says little. */
-    private boolean mayCommit() {
+    private boolean hasSettledMembers() {
         RaftConfigurationImpl members = server.getRaftConf();
-        if (members.isTransitional() || inStagingState()) {
-            return true;
+        return members.isStable()
+                && !inStagingState()
+                && members.getLogEntryIndex() <= server.getRaftLog().getLastCommittedIndex();
+    }
+
+    /** The last index that this replica and a majority of the voters have stored. Valid while the members are settled. */
+    private long majorityIndex() {
+        PeerConfiguration voters = server.getRaftConf().getConf();
+        long flushIndex = server.getRaftLog().getFlushIndex();
+        long[] indexes = new long[voters.size()];
+        Arrays.fill(indexes, RaftLog.INVALID_LOG_INDEX);
+        int known = 0;
+        if (voters.contains(server.getId())) {
+            indexes[known++] = flushIndex;
         }
-        long committed = server.getRaftLog().getLastCommittedIndex();
-        long holding = getLogAppenders()
-                .filter(appender -> appender.getFollower().getMatchIndex() > committed)
-                .count();
-        if (server.getRaftLog().getFlushIndex() > committed) {
-            holding++;
+        for (LogAppender appender : appenders) {
+            if (known < indexes.length && voters.contains(appender.getFollowerId())) {
+                indexes[known++] = appender.getFollower().getMatchIndex();
+            }
         }
-        return holding > members.getCurrentPeers().size() / 2;
+        Arrays.sort(indexes);
+        return Math.min(flushIndex, indexes[(indexes.length - 1) / 2]);
+    }
+
+    /** Ratis decides if the commit may change the members or has to be logged. */
+    private void commit() {
+        synchronized (server) {
+            if (!isRunning()) {
+                return;
+            }
+            if (logsCommits || !hasSettledMembers()) {
+                super.submitUpdateCommitEvent();
+            } else if (server.getState().updateCommitIndex(majorityIndex(), getCurrentTerm(), true)) {
+                notifySenders();
+            }
+        }
     }
 
     @Override
@@ -130,7 +184,6 @@ final class PooledLeader extends LeaderStateImpl {
         if (reason == StepDownReason.JVM_PAUSE && server.getRaftConf().isSingleton()) {
             return; // no other replica can have been elected during the pause
         }
-        steppingDown = true;
         super.submitStepDownEvent(term, reason);
         turn.wake();
     }
@@ -202,22 +255,30 @@ final class PooledLeader extends LeaderStateImpl {
         return appender.getFollower().getLastRpcResponseTime().elapsedTimeMs() > server.getMaxTimeoutMs();
     }
 
-    /** Executes the events if they can only advance the commit index. Changing the members or the role writes files. */
+    /** Advances the commit index if nothing else is due. Changing the members or the role writes files. */
     private boolean tryCommit() {
-        int count = events.size(); // first: a step-down is flagged before it is queued
-        if (!prepared
-                || steppingDown
-                || checkDue
-                || inStagingState()
-                || server.getRaftConf().getLogEntryIndex() > server.getRaftLog().getLastCommittedIndex()) {
+        if (!prepared || checkDue || logsCommits || !hasSettledMembers()) {
             return false;
         }
-        step(count);
-        return true;
+        commitIfDue();
+        return events.isEmpty();
+    }
+
+    private void commitIfDue() {
+        if (commitDue) {
+            commitDue = false;
+            try {
+                commit();
+            } catch (RuntimeException e) {
+                LOG.warn("leader task failed group={}", server.getMemberId(), e);
+            }
+        }
     }
 
     private void step() {
-        steppingDown = false;
+        if (prepared) {
+            commitIfDue();
+        }
         step(events.size());
         if (checkDue) {
             checkDue = false;
@@ -243,7 +304,7 @@ final class PooledLeader extends LeaderStateImpl {
         } catch (Throwable e) { // of a method handle
             LOG.warn("leader task failed group={}", server.getMemberId(), e);
         }
-        if (!events.isEmpty()) {
+        if (commitDue || !events.isEmpty()) {
             turn.wakeSoon();
         }
     }

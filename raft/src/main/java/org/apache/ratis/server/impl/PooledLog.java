@@ -3,8 +3,9 @@ package org.apache.ratis.server.impl;
 import io.gq.core.replication.FileWrite;
 import io.gq.core.replication.PayloadStore;
 import io.gq.core.time.Scheduler;
-import io.gq.raft.internals.LogCacheEviction;
 import io.gq.raft.internals.RatisInternals;
+import io.gq.raft.log.GroupLog;
+import io.gq.raft.log.RecoveredLog;
 import io.gq.raft.transport.IoThreads;
 import io.gq.raft.wal.GroupLogFiles;
 import io.gq.raft.wal.LogWriter;
@@ -13,46 +14,48 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongFunction;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.apache.ratis.server.raftlog.RaftLog;
-import org.apache.ratis.server.raftlog.segmented.PooledLogWorker;
-import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
 import org.apache.ratis.server.storage.RaftStorageMetadataFile;
 import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.util.JavaUtils;
 import org.jspecify.annotations.Nullable;
 
-/** Gives a group a Raft log that has no threads of its own. */
+/** Gives a group a {@link GroupLog} in place of the log of Ratis. */
 public final class PooledLog {
     private PooledLog() {}
 
     /**
-     * Must be called while the group's state machine is initialized: the storage exists by then, and the log does not.
-     *
+     * @param proposed as {@link GroupLog.Owner#proposed}
      * @param synced whether entries are acknowledged only when they are durable
      */
-    public static LogWriter install(
-            RaftServer.Division division,
+    public record Setup(
+            RecoveredLog recovered,
             GroupLogFiles files,
             @Nullable PayloadStore payloads,
+            LongFunction<@Nullable LogEntryProto> proposed,
             boolean synced,
-            IoThreads threads,
-            Scheduler scheduler) {
+            int fileBytesMax) {}
+
+    /** Must be called while the group's state machine is initialized: the storage exists by then, and the log does not. */
+    public static LogWriter install(RaftServer.Division division, Setup setup, IoThreads threads, Scheduler scheduler) {
         RaftServerImpl server = (RaftServerImpl) division;
+        Events events = new Events(server, setup);
         LogWriter writer = new LogWriter(
-                files,
-                synced,
-                new Events(server, payloads),
+                setup.files(),
+                setup.synced(),
+                events,
                 new LogWriter.Threads(threads::inRound, threads.logWrites(), scheduler));
         try {
             @SuppressWarnings("unchecked")
             AtomicReference<RaftStorageMetadataFile> vote = (AtomicReference<RaftStorageMetadataFile>)
                     RatisInternals.value(RatisInternals.value(server.getRaftStorage(), "metaFile"), "ref");
-            vote.set(files);
-            SegmentedRaftLog log = create(server);
-            PooledLogWorker.install(log, server, files, writer, server::submitUpdateCommitEvent);
-            LogCacheEviction.install(log, threads.eviction());
+            vote.set(setup.files());
+            GroupLog log = new GroupLog(events, setup.recovered(), setup.files(), writer, setup.fileBytesMax());
             RatisInternals.set(server.getState(), "log", JavaUtils.memoize(() -> open(log, server.getState())));
             return writer;
         } catch (ReflectiveOperationException e) {
@@ -60,37 +63,37 @@ public final class PooledLog {
         }
     }
 
-    private static SegmentedRaftLog create(RaftServerImpl server) {
-        return SegmentedRaftLog.newBuilder()
-                .setMemberId(server.getMemberId())
-                .setServer(server)
-                .setStorage(server.getRaftStorage())
-                .setProperties(server.getRaftServer().getProperties())
-                .setSnapshotIndexSupplier(() -> snapshotIndex(server))
-                .setGetTransactionContext(server::getTransactionContext)
-                .setNotifyTruncatedLogEntry(server::notifyTruncatedLogEntry)
-                .build();
-    }
-
-    private static long snapshotIndex(RaftServerImpl server) {
-        SnapshotInfo snapshot = server.getStateMachine().getLatestSnapshot();
-        return snapshot == null ? RaftLog.INVALID_LOG_INDEX : snapshot.getIndex();
-    }
-
-    private static RaftLog open(SegmentedRaftLog log, ServerState state) {
+    private static RaftLog open(GroupLog log, ServerState state) {
         try {
-            log.open(log.getSnapshotIndex(), entry -> {
-                if (entry.hasConfigurationEntry()) {
-                    state.setRaftConf(LogProtoUtils.toRaftConfiguration(entry));
-                }
-            });
+            log.open(log.getSnapshotIndex(), entry -> state.setRaftConf(LogProtoUtils.toRaftConfiguration(entry)));
             return log;
         } catch (IOException e) {
             throw new UncheckedIOException("cannot open the Raft log: " + e.getMessage(), e);
         }
     }
 
-    private record Events(RaftServerImpl server, @Nullable PayloadStore payloads) implements LogWriter.Listener {
+    private record Events(RaftServerImpl server, Setup setup) implements LogWriter.Listener, GroupLog.Owner {
+        @Override
+        public StateMachine machine() {
+            return server.getStateMachine();
+        }
+
+        @Override
+        public long checkpointIndex() {
+            SnapshotInfo snapshot = machine().getLatestSnapshot();
+            return snapshot == null ? RaftLog.INVALID_LOG_INDEX : snapshot.getIndex();
+        }
+
+        @Override
+        public @Nullable LogEntryProto proposed(long index) {
+            return setup.proposed().apply(index);
+        }
+
+        @Override
+        public void truncated(long index) {
+            server.getState().truncate(index);
+        }
+
         @Override
         public CompletableFuture<?> flushPayloads(long index) {
             return server.getStateMachine().data().flush(index);
@@ -98,6 +101,7 @@ public final class PooledLog {
 
         @Override
         public @Nullable List<FileWrite> journalPayloads(int bytesMax) {
+            PayloadStore payloads = setup.payloads();
             return payloads == null ? List.of() : payloads.journal(bytesMax);
         }
 

@@ -1,14 +1,12 @@
 package org.apache.ratis.server.impl;
 
+import io.gq.raft.log.GroupLog;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.util.LifeCycle;
@@ -24,7 +22,7 @@ final class PooledUpdater extends StateMachineUpdater {
 
     private static final Logger LOG = LoggerFactory.getLogger(PooledUpdater.class);
 
-    /** A longer backlog would hold up the loop, and its entries may have left the log's cache. */
+    /** A longer backlog would hold up the loop. */
     private static final int ROUND_ENTRIES_MAX = 64;
 
     private enum State {
@@ -37,7 +35,7 @@ final class PooledUpdater extends StateMachineUpdater {
     private final RaftServerImpl server;
     private final StateMachine machine;
     private final UpdatedMachine updated;
-    private final RaftLog log;
+    private final GroupLog log;
     private final Turn turn;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final AtomicBoolean stopping = new AtomicBoolean();
@@ -59,7 +57,7 @@ final class PooledUpdater extends StateMachineUpdater {
         this.server = server;
         this.machine = server.getStateMachine();
         this.updated = updated;
-        this.log = server.getState().getLog();
+        this.log = (GroupLog) server.getState().getLog();
         this.applied = log.getSnapshotIndex();
         this.checkpointed = applied;
         this.turn = new Turn(runtime, this::step, runtime.rounds(), this::tryApply);
@@ -119,7 +117,7 @@ final class PooledUpdater extends StateMachineUpdater {
             if (state == State.RUNNING) {
                 apply();
                 if (state == State.RUNNING && !stopping.get()) {
-                    purge(updated.adoptCheckpoint());
+                    checkpointed(updated.adoptCheckpoint());
                 }
                 if (isCheckpointDue()) {
                     checkpoint();
@@ -147,7 +145,7 @@ final class PooledUpdater extends StateMachineUpdater {
                 return false;
             }
             while (state == State.RUNNING && applied < committed) {
-                LogEntryProto entry = log.get(applied + 1);
+                LogEntryProto entry = log.getIfCached(applied + 1);
                 if (entry == null
                         || !entry.hasStateMachineLogEntry()
                         || !updated.appliesFromMemory(entry.getStateMachineLogEntry())) {
@@ -175,21 +173,13 @@ final class PooledUpdater extends StateMachineUpdater {
     private void apply(LogEntryProto entry) throws IOException {
         if (entry.hasConfigurationEntry() && updated.isKept(entry.getConfigurationEntry())) {
             confirm(entry);
-        } else if (entry.hasStateMachineLogEntry()
-                && server.getRole().getLeaderState().isEmpty()) {
-            applyAsFollower(entry);
+        } else if (entry.hasStateMachineLogEntry()) {
+            updated.apply(entry);
         } else {
             // a machine that breaks sees to itself
             CompletableFuture<?> unused = server.applyLogToStateMachine(entry);
         }
         applied++;
-        server.getState().getReadRequests().getAppliedIndexConsumer().accept(applied);
-    }
-
-    /** Ratis would also build a client's response and keep it in its retry cache, although nobody waits for one here. */
-    private void applyAsFollower(LogEntryProto entry) {
-        CompletableFuture<?> unused = machine.applyTransaction(server.getTransactionContext(entry, true));
-        server.getTransactionManager().remove(TermIndex.valueOf(entry));
     }
 
     /** As Ratis does with a configuration, but without a file that is written and synced for each new leader. */
@@ -205,7 +195,6 @@ final class PooledUpdater extends StateMachineUpdater {
         SnapshotInfo snapshot = Objects.requireNonNull(machine.getLatestSnapshot(), "snapshot");
         checkpointed = snapshot.getIndex();
         applied = checkpointed;
-        server.getState().getReadRequests().getAppliedIndexConsumer().accept(applied);
         state = State.RUNNING;
     }
 
@@ -227,18 +216,11 @@ final class PooledUpdater extends StateMachineUpdater {
             return;
         }
         server.getSnapshotRequestHandler().completeTakingSnapshot(index);
-        purge(index);
+        checkpointed(index);
     }
 
-    private void purge(long index) {
+    private void checkpointed(long index) {
         Preconditions.assertTrue(index <= applied, () -> "checkpoint " + index + " > applied " + applied);
-        if (index >= 0) {
-            checkpointed = Math.max(checkpointed, index);
-            long needed = server.getCommitInfos().stream()
-                    .mapToLong(CommitInfoProto::getCommitIndex)
-                    .min()
-                    .orElse(index);
-            CompletableFuture<?> unused = log.purge(Math.min(index, needed)); // what the machine has left of it
-        }
+        checkpointed = Math.max(checkpointed, index);
     }
 }

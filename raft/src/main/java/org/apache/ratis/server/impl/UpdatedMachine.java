@@ -1,5 +1,6 @@
 package org.apache.ratis.server.impl;
 
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 
@@ -11,6 +12,9 @@ public interface UpdatedMachine {
 
     /** Whether the entry can be applied now without waiting for a disk. */
     boolean appliesFromMemory(StateMachineLogEntryProto entry);
+
+    /** Applies an entry with a command, and completes its proposal. Does not throw. */
+    void apply(LogEntryProto entry);
 
     /** How many entries are applied between two checkpoints. */
     long checkpointEntries();

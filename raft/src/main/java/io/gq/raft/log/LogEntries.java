@@ -1,0 +1,203 @@
+package io.gq.raft.log;
+
+import io.gq.core.replication.DamagedReplicaException;
+import io.gq.raft.disk.RaftLogFiles;
+import io.gq.raft.wal.LogDirectory;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The entries of a log, by file. It keeps the newest files in memory and reads older ones on demand, but writes nothing. One thread at a
+ * time changes it; any thread may read it without a lock.
+ */
+final class LogEntries {
+    /** The open file and the one before it, so that an entry is never evicted right after its append. */
+    private static final int RECENT_FILES = 2;
+
+    /** One for applying entries and one for each lagging follower of a usual group. */
+    private static final int RELOADED_FILES = 3;
+
+    private final Path directory;
+    private final int entryBytesMax;
+    private final Deque<LogFile> reloaded = new ArrayDeque<>();
+    private volatile List<LogFile> files = List.of();
+    private volatile @Nullable TermIndex last;
+
+    LogEntries(Path directory, int entryBytesMax) {
+        this.directory = directory;
+        this.entryBytesMax = entryBytesMax;
+    }
+
+    /** {@link RaftLog#INVALID_LOG_INDEX} if the log is empty. */
+    long startIndex() {
+        List<LogFile> all = files;
+        return all.isEmpty() ? RaftLog.INVALID_LOG_INDEX : all.get(0).startIndex();
+    }
+
+    @Nullable
+    TermIndex last() {
+        return last;
+    }
+
+    @Nullable
+    LogFile openFile() {
+        List<LogFile> all = files;
+        return all.isEmpty() || all.get(all.size() - 1).isSealed() ? null : all.get(all.size() - 1);
+    }
+
+    /** Returns the file that holds the entry. */
+    @Nullable
+    LogFile find(long index) {
+        List<LogFile> all = files;
+        for (int i = all.size() - 1; i >= 0; i--) {
+            LogFile file = all.get(i);
+            if (index >= file.startIndex()) {
+                return index < file.endIndex() ? file : null;
+            }
+        }
+        return null;
+    }
+
+    /** Returns null if the log lacks the entry, or has evicted it. */
+    @Nullable
+    LogEntryProto cached(long index) {
+        LogFile file = find(index);
+        LogEntryProto[] entries = file == null ? null : file.entries();
+        return file == null || entries == null ? null : entries[file.slot(index)];
+    }
+
+    /** Returns null if the log lacks the entry. May read the disk. */
+    @SuppressWarnings("ReferenceEquality")
+    @Nullable
+    LogEntryProto get(long index) throws IOException {
+        for (LogFile file = find(index); file != null; file = find(index)) {
+            try {
+                return load(file)[file.slot(index)];
+            } catch (IOException e) {
+                if (find(index) == file) { // otherwise it was purged or truncated meanwhile
+                    throw e;
+                }
+            }
+        }
+        return null;
+    }
+
+    private LogEntryProto[] load(LogFile file) throws IOException {
+        LogEntryProto[] entries = file.entries();
+        if (entries != null) {
+            return entries;
+        }
+        try {
+            entries = RaftLogFiles.readSealed(path(file), entryBytesMax).toArray(LogEntryProto[]::new);
+        } catch (DamagedReplicaException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+        synchronized (reloaded) {
+            file.reloaded(entries);
+            reloaded.remove(file);
+            reloaded.add(file);
+            if (reloaded.size() > RELOADED_FILES) {
+                reloaded.remove().evict();
+            }
+        }
+        return entries;
+    }
+
+    /** The name that the file has once the writer has caught up. */
+    Path path(LogFile file) {
+        return file.isSealed()
+                ? LogDirectory.sealedSegment(directory, file.startIndex(), file.endIndex() - 1)
+                : LogDirectory.openSegment(directory, file.startIndex());
+    }
+
+    /** @param storedBytes the size of the entry in its file */
+    void add(LogEntryProto entry, int storedBytes) {
+        LogFile open = openFile();
+        if (open != null) {
+            open.add(entry, storedBytes);
+        } else {
+            LogFile started = new LogFile(entry.getIndex());
+            started.add(entry, storedBytes);
+            List<LogFile> all = new ArrayList<>(files);
+            all.add(started);
+            files = all;
+            evictOlderFiles(all);
+        }
+        last = new PlainTermIndex(entry.getTerm(), entry.getIndex());
+    }
+
+    private void evictOlderFiles(List<LogFile> all) {
+        synchronized (reloaded) {
+            for (LogFile file : all.subList(0, Math.max(0, all.size() - RECENT_FILES))) {
+                if (!reloaded.contains(file)) {
+                    file.evict();
+                }
+            }
+        }
+    }
+
+    /** Returns the first part of a file as a new, sealed one. May read the disk. */
+    LogFile prefix(LogFile file, long endIndex) throws IOException {
+        LogEntryProto[] entries = load(file);
+        LogFile prefix = new LogFile(file.startIndex());
+        for (int slot = 0; slot < file.slot(endIndex); slot++) {
+            prefix.add(entries[slot], RaftLogFiles.storedBytes(entries[slot]));
+        }
+        prefix.seal();
+        return prefix;
+    }
+
+    /**
+     * Removes a file and all later ones, and returns them, oldest first.
+     *
+     * @param remainder takes the place of the first
+     */
+    List<LogFile> removeFrom(LogFile first, @Nullable LogFile remainder) {
+        List<LogFile> all = files;
+        int position = all.indexOf(first);
+        List<LogFile> kept = new ArrayList<>(all.subList(0, position));
+        if (remainder != null) {
+            kept.add(remainder);
+        }
+        replace(kept);
+        return all.subList(position, all.size());
+    }
+
+    /** Removes the sealed files that hold no entry after the index, and returns them, oldest first. */
+    List<LogFile> removeUpTo(long index) {
+        List<LogFile> all = files;
+        int count = 0;
+        while (count < all.size() && all.get(count).isSealed() && all.get(count).endIndex() <= index + 1) {
+            count++;
+        }
+        if (count > 0) {
+            replace(new ArrayList<>(all.subList(count, all.size())));
+        }
+        return all.subList(0, count);
+    }
+
+    void clear() {
+        replace(List.of());
+    }
+
+    private void replace(List<LogFile> kept) {
+        if (kept.isEmpty()) {
+            last = null;
+        } else {
+            LogFile file = kept.get(kept.size() - 1);
+            last = new PlainTermIndex(file.term(file.endIndex() - 1), file.endIndex() - 1);
+        }
+        files = kept;
+        synchronized (reloaded) {
+            reloaded.retainAll(kept);
+        }
+    }
+}
