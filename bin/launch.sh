@@ -98,7 +98,8 @@ case $main in
       jit=$(gq_jit 1)
     fi
     case $jit in
-      full) ;;
+      # With the default inlining, the compiler needs about twice the CPU time for code that is no faster.
+      full) set -- -XX:MaxInlineLevel=7 -XX:FreqInlineSize=150 -XX:InlineSmallCode=1000 -XX:LoopOptsCount=5 "$@" ;;
       # Compiling sooner saves a quarter of the CPU time in the first half minute.
       quick) set -- -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=0.2 "$@" ;;
       *)

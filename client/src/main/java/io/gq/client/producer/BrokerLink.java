@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +33,7 @@ final class BrokerLink {
 
     private final int node;
     private final ClientRuntime runtime;
-    private final Executor loop;
+    private final SenderLoop loop;
     private final Throttling producerThrottling;
     private final Throttling throttling = new Throttling();
     private final Map<Long, Attempt> unanswered = new HashMap<>();
@@ -50,7 +49,7 @@ final class BrokerLink {
     /** One send of one batch. */
     record Attempt(PartitionSender sender, ProducerBatch batch, int generation, int numbering) {}
 
-    BrokerLink(int node, ClientRuntime runtime, Executor loop, Throttling producerThrottling) {
+    BrokerLink(int node, ClientRuntime runtime, SenderLoop loop, Throttling producerThrottling) {
         this.node = node;
         this.runtime = runtime;
         this.loop = loop;
@@ -137,7 +136,7 @@ final class BrokerLink {
         stream = ProduceStream.open(connection, new ProduceStream.Listener() {
             @Override
             public void answered(ProduceResponse answer) {
-                loop.execute(() -> BrokerLink.this.answered(number, answer));
+                loop.executeHere(() -> BrokerLink.this.answered(number, answer));
             }
 
             @Override

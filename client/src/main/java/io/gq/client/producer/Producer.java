@@ -57,7 +57,7 @@ public final class Producer implements AutoCloseable {
     private final Throttling throttling = new Throttling();
     private final BufferMemory memory;
     private final StickyRoundRobin sticky;
-    private final LoopThread loop;
+    private final SenderLoop loop;
     private final ExecutorService callbacks;
     private final Sender sender;
     private final FailureLog failures;
@@ -78,7 +78,7 @@ public final class Producer implements AutoCloseable {
         this.memory = new BufferMemory(
                 config.bufferBytes(), throttling, runtime.outside().nanoTime());
         this.sticky = new StickyRoundRobin(runtime.outside().random());
-        this.loop = new LoopThread(runtime.outside().threads().named("gq-producer"));
+        this.loop = new SenderLoop(new LoopThread(runtime.outside().threads().named("gq-producer")));
         this.callbacks = LoopThread.callbacks(runtime.outside().threads().named("gq-producer-callbacks"));
         this.failures = new FailureLog(runtime.outside().nanoTime());
         this.sender = new Sender(

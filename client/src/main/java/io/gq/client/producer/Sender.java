@@ -7,7 +7,6 @@ import io.gq.client.internal.ClientRuntime;
 import io.gq.client.internal.ClusterView;
 import io.gq.client.internal.Errors;
 import io.gq.client.internal.Futures;
-import io.gq.client.internal.LoopThread;
 import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;
 import io.gq.core.time.Scheduler.Cancellable;
@@ -42,7 +41,7 @@ final class Sender implements SenderHost {
 
     private final ClientRuntime runtime;
     private final ProducerConfig config;
-    private final LoopThread loop;
+    private final SenderLoop loop;
     private final Executor callbacks;
     private final Done done;
     private final FailureLog failures;
@@ -71,7 +70,7 @@ final class Sender implements SenderHost {
     Sender(
             ClientRuntime runtime,
             ProducerConfig config,
-            LoopThread loop,
+            SenderLoop loop,
             Executor callbacks,
             Done done,
             FailureLog failures,
@@ -95,7 +94,7 @@ final class Sender implements SenderHost {
         if (queue.woken.compareAndSet(false, true)) {
             woken.add(queue);
             if (wakeScheduled.compareAndSet(false, true)) {
-                loop.execute(this::advanceWoken);
+                loop.executeHere(this::advanceWoken);
             }
         }
     }
