@@ -6,6 +6,7 @@ import io.gq.partition.state.queue.OffsetRange;
 import io.gq.partition.state.queue.QueueStep;
 import io.gq.partition.state.queue.QueueView;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -30,21 +31,10 @@ final class LeaseExpiry {
     private static final List<Delivery.State> LEASED = List.of(Delivery.State.LEASED);
 
     /** The leases that a worker held beside one that expired. They expire one by one, so the last would seem to have been held alone. */
-    private Set<Holder> accompanied = Set.of();
-
-    private record Holder(String worker, long token) {
-        static Holder of(Lease lease) {
-            return new Holder(lease.worker(), lease.token());
-        }
-    }
+    private final Map<String, Set<Long>> accompaniedTokens = new HashMap<>();
 
     static boolean isDue(QueueView queue, long nowMs) {
         return queue.firstExpiryMs() <= nowMs;
-    }
-
-    static Map<String, Long> heldByWorker(QueueView queue) {
-        return queue.leases().stream()
-                .collect(Collectors.groupingBy(Lease::worker, Collectors.summingLong(Lease::size)));
     }
 
     void expire(EntryDraft draft) {
@@ -52,15 +42,12 @@ final class LeaseExpiry {
         if (expired.isEmpty()) {
             return;
         }
-        Map<String, Long> held = heldByWorker(draft.view());
-        Set<String> holdingSeveral = expired.stream()
-                .map(Lease::worker)
-                .filter(worker -> held.get(worker) > 1)
-                .collect(Collectors.toSet());
-        accompanied = draft.view().leases().stream()
-                .map(Holder::of)
-                .filter(holder -> holdingSeveral.contains(holder.worker()) || accompanied.contains(holder))
-                .collect(Collectors.toSet());
+        QueueView queue = draft.view();
+        accompaniedTokens
+                .keySet()
+                .removeIf(worker -> queue.leasesOfWorker(worker, 1).isEmpty());
+        Map<String, Long> held = new HashMap<>();
+        expired.forEach(lease -> held.computeIfAbsent(lease.worker(), worker -> noteLeases(worker, queue)));
         long records = 0;
         for (Lease lease : expired) {
             if (records >= RECORDS_MAX || !draft.hasCapacity()) {
@@ -71,9 +58,20 @@ final class LeaseExpiry {
         }
     }
 
+    /** Returns how many records the worker holds. */
+    private long noteLeases(String worker, QueueView queue) {
+        List<Lease> leases = queue.leasesOfWorker(worker, Integer.MAX_VALUE);
+        long held = leases.stream().mapToLong(Lease::size).sum();
+        if (held > 1) {
+            accompaniedTokens.put(worker, leases.stream().map(Lease::token).collect(Collectors.toSet()));
+        }
+        return held;
+    }
+
     private QueueStep step(Lease lease, long held, EntryDraft draft) {
         boolean started = lease.kind() == Lease.Kind.SUSPECT_STARTED;
-        boolean alone = !accompanied.contains(Holder.of(lease));
+        boolean alone =
+                !accompaniedTokens.getOrDefault(lease.worker(), Set.of()).contains(lease.token());
         if (lease.size() == 1 && (started || (alone && !lease.holdsSuspects()))) {
             Delivery delivery = Objects.requireNonNull(draft.view().delivery(lease.from(), LEASED));
             QueueStep failure = draft.failure(lease.from(), delivery, QueueStep.EXPIRED, Duration.ZERO, CAUSE);

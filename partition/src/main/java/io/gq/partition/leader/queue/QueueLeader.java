@@ -38,6 +38,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Serves one queue in a partition that this replica leads. Created anew for each term. Thread-safe. */
@@ -397,11 +398,7 @@ public final class QueueLeader {
     /** Returns a worker's leases in offset order. */
     public List<Lease> leasesOf(String worker) {
         return machine.queues()
-                .read(
-                        id,
-                        queue -> queue.leases().stream()
-                                .filter(lease -> lease.worker().equals(worker))
-                                .toList())
+                .read(id, queue -> queue.leasesOfWorker(worker, Integer.MAX_VALUE))
                 .orElse(List.of());
     }
 
@@ -411,7 +408,8 @@ public final class QueueLeader {
     }
 
     public Map<String, Long> leasedByWorker() {
-        return machine.queues().read(id, LeaseExpiry::heldByWorker).orElse(Map.of());
+        return machine.queues().read(id, QueueView::leases).orElse(List.of()).stream()
+                .collect(Collectors.groupingBy(Lease::worker, Collectors.summingLong(Lease::size)));
     }
 
     /** Updates the age that {@link #depth} reports, and its count of offsets without a record. May read the disk. */

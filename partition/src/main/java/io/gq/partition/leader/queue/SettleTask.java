@@ -110,9 +110,7 @@ final class SettleTask implements QueueTask<List<SettleTask.Rejected>> {
             case CANCEL -> new QueueStep.Cancel(offsets);
             case RUN_NOW -> new QueueStep.RunNow(offsets);
             case UNRECEIVED ->
-                draft.view().leases().stream().anyMatch(lease -> lease.call() == token)
-                        ? new QueueStep.ReleaseCall(token, draft.nowMs)
-                        : null;
+                draft.view().leasesOfCall(token, 1).isEmpty() ? null : new QueueStep.ReleaseCall(token, draft.nowMs);
             case UNRECEIVED_AFTER -> null; // an UnreceivedTask adds its steps
         };
     }

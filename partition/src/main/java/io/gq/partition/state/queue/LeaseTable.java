@@ -12,7 +12,9 @@ import org.jspecify.annotations.Nullable;
 /** A queue's leases, as ranges. They are kept on the heap as well as in rows, because workers, not the backlog, determine their number. */
 final class LeaseTable {
 
-    private LeaseTree leases = LeaseTree.EMPTY;
+    private LeaseTree leases = LeaseTree.BY_OFFSET;
+    private LeaseTree byWorker = LeaseTree.BY_WORKER;
+    private LeaseTree byCall = LeaseTree.BY_CALL;
 
     /** The starts of the ranges that changed since the last save, and whether each had a row then. */
     private final Map<Long, Boolean> changed = new HashMap<>();
@@ -22,13 +24,15 @@ final class LeaseTable {
     LeaseTable(Rows rows, QueueKeys keys) {
         for (Row row : rows.scan(keys.leases, Integer.MAX_VALUE)) {
             Lease lease = Lease.decode(row);
-            leases = leases.with(lease);
+            index(lease);
             records += lease.size();
         }
     }
 
     LeaseTable(LeaseTable original) {
         leases = original.leases;
+        byWorker = original.byWorker;
+        byCall = original.byCall;
         records = original.records;
     }
 
@@ -38,6 +42,14 @@ final class LeaseTable {
 
     LeaseTree tree() {
         return leases;
+    }
+
+    List<Lease> ofWorker(String worker, int max) {
+        return byWorker.range(lease -> lease.worker().compareTo(worker), max);
+    }
+
+    List<Lease> ofCall(long call, int max) {
+        return byCall.range(lease -> Long.compare(lease.call(), call), max);
     }
 
     long firstOffset() {
@@ -80,7 +92,9 @@ final class LeaseTable {
         List<Lease> taken = new ArrayList<>();
         for (Lease lease : overlapping(from, to)) {
             if (matches.test(lease)) {
-                leases = leases.without(lease.from());
+                leases = leases.without(lease);
+                byWorker = byWorker.without(lease);
+                byCall = byCall.without(lease);
                 changed.putIfAbsent(lease.from(), true);
                 if (lease.from() < from) {
                     put(lease.over(lease.from(), from));
@@ -96,9 +110,16 @@ final class LeaseTable {
         return taken;
     }
 
+    /** If it replaces a lease, that one has the same worker and call. */
     private void put(Lease lease) {
         changed.putIfAbsent(lease.from(), startingAt(lease.from()) != null);
+        index(lease);
+    }
+
+    private void index(Lease lease) {
         leases = leases.with(lease);
+        byWorker = byWorker.with(lease);
+        byCall = byCall.with(lease);
     }
 
     void save(Rows rows, QueueKeys keys) {

@@ -1,17 +1,24 @@
 package io.gq.partition.state.queue;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable set of leases, ordered by their first offset. A change copies one path, so a leader's draft can share the applied tree, and
- * each subtree summarizes what the leader asks for in every entry. It is a treap whose priorities are hashes of the offsets.
+ * An immutable, ordered set of leases. A change copies one path, so a leader's draft can share the applied tree, and each subtree
+ * summarizes what the leader asks for in every entry. It is a treap whose priorities are hashes of the offsets.
  */
 final class LeaseTree {
+    /** Only this order supports the searches by offset. */
+    static final LeaseTree BY_OFFSET = new LeaseTree(Comparator.comparingLong(Lease::from), null);
 
-    static final LeaseTree EMPTY = new LeaseTree(null);
+    static final LeaseTree BY_WORKER =
+            new LeaseTree(Comparator.comparing(Lease::worker).thenComparingLong(Lease::from), null);
+    static final LeaseTree BY_CALL =
+            new LeaseTree(Comparator.comparingLong(Lease::call).thenComparingLong(Lease::from), null);
 
     private record Node(
             Lease lease, @Nullable Node left, @Nullable Node right, long untilMsMin, boolean holdsSuspects) {
@@ -40,9 +47,11 @@ final class LeaseTree {
         }
     }
 
+    private final Comparator<Lease> order;
     private final @Nullable Node root;
 
-    private LeaseTree(@Nullable Node root) {
+    private LeaseTree(Comparator<Lease> order, @Nullable Node root) {
+        this.order = order;
         this.root = root;
     }
 
@@ -53,40 +62,40 @@ final class LeaseTree {
         return mixed ^ (mixed >>> 29);
     }
 
-    /** Replaces a lease with the same first offset. */
+    /** Replaces a lease that has the same place in the order. */
     LeaseTree with(Lease lease) {
-        return new LeaseTree(insert(root, lease));
+        return new LeaseTree(order, insert(root, lease));
     }
 
-    private static Node insert(@Nullable Node node, Lease lease) {
+    private Node insert(@Nullable Node node, Lease lease) {
         if (node == null) {
             return Node.of(lease, null, null);
         }
-        if (lease.from() < node.lease.from()) {
+        int side = order.compare(lease, node.lease);
+        if (side < 0) {
             Node left = insert(node.left, lease);
             return left.outranks(node) ? left.withRight(node.withLeft(left.right)) : node.withLeft(left);
         }
-        if (lease.from() > node.lease.from()) {
+        if (side > 0) {
             Node right = insert(node.right, lease);
             return right.outranks(node) ? right.withLeft(node.withRight(right.left)) : node.withRight(right);
         }
         return Node.of(lease, node.left, node.right);
     }
 
-    LeaseTree without(long from) {
-        return new LeaseTree(remove(root, from));
+    LeaseTree without(Lease lease) {
+        return new LeaseTree(order, remove(root, lease));
     }
 
-    private static @Nullable Node remove(@Nullable Node node, long from) {
+    private @Nullable Node remove(@Nullable Node node, Lease lease) {
         if (node == null) {
             return null;
         }
-        if (from == node.lease.from()) {
+        int side = order.compare(lease, node.lease);
+        if (side == 0) {
             return join(node.left, node.right);
         }
-        return from < node.lease.from()
-                ? node.withLeft(remove(node.left, from))
-                : node.withRight(remove(node.right, from));
+        return side < 0 ? node.withLeft(remove(node.left, lease)) : node.withRight(remove(node.right, lease));
     }
 
     private static @Nullable Node join(@Nullable Node low, @Nullable Node high) {
@@ -128,41 +137,53 @@ final class LeaseTree {
 
     /** The leases that start in the range, in order. */
     List<Lease> startingIn(long from, long to) {
-        return collect(root, from, to, node -> true, lease -> true, new ArrayList<>());
+        return range(lease -> lease.from() < from ? -1 : lease.from() < to ? 0 : 1, Integer.MAX_VALUE);
+    }
+
+    /**
+     * Returns the first {@code max} leases of a range.
+     *
+     * @param side negative for the leases before the range, and positive for those after it
+     */
+    List<Lease> range(ToIntFunction<Lease> side, int max) {
+        List<Lease> found = new ArrayList<>();
+        collect(root, side, max, found);
+        return found;
+    }
+
+    private static void collect(@Nullable Node node, ToIntFunction<Lease> sides, int max, List<Lease> found) {
+        if (node != null && found.size() < max) {
+            int side = sides.applyAsInt(node.lease);
+            if (side >= 0) {
+                collect(node.left, sides, max, found);
+            }
+            if (side == 0 && found.size() < max) {
+                found.add(node.lease);
+            }
+            if (side <= 0) {
+                collect(node.right, sides, max, found);
+            }
+        }
     }
 
     /** In order. */
     List<Lease> expired(long nowMs) {
-        return select(node -> node.untilMsMin <= nowMs, lease -> lease.untilMs() <= nowMs);
+        return select(root, node -> node.untilMsMin <= nowMs, lease -> lease.untilMs() <= nowMs, new ArrayList<>());
     }
 
     /** In order. */
     List<Lease> holdingSuspects() {
-        return select(Node::holdsSuspects, Lease::holdsSuspects);
+        return select(root, Node::holdsSuspects, Lease::holdsSuspects, new ArrayList<>());
     }
 
-    private List<Lease> select(Predicate<Node> anyMatches, Predicate<Lease> matches) {
-        return collect(root, Long.MIN_VALUE, Long.MAX_VALUE, anyMatches, matches, new ArrayList<>());
-    }
-
-    private static List<Lease> collect(
-            @Nullable Node node,
-            long from,
-            long to,
-            Predicate<Node> anyMatches,
-            Predicate<Lease> matches,
-            List<Lease> found) {
+    private static List<Lease> select(
+            @Nullable Node node, Predicate<Node> anyMatches, Predicate<Lease> matches, List<Lease> found) {
         if (node != null && anyMatches.test(node)) {
-            long start = node.lease.from();
-            if (from < start) {
-                collect(node.left, from, to, anyMatches, matches, found);
-            }
-            if (from <= start && start < to && matches.test(node.lease)) {
+            select(node.left, anyMatches, matches, found);
+            if (matches.test(node.lease)) {
                 found.add(node.lease);
             }
-            if (start < to) {
-                collect(node.right, from, to, anyMatches, matches, found);
-            }
+            select(node.right, anyMatches, matches, found);
         }
         return found;
     }

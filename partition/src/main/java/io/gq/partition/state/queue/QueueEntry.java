@@ -220,7 +220,9 @@ public final class QueueEntry {
     }
 
     private void release(QueueStep.ReleaseCall step) {
-        release(queue.leases.take(0, Long.MAX_VALUE, lease -> lease.call() == step.call()), step.readyMs(), 0);
+        List<Lease> leases = queue.leases.ofCall(step.call(), Integer.MAX_VALUE);
+        leases.forEach(lease -> queue.leases.take(lease.from(), lease.to(), any -> true));
+        release(leases, step.readyMs(), 0);
     }
 
     private void release(List<Lease> leases, long readyMs, int suspicion) {

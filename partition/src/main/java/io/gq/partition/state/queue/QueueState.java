@@ -86,6 +86,16 @@ final class QueueState implements QueueView {
     }
 
     @Override
+    public List<Lease> leasesOfWorker(String worker, int max) {
+        return leases.ofWorker(worker, max);
+    }
+
+    @Override
+    public List<Lease> leasesOfCall(long call, int max) {
+        return leases.ofCall(call, max);
+    }
+
+    @Override
     public long firstExpiryMs() {
         return leases.tree().firstExpiryMs();
     }

@@ -18,6 +18,12 @@ public interface QueueView {
     /** Copies all leases, in offset order. Too slow for every entry. */
     Collection<Lease> leases();
 
+    /** The first {@code max} in offset order. */
+    List<Lease> leasesOfWorker(String worker, int max);
+
+    /** The first {@code max} in offset order. */
+    List<Lease> leasesOfCall(long call, int max);
+
     /** The earliest end of a lease; {@code Long.MAX_VALUE} if there is none. */
     long firstExpiryMs();
 

@@ -18,13 +18,13 @@ final class LeaseTableTest {
     void shouldAnswerAsAScanWouldAndLeaveEarlierTreesUnchanged() {
         Seeds.check(100, seeds -> {
             TreeMap<Long, Lease> model = new TreeMap<>();
-            LeaseTree tree = LeaseTree.EMPTY;
+            LeaseTree tree = LeaseTree.BY_OFFSET;
             for (int step = 0; step < 200; step++) {
                 LeaseTree earlier = tree;
                 List<Lease> earlierLeases = List.copyOf(model.values());
                 long offset = seeds.between(0, 60);
                 if (seeds.oneIn(3)) {
-                    tree = tree.without(offset);
+                    tree = tree.without(lease(offset, 0, Lease.Kind.FRESH));
                     model.remove(offset);
                 } else {
                     Lease lease = lease(offset, seeds.between(0, 100), seeds.pick(List.of(Lease.Kind.values())));
@@ -51,6 +51,35 @@ final class LeaseTableTest {
                         .toList());
         assertThat(tree.holdingSuspects())
                 .isEqualTo(model.values().stream().filter(Lease::holdsSuspects).toList());
+    }
+
+    @Test
+    void shouldFindTheLeasesOfAWorkerOrCallAsAScanWould() {
+        Seeds.check(100, seeds -> {
+            LeaseTable table = new LeaseTable(new MemoryRows(new Object()), new QueueKeys(0));
+            for (int step = 0; step < 100; step++) {
+                long from = seeds.between(0, 60);
+                long to = from + seeds.between(1, 6);
+                String worker = "w" + seeds.between(0, 2);
+                long call = seeds.between(0, 2);
+                table.take(from, to, lease -> true);
+                if (!seeds.oneIn(3)) {
+                    table.add(new Lease(from, to, 1, 1, worker, call, Lease.Kind.FRESH, ""));
+                }
+                List<Lease> all = table.overlapping(0, Long.MAX_VALUE);
+                int max = seeds.between(1, 20);
+                assertThat(table.ofWorker(worker, max))
+                        .isEqualTo(all.stream()
+                                .filter(lease -> lease.worker().equals(worker))
+                                .limit(max)
+                                .toList());
+                assertThat(table.ofCall(call, max))
+                        .isEqualTo(all.stream()
+                                .filter(lease -> lease.call() == call)
+                                .limit(max)
+                                .toList());
+            }
+        });
     }
 
     @Test
