@@ -79,7 +79,9 @@ public enum Feature {
     /** The names under which a restored queue wrote its earlier dead letters. */
     FORMER_QUEUE_NAMES(4),
     /** The records of the write-ahead log that hold payloads and rolls of Raft log files. */
-    JOURNALED_PAYLOADS(4);
+    JOURNALED_PAYLOADS(4),
+    /** The record of the write-ahead log that creates a partition, and the founders' votes for its first leader. */
+    JOURNALED_CREATION(4);
 
     /** Of the first release, and of every cluster it founded. */
     public static final int LEVEL_FIRST = 1;

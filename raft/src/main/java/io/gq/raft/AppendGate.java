@@ -119,14 +119,17 @@ final class AppendGate {
                 before.thenCombine(reply, (nothing, done) -> done).thenCompose(done -> release(request, done)));
     }
 
-    /** As {@link #append}, if nothing that was let in before is unfinished. Returns null if the request has to take that way. */
+    /** As {@link #append}. Returns null if the request has to take that way. */
     @Nullable
     CompletableFuture<AppendEntriesReplyProto> tryAppend(AppendEntriesRequestProto request, Direct direct)
             throws IOException {
         CompletableFuture<AppendEntriesReplyProto> reply;
         synchronized (this) {
             checkOpen();
-            reply = previous.isDone() ? direct.tryAppend(request) : null;
+            reply = direct.tryAppend(request);
+            if (reply != null && !previous.isDone()) {
+                reply = previous.thenCombine(reply, (nothing, done) -> done);
+            }
         }
         long term = request.getLeaderTerm();
         return reply == null ? null : untilClosed(reply, () -> checkTerm(term));

@@ -71,11 +71,11 @@ final class GroupFiles {
     }
 
     /**
-     * Sees to it that the group's directory is there, and returns the voters to start with where Ratis knows of none yet.
+     * Ensures that the group's directory exists.
      *
      * @param dismissed the group goes on without what a distrusted replica holds here. Else it is refused, and its files stay
      */
-    List<PeerId> prepare(
+    void prepare(
             GroupId group, List<PeerId> founders, StateMachineFactory factory, boolean dismissed, LogPosition dismissal)
             throws IOException, DamagedReplicaException {
         Optional<GroupRegistry.Entry> known = registry.find(group);
@@ -85,7 +85,7 @@ final class GroupFiles {
         }
         if (known.isPresent() && known.get().state() == GroupRegistry.State.CREATED) {
             if (present) {
-                return known.get().founders();
+                return;
             }
             if (!founders.isEmpty()) {
                 throw new BrokerException(
@@ -112,24 +112,36 @@ final class GroupFiles {
                     new GroupRegistry.Entry(GroupRegistry.State.DISTRUSTED, List.of(), Distrust.damaged(missing)));
             throw new DamagedReplicaException(missing);
         }
-        registry.put(group, new GroupRegistry.Entry(GroupRegistry.State.CREATING, founders));
-        format(group, dismissal.term());
-        registry.put(
-                group, new GroupRegistry.Entry(GroupRegistry.State.CREATED, founders, Distrust.UNSYNCED, dismissal));
-        return founders;
+        // A dismissed replica has no vote left in the term of its dismissal.
+        create(
+                group,
+                founders,
+                dismissal.term() > 0 ? vote(dismissal.term(), self) : RaftStorageMetadata.getDefault(),
+                dismissal);
     }
 
-    /**
-     * Makes an empty replica that has not voted, or has no vote left in the term given. Before its end the group is not known as created,
-     * so a crash leaves nothing behind.
-     */
-    private void format(GroupId group, long term) throws IOException {
+    /** The vote with which every founder of a partition starts, so that the first of them can lead without an election. */
+    static RaftStorageMetadata firstVote(List<PeerId> founders) {
+        return vote(1, founders.get(0));
+    }
+
+    private static RaftStorageMetadata vote(long term, PeerId candidate) {
+        return RaftStorageMetadata.valueOf(term, RaftPeerId.valueOf(candidate.toString()));
+    }
+
+    /** Durably creates an empty replica. After a crash in the middle, the group is known never to have voted. */
+    void create(GroupId group, List<PeerId> founders, RaftStorageMetadata vote, LogPosition dismissal)
+            throws IOException {
+        registry.put(group, new GroupRegistry.Entry(GroupRegistry.State.CREATING, founders));
+        format(group, vote);
+        registry.put(
+                group, new GroupRegistry.Entry(GroupRegistry.State.CREATED, founders, Distrust.UNSYNCED, dismissal));
+    }
+
+    private void format(GroupId group, RaftStorageMetadata vote) throws IOException {
         Directories.delete(directory(group));
         Path current =
                 Files.createDirectory(Files.createDirectory(directory(group)).resolve("current"));
-        RaftStorageMetadata vote = term > 0
-                ? RaftStorageMetadata.valueOf(term, RaftPeerId.valueOf(self.toString()))
-                : RaftStorageMetadata.getDefault();
         Directories.write(current.resolve(VoteFile.NAME), VoteFile.encode(vote).array());
         Directories.sync(current);
         Directories.sync(directory(group));
@@ -147,7 +159,9 @@ final class GroupFiles {
             // Begun and not finished: it has never voted. A founder begins again, a joining replica goes on joining.
             case CREATING -> entry.founders().isEmpty() ? Presence.GONE : Presence.NONE;
             case DISTRUSTED -> Presence.DISTRUSTED;
-            case CREATED -> files ? Presence.PRESENT : Presence.GONE;
+            // An entry that is only in memory belongs to an open group, or to one that is created again when it is
+            // opened.
+            case CREATED -> files || registry.unstored(group).isPresent() ? Presence.PRESENT : Presence.GONE;
             case DELETING -> Presence.PRESENT;
         };
     }

@@ -4,8 +4,10 @@ import io.gq.core.replication.DamagedReplicaException;
 import io.gq.core.replication.LogPosition;
 import io.gq.raft.wal.GroupLogFiles;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.jspecify.annotations.Nullable;
@@ -67,6 +69,26 @@ final class GroupOwner implements MachineOwner {
                 syncPayloads,
                 cause -> failed(
                         new GroupFailure(GroupFailure.Kind.STORAGE, "write of the Raft log or the vote", cause)));
+    }
+
+    @Override
+    public CompletableFuture<Void> create(GroupLogFiles files) {
+        CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
+        return groups.unstoredRegistration(hosted().id())
+                .map(registration -> files.create(registration)
+                        .thenCompose(logged -> logged
+                                ? done
+                                : CompletableFuture.runAsync(
+                                        () -> sync(files), environment.io().logWrites())))
+                .orElse(done);
+    }
+
+    private static void sync(GroupLogFiles files) {
+        try {
+            files.sync();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e); // the files have reported it, or are closed
+        }
     }
 
     @Override

@@ -6,17 +6,20 @@ import io.gq.core.replication.LogPosition;
 import io.gq.raft.disk.Directories;
 import io.gq.raft.disk.SharedDirectorySync;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
@@ -76,6 +79,9 @@ final class GroupRegistry {
     /** By group, so that the groups of a new topic are written in parallel and share the syncs of the directory. */
     private final List<Object> locks = Stream.generate(Object::new).limit(LOCKS).toList();
 
+    /** New groups that only the write-ahead log has stored; see {@link NewGroups}. */
+    private final Map<GroupId, Entry> inMemory = new ConcurrentHashMap<>();
+
     GroupRegistry(Path directory) throws IOException {
         this.directory = directory;
         this.names = new SharedDirectorySync(directory);
@@ -87,6 +93,10 @@ final class GroupRegistry {
     /** The group's entry; empty where the group was never created here. */
     Optional<Entry> find(GroupId group) {
         synchronized (lock(group)) {
+            Entry unstored = inMemory.get(group);
+            if (unstored != null) {
+                return Optional.of(unstored);
+            }
             Path file = file(group);
             return Files.exists(file) ? Optional.of(read(file)) : Optional.empty();
         }
@@ -103,8 +113,51 @@ final class GroupRegistry {
 
     void put(GroupId group, Entry entry) throws IOException {
         synchronized (lock(group)) {
-            Directories.rewrite(file(group), encode(entry));
-            names.sync();
+            write(group, encode(entry));
+        }
+    }
+
+    private void write(GroupId group, byte[] entry) throws IOException {
+        Directories.rewrite(file(group), entry);
+        inMemory.remove(group);
+        names.sync();
+    }
+
+    /** The entry counts as the group's until another is put, or it is {@linkplain #store stored}. */
+    void putInMemory(GroupId group, Entry entry) {
+        inMemory.put(group, entry);
+    }
+
+    /** Returns the encoded entry if it is only in memory. */
+    Optional<ByteBuffer> unstored(GroupId group) {
+        return Optional.ofNullable(inMemory.get(group)).map(entry -> ByteBuffer.wrap(encode(entry)));
+    }
+
+    boolean isStored(GroupId group) {
+        return Files.exists(file(group));
+    }
+
+    /** Stores a group that is only in memory as CREATING. Its entry in memory still counts. */
+    void storeAsCreating(GroupId group) throws IOException {
+        synchronized (lock(group)) {
+            Entry unstored = inMemory.get(group);
+            if (unstored != null) {
+                Directories.rewrite(file(group), encode(new Entry(State.CREATING, unstored.founders())));
+                names.sync();
+            }
+        }
+    }
+
+    /** Stores a result of {@link #unstored}, unless the group has got another entry since. */
+    void store(GroupId group, ByteBuffer entry) throws IOException {
+        byte[] bytes = new byte[entry.remaining()];
+        entry.duplicate().get(bytes);
+        synchronized (lock(group)) {
+            if (isStored(group) && !inMemory.containsKey(group)) {
+                names.sync();
+            } else {
+                write(group, bytes);
+            }
         }
     }
 
@@ -132,6 +185,7 @@ final class GroupRegistry {
 
     void remove(GroupId group) throws IOException {
         synchronized (lock(group)) {
+            inMemory.remove(group);
             if (Files.deleteIfExists(file(group))) {
                 names.sync();
             }
@@ -140,11 +194,12 @@ final class GroupRegistry {
 
     /** The ids of {@link #all}, without reading their entries. */
     Set<GroupId> ids() {
-        return Directories.list(directory).stream()
+        Set<GroupId> ids = new HashSet<>(inMemory.keySet()); // first, because entries move from there to the directory
+        Directories.list(directory).stream()
                 .map(file -> file.getFileName().toString())
                 .filter(name -> !name.endsWith(".tmp"))
-                .map(GroupId::parse)
-                .collect(Collectors.toUnmodifiableSet());
+                .forEach(name -> ids.add(GroupId.parse(name)));
+        return ids;
     }
 
     /** All groups known here, in the order of their ids. */

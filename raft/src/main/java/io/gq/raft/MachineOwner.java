@@ -2,6 +2,7 @@ package io.gq.raft;
 
 import io.gq.core.replication.LogPosition;
 import io.gq.raft.wal.GroupLogFiles;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 
@@ -13,6 +14,9 @@ interface MachineOwner {
 
     /** Returns the files to which the group writes its log and votes. The caller closes them. */
     GroupLogFiles openLogFiles(RaftStorageMetadata vote, GroupLogFiles.Change syncPayloads);
+
+    /** Logs the group's creation if it has no files yet. Completes once that is durable. */
+    CompletableFuture<Void> create(GroupLogFiles files);
 
     /** Returns how many of the configured log entries this group may keep, given the other groups that share the heap. */
     long shareOfEntries(int configured);

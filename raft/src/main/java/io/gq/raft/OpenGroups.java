@@ -1,21 +1,17 @@
 package io.gq.raft;
 
-import io.gq.core.BrokerException;
 import io.gq.core.GroupId;
 import io.gq.core.PeerId;
 import io.gq.core.replication.DamagedReplicaException;
 import io.gq.core.replication.LogPosition;
-import io.gq.core.replication.LogTail;
 import io.gq.core.replication.StateMachine;
-import io.gq.raft.disk.ConfigurationFile;
-import io.gq.raft.internals.OpeningDirectories;
-import io.gq.raft.internals.ServerProperties;
 import io.gq.raft.log.RecoveredLog;
 import io.gq.raft.transport.PeerTls;
 import io.gq.raft.transport.PeerTransport;
 import io.gq.raft.wal.WriteAheadLog;
+import java.io.File;
 import java.io.IOException;
-import java.nio.file.Path;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,7 +19,10 @@ import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.apache.ratis.RaftConfigKeys;
+import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupManagementRequest;
 import org.apache.ratis.protocol.RaftGroup;
@@ -31,6 +30,8 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.server.impl.DivisionStart;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,14 +43,20 @@ final class OpenGroups {
 
     private static final Logger LOG = LoggerFactory.getLogger(OpenGroups.class);
 
+    /** Ratis would open every group that it finds in its storage directory. */
+    private static final File NO_GROUPS = new File("/dev/null");
+
     private final RaftNode node;
     private final RaftConfig config;
     private final RaftEnvironment environment;
     private final GroupFiles files;
-    private final OpeningDirectories opening;
     private final WriteAheadLog wal;
     private final RaftServer server;
     private final Map<GroupId, RatisGroup> groups = new ConcurrentHashMap<>();
+
+    /** Closing the server waits for the groups that are starting. */
+    private final ReadWriteLock starting = new ReentrantReadWriteLock();
+
     private final ClientId clientId = ClientId.randomId();
     private final AtomicLong callIds = new AtomicLong();
 
@@ -67,10 +74,9 @@ final class OpenGroups {
         this.environment = environment;
         this.files = files;
         this.wal = wal;
-        this.opening = new OpeningDirectories(files.root());
-        ServerProperties properties = config.properties();
+        RaftProperties properties = config.properties();
         properties.set(RaftConfigKeys.Rpc.TYPE_KEY, PeerRpcType.class.getName());
-        properties.storeGroupsIn(opening); // empty, so the server starts without groups
+        RaftServerConfigKeys.setStorageDir(properties, List.of(NO_GROUPS));
         this.server = RaftServer.newBuilder()
                 .setServerId(RaftPeerId.valueOf(node.self().toString()))
                 .setStateMachineRegistry(this::machine)
@@ -113,6 +119,10 @@ final class OpenGroups {
         return files.registry().find(group).map(GroupRegistry.Entry::dismissal).orElse(LogPosition.NONE);
     }
 
+    Optional<ByteBuffer> unstoredRegistration(GroupId group) {
+        return files.registry().unstored(group);
+    }
+
     int count() {
         return groups.size();
     }
@@ -135,26 +145,18 @@ final class OpenGroups {
     }
 
     /** Puts a group into the server and opens its gate. */
-    void add(HostedGroup hosted, List<PeerId> firstVoters) throws IOException {
-        List<RaftPeer> peers =
-                firstVoters.stream().map(peer -> node.kind().raftPeer(peer)).toList();
-        opening.add(hosted.directory());
+    void add(HostedGroup hosted) throws IOException {
+        List<RaftPeer> firstVoters =
+                files.founders(hosted.id()).stream().map(node.kind()::raftPeer).toList();
+        starting.readLock().lock();
         try {
-            Replies.check(
-                    server.groupManagementAsync(GroupManagementRequest.newAdd(
-                                    clientId,
-                                    server.getId(),
-                                    callIds.incrementAndGet(),
-                                    RaftGroup.valueOf(hosted.raftId(), peers),
-                                    false))
-                            .join(),
-                    null);
+            DivisionStart.start(server, RaftGroup.valueOf(hosted.raftId(), firstVoters), hosted.directory());
             hosted.gate().open();
-        } catch (CompletionException | BrokerException e) {
+        } catch (RuntimeException e) {
             throw new IOException(
                     "group cannot be started: " + Replies.unwrap(e).getMessage(), e);
         } finally {
-            opening.remove(hosted.directory());
+            starting.readLock().unlock();
         }
     }
 
@@ -172,15 +174,13 @@ final class OpenGroups {
         StateMachine machine = hosted.machine().machine();
         takeOut(hosted);
         wal.restore(hosted.id());
-        Path current = hosted.currentDirectory();
-        RecoveredLog log = new RecoveredLog(current, config.storedEntryBytesMax());
-        LogTail tail = log.read(config.syncedLog(), environment.files());
-        new ConfigurationFile(current).mend(tail, machine.checkpointed());
-        log.continueFrom(machine.checkpointed().index());
+        RecoveredLog log = RecoveredLog.read(
+                hosted.currentDirectory(), config.storedEntryBytesMax(), config.syncedLog(), environment.files());
+        log.continueFrom(machine.checkpointed());
         hosted.renew(
                 new RatisStateMachine(hosted.id(), machine, log, hosted.proposals(), config, environment, owner),
                 environment.scheduler());
-        add(hosted, files.founders(hosted.id()));
+        add(hosted);
     }
 
     private void takeOut(HostedGroup hosted) {
@@ -206,10 +206,13 @@ final class OpenGroups {
             hosted.end("the server is shutting down");
             hosted.machine().stopping();
         }
+        starting.writeLock().lock();
         try {
             server.close();
         } catch (IOException e) {
             LOG.warn("raft server did not close kind={}", node.kind().label(), e);
+        } finally {
+            starting.writeLock().unlock();
         }
         all().forEach(this::release);
     }
@@ -222,6 +225,7 @@ final class OpenGroups {
         } catch (IOException | RuntimeException e) {
             LOG.warn("cannot close state machine group={}", hosted.id(), e);
         }
+        hosted.machine().closeLogFiles();
         forget(hosted);
     }
 }

@@ -124,6 +124,10 @@ final class Proposals {
 
     /** Returns the pending entry at the index, with its payload. */
     synchronized @Nullable LogEntryProto find(long index) {
+        Proposal oldest = pending.peek();
+        if (oldest == null || index < oldest.entry.getIndex()) {
+            return null;
+        }
         for (Iterator<Proposal> newestFirst = pending.descendingIterator(); newestFirst.hasNext(); ) {
             LogEntryProto entry = newestFirst.next().entry;
             if (entry.getIndex() <= index) {

@@ -1,7 +1,6 @@
 package io.gq.raft;
 
 import io.gq.core.record.BatchLimit;
-import io.gq.raft.internals.ServerProperties;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -163,8 +162,8 @@ public record RaftConfig(
     }
 
     /** The one place where settings become Ratis' properties. */
-    ServerProperties properties() {
-        ServerProperties p = new ServerProperties();
+    RaftProperties properties() {
+        RaftProperties p = new RaftProperties();
         elections(p);
         log(p);
 

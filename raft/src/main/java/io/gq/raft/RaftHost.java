@@ -10,7 +10,6 @@ import io.gq.core.replication.DamagedReplicaException;
 import io.gq.core.replication.LogPosition;
 import io.gq.core.replication.LogTail;
 import io.gq.core.replication.StateMachine;
-import io.gq.raft.disk.ConfigurationFile;
 import io.gq.raft.log.RecoveredLog;
 import io.gq.raft.transport.PeerTransport;
 import io.gq.raft.wal.WriteAheadLog;
@@ -28,6 +27,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.util.ExitUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,6 +66,7 @@ public final class RaftHost implements AutoCloseable {
     private final RaftConfig config;
     private final RaftEnvironment environment;
     private final GroupFiles files;
+    private final NewGroups newGroups;
     private final DistrustedGroups distrusted;
     private final AppendTimes appendTimes;
     private final WriteAheadLog wal;
@@ -78,10 +79,13 @@ public final class RaftHost implements AutoCloseable {
         this.environment = environment;
         this.appendTimes = new AppendTimes(environment.nanoClock());
         this.files = new GroupFiles(node.directory(), node.self(), environment.clock());
+        this.newGroups = new NewGroups(files, node.payloadDirectory());
         this.wal = openWal();
+        Distrust lostLog = new Distrust(false, "the broker's write-ahead log was corrupt or missing after a crash");
+        newGroups.resolveUnregistered(wal.isCorrupt() ? lostLog : null, wal::awaitsRestore);
         this.distrusted = new DistrustedGroups(files.registry(), files::directory, wal, config.storedEntryBytesMax());
         if (wal.isCorrupt()) {
-            distrusted.addAll(new Distrust(false, "the broker's write-ahead log was corrupt or missing after a crash"));
+            distrusted.addAll(lostLog);
         }
         wal.reclaim();
         this.groups = new OpenGroups(node, config, environment, files, wal, appendTimes);
@@ -93,8 +97,9 @@ public final class RaftHost implements AutoCloseable {
         return WriteAheadLog.open(new WriteAheadLog.Setup(
                 environment.files(),
                 node.directory().resolve(WAL_DIRECTORY),
-                group -> files.directory(group).resolve("current"),
-                group -> node.payloadDirectory().resolve(group.toString()),
+                this::current,
+                newGroups::payloadDirectory,
+                newGroups,
                 shared ? environment.features() : () -> Feature.LEVEL_FIRST,
                 WAL_FILE_BYTES,
                 environment.nanoClock(),
@@ -195,6 +200,29 @@ public final class RaftHost implements AutoCloseable {
     }
 
     /**
+     * As {@link #open}, for a founder of a group that has never been on this disk. From feature level 4, a partition starts with a vote for
+     * the first founder (see {@link RatisGroup#firstVote}), and shares the syncs of its creation if it uses the write-ahead log.
+     */
+    public RatisGroup found(GroupId group, List<PeerId> founders, StateMachineFactory factory) {
+        if (node.kind() == RaftHostKind.CONTROLLER
+                || !environment.features().has(Feature.JOURNALED_CREATION)
+                || !founders.contains(node.self())
+                || presence(group) != Presence.NONE
+                || wal.awaitsRestore(group)) {
+            return open(group, founders, factory);
+        }
+        RaftStorageMetadata vote = GroupFiles.firstVote(founders);
+        return start(group, factory, () -> {
+            if (node.kind() == RaftHostKind.PARTITIONS && !files.registry().isStored(group)) {
+                newGroups.create(group, founders);
+                return RecoveredLog.empty(current(group), config.storedEntryBytesMax(), vote);
+            }
+            files.create(group, founders, vote, LogPosition.NONE);
+            return readLog(group);
+        });
+    }
+
+    /**
      * Opens a replica whose old self was dismissed: empty, and waiting to be admitted. It may come back under the id it had, so it takes
      * nothing from a leader of before the dismissal, who might count it as the member it was. What a distrusted replica holds here goes;
      * else it is of no effect where the group's files are here.
@@ -224,18 +252,42 @@ public final class RaftHost implements AutoCloseable {
             throw new BrokerException(
                     ErrorCode.INVALID_REQUEST, "founders: " + founders + " (expected: " + node.self() + " among them)");
         }
-        try {
+        return start(group, factory, () -> {
             if (dismissed && presence(group) == Presence.DISTRUSTED) {
                 wal.discard(group);
             } else {
                 wal.restore(group);
             }
-            List<PeerId> firstVoters = files.prepare(group, founders, factory, dismissed, dismissal);
-            HostedGroup hosted = recover(group, factory);
+            if (files.registry().unstored(group).isPresent()) { // its creation failed, so it has acknowledged nothing
+                List<PeerId> first = files.founders(group);
+                newGroups.syncDirectories();
+                files.create(group, first, GroupFiles.firstVote(first), LogPosition.NONE);
+            }
+            files.prepare(group, founders, factory, dismissed, dismissal);
+            return readLog(group);
+        });
+    }
+
+    private Path current(GroupId group) {
+        return files.directory(group).resolve("current");
+    }
+
+    private RecoveredLog readLog(GroupId group) throws IOException, DamagedReplicaException {
+        return RecoveredLog.read(current(group), config.storedEntryBytesMax(), config.syncedLog(), environment.files());
+    }
+
+    /** Gets a group's files ready, and returns its log. */
+    private interface Preparation {
+        RecoveredLog run() throws IOException, DamagedReplicaException;
+    }
+
+    private RatisGroup start(GroupId group, StateMachineFactory factory, Preparation preparation) {
+        try {
+            HostedGroup hosted = recover(group, preparation.run(), factory);
             RatisGroup opened = new RatisGroup(hosted, server(), node.kind(), environment.scheduler());
             groups.put(opened);
             try {
-                groups.add(hosted, firstVoters);
+                groups.add(hosted);
             } catch (IOException | RuntimeException e) {
                 hosted.end("it could not be started");
                 groups.remove(hosted);
@@ -254,11 +306,9 @@ public final class RaftHost implements AutoCloseable {
         }
     }
 
-    private HostedGroup recover(GroupId group, StateMachineFactory factory)
+    private HostedGroup recover(GroupId group, RecoveredLog log, StateMachineFactory factory)
             throws IOException, DamagedReplicaException {
-        Path current = files.directory(group).resolve("current");
-        RecoveredLog log = new RecoveredLog(current, config.storedEntryBytesMax());
-        LogTail tail = log.read(config.syncedLog(), environment.files());
+        LogTail tail = log.tail();
         StateMachine machine = factory.create(group);
         try {
             LogPosition position = machine.open(tail);
@@ -266,8 +316,7 @@ public final class RaftHost implements AutoCloseable {
                 throw new DamagedReplicaException(
                         "the checkpoint " + position + " precedes the start of the log at index " + tail.startIndex());
             }
-            new ConfigurationFile(current).mend(tail, position);
-            log.continueFrom(position.index());
+            log.continueFrom(position);
             GroupOwner owner = new GroupOwner(groups, distrusted, environment);
             HostedGroup hosted =
                     new HostedGroup(group, server(), files.directory(group), machine, log, config, environment, owner);

@@ -93,6 +93,7 @@ public final class RatisGroup implements ReplicatedGroup {
     public SnapshotReader snapshot(ByteBuffer held) throws IOException {
         SnapshotReader snapshot = machine().snapshot(held);
         try {
+            hosted.machine().members().storeDeferred();
             // Applied, so committed; and not older than the snapshot, whose position is fixed by now.
             LogEntryProto configuration = new ConfigurationFile(hosted.currentDirectory())
                     .read()
@@ -273,6 +274,29 @@ public final class RatisGroup implements ReplicatedGroup {
                             .build())
                     .getServerReply()
                     .getSuccess();
+        } catch (IOException | BrokerException e) {
+            return false;
+        }
+    }
+
+    /**
+     * For a group from {@link RaftHost#found}: completes once its creation is durable, with whether it has voted for the first founder.
+     * What is chained to it must be short.
+     */
+    public CompletableFuture<Boolean> firstVote() {
+        return hosted.machine().firstVote();
+    }
+
+    /**
+     * Leads term 1 without an election. The caller must know that a majority has completed {@link #firstVote} with true, and may call this
+     * only once, in the process that created the replica.
+     *
+     * @return false if those votes are for another replica, or the group has moved on
+     */
+    public boolean leadFirstTerm() {
+        try {
+            hosted.checkStands();
+            return Candidacy.leadFirstTerm(hosted.division());
         } catch (IOException | BrokerException e) {
             return false;
         }

@@ -75,6 +75,8 @@ final class RatisStateMachine extends BaseStateMachine implements UpdatedMachine
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile RaftServer.@Nullable Division division;
     private volatile @Nullable LogWriter logWriter;
+    private volatile @Nullable GroupLogFiles logFiles;
+    private volatile CompletableFuture<Boolean> firstVote = CompletableFuture.completedFuture(false);
     private volatile @Nullable AppendGate gate;
     private volatile LogPosition applied;
     private volatile LogPosition checkpointed;
@@ -155,7 +157,9 @@ final class RatisStateMachine extends BaseStateMachine implements UpdatedMachine
         super.initialize(server, id, storage);
         RaftServer.Division initialized = server.getDivision(id);
         PooledDivision.install(initialized, this, owner.dismissal(), environment.io(), environment.scheduler());
-        GroupLogFiles files = owner.openLogFiles(storage.getMetadataFile().getMetadata(), data::syncJournaled);
+        GroupLogFiles files = owner.openLogFiles(recovered.vote(), data::syncJournaled);
+        logFiles = files;
+        firstVote = owner.create(files).thenApply(durable -> recovered.vote().getTerm() == 1);
         logWriter = PooledLog.install(
                 initialized,
                 new PooledLog.Setup(
@@ -221,6 +225,19 @@ final class RatisStateMachine extends BaseStateMachine implements UpdatedMachine
         }
     }
 
+    /** Ratis closes the log only if the group has started. */
+    void closeLogFiles() {
+        GroupLogFiles files = logFiles;
+        if (files != null) {
+            files.close();
+        }
+    }
+
+    /** See {@link RatisGroup#firstVote}. */
+    CompletableFuture<Boolean> firstVote() {
+        return firstVote;
+    }
+
     // Proposals
 
     /** Throws unless the command may be appended next. Called under the group's monitor. */
@@ -256,11 +273,6 @@ final class RatisStateMachine extends BaseStateMachine implements UpdatedMachine
     }
 
     // Applying
-
-    @Override
-    public boolean isKept(RaftConfigurationProto configuration) {
-        return members.isKept(configuration);
-    }
 
     @Override
     public boolean appliesFromMemory(StateMachineLogEntryProto entry) {
@@ -370,6 +382,11 @@ final class RatisStateMachine extends BaseStateMachine implements UpdatedMachine
     }
 
     @Override
+    public boolean requestCheckpoint() {
+        return machine.requestCheckpoint();
+    }
+
+    @Override
     public boolean hasNewCheckpoint() {
         return isNew(machine.checkpointed());
     }
@@ -418,7 +435,7 @@ final class RatisStateMachine extends BaseStateMachine implements UpdatedMachine
      */
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
-        if (!members.keep(LogEntryProto.newBuilder()
+        if (!keep(LogEntryProto.newBuilder()
                 .setTerm(term)
                 .setIndex(index)
                 .setConfigurationEntry(configuration)
@@ -445,6 +462,14 @@ final class RatisStateMachine extends BaseStateMachine implements UpdatedMachine
             return;
         }
         LOG.info("leader elected group={} term={} lastIndex={}", group, term, index);
+    }
+
+    private boolean keep(LogEntryProto configuration) {
+        GroupLogFiles files = logFiles;
+        return (files != null
+                        && configuration.getIndex() == 0
+                        && members.defer(configuration, () -> files.deferWhileNew(members::storeDeferred)))
+                || members.keep(configuration);
     }
 
     /**

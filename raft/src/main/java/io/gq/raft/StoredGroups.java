@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /** What the directory of a Raft server holds that does not run. Changes nothing. */
 public final class StoredGroups {
@@ -34,7 +35,8 @@ public final class StoredGroups {
             if (Files.isDirectory(directory.resolve(place))) {
                 for (Path file : Directories.list(directory.resolve(place))) {
                     String name = String.valueOf(file.getFileName());
-                    if (!name.endsWith(".tmp")) {
+                    // Without files, it is a new group that only the write-ahead log has stored.
+                    if (!name.endsWith(".tmp") && Directories.holdsFiles(file)) {
                         names.add(name);
                     }
                 }
@@ -53,7 +55,15 @@ public final class StoredGroups {
 
     /** Returns the number of records in the write-ahead log. There are none after a clean stop. */
     public int walRecords(StorageFiles files) throws IOException, DamagedReplicaException {
-        return WriteAheadLog.verify(files, directory.resolve(RaftHost.WAL_DIRECTORY));
+        return WriteAheadLog.verify(files, directory.resolve(RaftHost.WAL_DIRECTORY))
+                .records();
+    }
+
+    /** Returns the groups whose files are incomplete until the write-ahead log is replayed, because they are new. */
+    public Set<GroupId> unregistered(StorageFiles files) throws IOException, DamagedReplicaException {
+        return WriteAheadLog.verify(files, directory.resolve(RaftHost.WAL_DIRECTORY)).created().stream()
+                .filter(group -> !Files.exists(directory.resolve("registry").resolve(group.toString())))
+                .collect(Collectors.toSet());
     }
 
     /** How many damaged replicas were set aside here and still lie there. */

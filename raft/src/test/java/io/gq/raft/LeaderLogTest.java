@@ -44,9 +44,19 @@ final class LeaderLogTest {
             var behind = hosted.gate().append(second.append(TermIndex.valueOf(1, 0), 1, "x"), target);
             assertThat(log.getLastEntryTermIndex()).isEqualTo(TermIndex.valueOf(2, 1));
             host.group(group).startElection();
-            await().until(() -> log.getLastCommittedIndex() >= 2); // counted by what was flushed before
-            host.awaitWords(group, List.of("a", "x"));
-            cluster.host(2).awaitWords(group, List.of("a", "x"));
+            for (int follower : List.of(2, 3)) {
+                RaftLog copy = cluster.host(follower)
+                        .raft
+                        .hosted(group)
+                        .orElseThrow()
+                        .division()
+                        .getRaftLog();
+                await().until(() -> copy.getFlushIndex() >= 2);
+            }
+
+            assertThat(log.getLastCommittedIndex())
+                    .as("its own copy is not stored")
+                    .isLessThan(1);
 
             assertThat(host.machine(group).events).doesNotContain("lead 3");
             assertThat(host.leadsReady(group)).isFalse();

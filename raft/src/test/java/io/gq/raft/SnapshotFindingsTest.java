@@ -78,8 +78,8 @@ final class SnapshotFindingsTest {
             FakeLeader leader = replica.leader(LoneReplica.THIRD, 2);
             var behind = replica.send(leader.append(TermIndex.valueOf(1, 0), 1, "x"));
             assertThat(replica.log().getFlushIndex())
-                    .as("of what was truncated")
-                    .isEqualTo(2);
+                    .as("counts nothing that was replaced")
+                    .isEqualTo(0);
 
             assertThatThrownBy(() -> replica.gated().installSnapshot(leader.notice(TermIndex.valueOf(2, 1))))
                     .isInstanceOf(IOException.class);

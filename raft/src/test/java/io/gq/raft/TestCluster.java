@@ -53,7 +53,7 @@ public final class TestCluster implements AutoCloseable {
     final AddressBook addresses = new AddressBook();
     private final Path directory;
     private final RaftConfig config;
-    private final MachineMaker maker;
+    volatile MachineMaker maker;
     private final IntFunction<Optional<RaftTls>> tls;
     private final ExecutorService background = Executors.newCachedThreadPool();
     private final IoThreads io;

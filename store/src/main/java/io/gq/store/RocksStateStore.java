@@ -250,16 +250,25 @@ public final class RocksStateStore implements StateStore {
         }
     }
 
-    /** Under one lock: what was written is not lost in between. */
     @Override
     public void commit(Batch batch) throws IOException {
+        commitAll(List.of(batch));
+    }
+
+    /** Under one lock: what was written is not lost in between. */
+    @Override
+    public void commitAll(List<Batch> batches) throws IOException {
+        List<GroupId> groups =
+                batches.stream().map(batch -> RowBatch.of(batch).group()).toList();
         Lock lock = lockToWrite();
         try {
-            put(batch);
+            for (Batch batch : batches) {
+                put(batch);
+            }
             makeDurable();
-            unresolved.remove(RowBatch.of(batch).group());
+            groups.forEach(unresolved::remove);
         } catch (IOException e) {
-            unresolved.add(RowBatch.of(batch).group());
+            unresolved.addAll(groups);
             throw e;
         } finally {
             lock.unlock();

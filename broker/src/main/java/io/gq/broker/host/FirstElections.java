@@ -1,5 +1,6 @@
 package io.gq.broker.host;
 
+import io.gq.broker.peer.Leaderless;
 import io.gq.core.GroupId;
 import io.gq.core.NodeId;
 import io.gq.core.time.Scheduler;
@@ -9,13 +10,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
- * Gives groups that were just created their first leader. Brokers tell each other in their heartbeats which groups they have made that
- * no leader has yet; as soon as a majority has made one, the preferred leader stands. An election that came before would fail, and each
- * one that fails costs a term on the disks of those who are still making the group. Where the preferred leader is not there, the next
- * ones take their turn. Meanwhile nobody stands by timeout: of two elections at once both may be lost, and the later one ends what the
- * earlier one won. After some seconds Raft's own timeouts decide. Safe for use by many threads.
+ * Gives new groups their first leader. Brokers report in their heartbeats which groups they have created, and the preferred leader takes
+ * over as soon as a majority has. From feature level 4 each report is a vote for it, so it leads without an election; otherwise it
+ * campaigns. If the preferred leader is missing, the next replicas take their turn. Raft's own timeouts are postponed for some seconds,
+ * because two elections at once may both be lost. Thread-safe.
  */
 public final class FirstElections {
 
@@ -32,7 +33,8 @@ public final class FirstElections {
     interface Replica {
         boolean leaderKnown();
 
-        void stand();
+        /** @param majorityVoted whether a majority has voted for the first founder */
+        void stand(boolean majorityVoted);
 
         /** Begins Raft's own timeout anew. */
         void putOff();
@@ -40,13 +42,15 @@ public final class FirstElections {
 
     private static final class Waiting {
         final List<NodeId> members;
+        final boolean voted;
         final Replica replica;
         boolean stood;
         boolean preferredIsThere;
         int looks;
 
-        Waiting(List<NodeId> members, Replica replica) {
+        Waiting(List<NodeId> members, boolean voted, Replica replica) {
             this.members = members;
+            this.voted = voted;
             this.replica = replica;
         }
     }
@@ -54,7 +58,7 @@ public final class FirstElections {
     private final NodeId self;
     private final Scheduler scheduler;
     private final Map<GroupId, Waiting> waiting = new HashMap<>();
-    private final Map<NodeId, Set<GroupId>> told = new HashMap<>();
+    private final Map<NodeId, Leaderless> told = new HashMap<>();
     private boolean looking;
 
     public FirstElections(NodeId self, Scheduler scheduler) {
@@ -66,11 +70,12 @@ public final class FirstElections {
      * This broker made its replica of a new group; the others are to be told.
      *
      * @param members the preferred leader first
+     * @param voted whether the replica has durably voted for the first founder
      */
-    synchronized void created(GroupId group, List<NodeId> members, Replica replica) {
-        Waiting made = new Waiting(members, replica);
+    synchronized void created(GroupId group, List<NodeId> members, boolean voted, Replica replica) {
+        Waiting made = new Waiting(members, voted, replica);
         waiting.put(group, made);
-        made.preferredIsThere = madeBy(members.get(0), group);
+        made.preferredIsThere = told.containsKey(members.get(0));
         int turn = members.indexOf(self);
         if (turn <= 0) {
             standWhereItCanWin(group);
@@ -107,30 +112,29 @@ public final class FirstElections {
         }
     }
 
-    /** The groups that another broker has made and that no leader has yet, all of them. */
-    public synchronized void heard(NodeId from, Set<GroupId> leaderless) {
-        if (leaderless.isEmpty()) {
+    /** Receives all groups that another broker has created and that have no leader yet. */
+    public synchronized void heard(NodeId from, Leaderless leaderless) {
+        if (leaderless.size() == 0) {
             told.remove(from);
             return;
         }
         told.put(from, leaderless);
-        for (GroupId group : leaderless) {
-            Waiting made = waiting.get(group);
-            if (made == null) {
-                continue;
-            }
+        waiting.forEach((group, made) -> {
             NodeId preferred = made.members.get(0);
-            made.preferredIsThere |= preferred.equals(from);
-            if (self.equals(preferred)) {
+            made.preferredIsThere |= preferred.equals(from); // it may still be creating this group
+            if (self.equals(preferred) && leaderless.contains(group)) {
                 standWhereItCanWin(group);
             }
-        }
+        });
     }
 
-    /** What the others are to be told. */
-    public synchronized Set<GroupId> leaderless() {
+    /** What the other brokers are to receive. */
+    public synchronized Leaderless leaderless() {
         waiting.values().removeIf(made -> made.replica.leaderKnown());
-        return new HashSet<>(waiting.keySet());
+        Set<GroupId> unvoted = new HashSet<>();
+        Set<GroupId> voted = new HashSet<>();
+        waiting.forEach((group, made) -> (made.voted ? voted : unvoted).add(group));
+        return new Leaderless(unvoted, voted);
     }
 
     /** The replica is no longer open here. */
@@ -140,21 +144,22 @@ public final class FirstElections {
 
     private synchronized void standWhereItCanWin(GroupId group) {
         Waiting made = waiting.get(group);
-        if (made == null || made.stood || made.replica.leaderKnown() || !byAMajority(group, made)) {
+        if (made == null
+                || made.stood
+                || made.replica.leaderKnown()
+                || !byAMajority(made, report -> report.contains(group))) {
             return;
         }
         made.stood = true;
-        scheduler.after(Duration.ZERO, made.replica::stand);
+        boolean majorityVoted =
+                made.voted && byAMajority(made, report -> report.voted().contains(group));
+        scheduler.after(Duration.ZERO, () -> made.replica.stand(majorityVoted));
     }
 
-    private boolean byAMajority(GroupId group, Waiting made) {
+    private boolean byAMajority(Waiting made, Predicate<Leaderless> reported) {
         long members = made.members.stream()
-                .filter(node -> node.equals(self) || madeBy(node, group))
+                .filter(node -> node.equals(self) || reported.test(told.getOrDefault(node, Leaderless.NONE)))
                 .count();
         return members > made.members.size() / 2;
-    }
-
-    private boolean madeBy(NodeId node, GroupId group) {
-        return told.getOrDefault(node, Set.of()).contains(group);
     }
 }

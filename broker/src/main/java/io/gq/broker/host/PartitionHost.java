@@ -9,6 +9,7 @@ import io.gq.controller.image.TopicImage;
 import io.gq.controller.topic.TopicConfig.Durability;
 import io.gq.core.GroupId;
 import io.gq.core.NodeId;
+import io.gq.core.replication.Leadership;
 import io.gq.partition.machine.PartitionStateMachine;
 import io.gq.raft.Presence;
 import io.gq.raft.RaftHost;
@@ -108,8 +109,11 @@ public final class PartitionHost {
                 .damage()
                 .ifPresent(what -> damaged.accept(replica.id(), what));
         if (opened.created()) {
-            firstElections.created(partition.group(), partition.replicas(), new NewReplica(opened.group(), leaders));
-            tellTheOthers.run();
+            var unused = opened.group().firstVote().thenAccept(voted -> {
+                firstElections.created(
+                        partition.group(), partition.replicas(), voted, new NewReplica(opened.group(), leaders));
+                tellTheOthers.run();
+            });
         } else {
             firstElections.forget(partition.group());
         }
@@ -118,13 +122,17 @@ public final class PartitionHost {
     private record NewReplica(RatisGroup group, LeaderTable leaders) implements FirstElections.Replica {
         @Override
         public boolean leaderKnown() {
-            return group.leadership().leader().isPresent()
+            Leadership leadership = group.leadership();
+            return leadership.role() == Leadership.Role.CLOSED
+                    || leadership.leader().isPresent()
                     || leaders.leaderOf(group.id()).isPresent();
         }
 
         @Override
-        public void stand() {
-            group.startElection();
+        public void stand(boolean majorityVoted) {
+            if (!majorityVoted || !group.leadFirstTerm()) {
+                group.startElection();
+            }
         }
 
         @Override

@@ -75,7 +75,7 @@ public final class ReplicaOpening {
             GroupId group, List<PeerId> founders, Supplier<Optional<NodeId>> leader, Consumer<RatisGroup> joining) {
         Presence presence = raft.presence(group);
         if (presence == Presence.NONE && founders.contains(self)) {
-            return CompletableFuture.completedFuture(new Opened(raft.open(group, founders, factory), true));
+            return CompletableFuture.completedFuture(new Opened(raft.found(group, founders, factory), true));
         }
         if (presence == Presence.PRESENT) {
             Optional<RatisGroup> open = openFiles(group, leader);

@@ -20,7 +20,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,7 +51,7 @@ public final class Heartbeats {
             HeartbeatRequest.Builder identity,
             Map<GroupId, Long> ledTerms,
             Map<GroupId, Long> ends,
-            Set<GroupId> leaderless,
+            Leaderless leaderless,
             BrokerLoad load,
             boolean stopping) {}
 
@@ -63,7 +62,7 @@ public final class Heartbeats {
     private final PeerClients clients;
     private final PeerTable peers;
     private final LeaderTable leaders;
-    private final BiConsumer<NodeId, Set<GroupId>> leaderless;
+    private final BiConsumer<NodeId, Leaderless> leaderless;
     private final Scheduler scheduler;
     private final LongSupplier nanoClock;
     private final Duration interval;
@@ -99,7 +98,7 @@ public final class Heartbeats {
             PeerClients clients,
             PeerTable peers,
             LeaderTable leaders,
-            BiConsumer<NodeId, Set<GroupId>> leaderless,
+            BiConsumer<NodeId, Leaderless> leaderless,
             Scheduler scheduler,
             LongSupplier nanoClock,
             Duration interval,
@@ -161,9 +160,7 @@ public final class Heartbeats {
                 return true;
             }
             peers.heard(beat, nanoClock.getAsLong());
-            leaderless.accept(
-                    from,
-                    beat.getLeaderlessList().stream().map(GroupId::parse).collect(Collectors.toUnmodifiableSet()));
+            leaderless.accept(from, Leaderless.of(beat));
             boolean complete = beat.getBaseBeat() == 0;
             if (!complete && !(sameRun && last.beat() == beat.getBaseBeat())) {
                 return false;
@@ -189,13 +186,13 @@ public final class Heartbeats {
                 .setClusterId(clusterId)
                 .setLoad(now.load())
                 .setStopping(now.stopping());
-        now.leaderless().forEach(group -> common.addLeaderless(group.toString()));
+        now.leaderless().addTo(common);
         Sent sent = new Sent(beats, new LeadershipChanges.Led(now.ledTerms(), now.ends()));
         int named = now.ledTerms().size() / GROUPS_COMPARED_PER_NAMED;
         for (NodeId other : others.get()) {
             if (peers.endpoint(other, "grpc").isPresent() && inFlight.add(other)) {
                 HeartbeatRequest request = request(other, common.clone(), sent);
-                named = Math.max(named, request.getLedCount() + request.getLeaderlessCount());
+                named = Math.max(named, request.getLedCount() + now.leaderless().size());
                 send(other, request, sent);
             }
         }
@@ -247,7 +244,7 @@ public final class Heartbeats {
         for (NodeId other : peers.states().keySet()) {
             if (!peers.heardWithin(other, silence.toNanos(), now)) {
                 leaders.silent(other);
-                leaderless.accept(other, Set.of());
+                leaderless.accept(other, Leaderless.NONE);
             }
         }
     }

@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -136,20 +137,25 @@ public final class DataDirVerification {
             found(server, directory.path().resolve(server), "", List.of(String.valueOf(e.getMessage())));
             return;
         }
-        writeAheadLog(groups, directory.path().resolve(server));
+        Set<GroupId> onlyLogged = writeAheadLog(groups, directory.path().resolve(server));
         for (GroupId group : all) {
-            partition(groups, group, name(image, group), tables);
+            if (!onlyLogged.contains(group)) {
+                partition(groups, group, name(image, group), tables);
+            }
         }
     }
 
-    private void writeAheadLog(StoredGroups groups, Path place) {
+    /** Returns the new groups that only a replay completes. */
+    private Set<GroupId> writeAheadLog(StoredGroups groups, Path place) {
         try {
             int records = groups.walRecords(files);
             if (records > 0) {
                 found("wal", place, records + " records, which the next start replays", List.of());
             }
+            return groups.unregistered(files);
         } catch (DamagedReplicaException | IOException e) {
             found("wal", place, "", List.of(String.valueOf(e.getMessage())));
+            return Set.of();
         }
     }
 

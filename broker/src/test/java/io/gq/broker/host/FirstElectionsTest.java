@@ -2,6 +2,7 @@ package io.gq.broker.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gq.broker.peer.Leaderless;
 import io.gq.core.GroupId;
 import io.gq.core.NodeId;
 import io.gq.testing.ManualScheduler;
@@ -10,6 +11,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class FirstElectionsTest {
 
@@ -26,13 +29,13 @@ class FirstElectionsTest {
     @Test
     void shouldLetThePreferredLeaderStandWhenAMajorityHasMadeTheGroup() {
         FirstElections elections = elections(ONE);
-        elections.created(GROUP, MEMBERS, replica);
-        elections.heard(TWO, Set.of(OTHER));
+        elections.created(GROUP, MEMBERS, false, replica);
+        elections.heard(TWO, unvoted(OTHER));
         scheduler.runDue();
         assertThat(replica.stood).as("alone").isZero();
 
-        elections.heard(THREE, Set.of(OTHER, GROUP));
-        elections.heard(TWO, Set.of(GROUP));
+        elections.heard(THREE, unvoted(OTHER, GROUP));
+        elections.heard(TWO, unvoted(GROUP));
         scheduler.runDue();
         assertThat(replica.stood).isEqualTo(1);
     }
@@ -40,9 +43,9 @@ class FirstElectionsTest {
     @Test
     void shouldStandAtOnceWhenTheOthersWereFirst() {
         FirstElections elections = elections(ONE);
-        elections.heard(TWO, Set.of(GROUP));
+        elections.heard(TWO, unvoted(GROUP));
 
-        elections.created(GROUP, MEMBERS, replica);
+        elections.created(GROUP, MEMBERS, false, replica);
         scheduler.runDue();
 
         assertThat(replica.stood).isEqualTo(1);
@@ -50,7 +53,7 @@ class FirstElectionsTest {
 
     @Test
     void shouldStandAtOnceWhenThereIsNoOtherMember() {
-        elections(ONE).created(GROUP, List.of(ONE), replica);
+        elections(ONE).created(GROUP, List.of(ONE), false, replica);
         scheduler.runDue();
         assertThat(replica.stood).isEqualTo(1);
     }
@@ -58,8 +61,8 @@ class FirstElectionsTest {
     @Test
     void shouldTakeTheTurnOfAPreferredLeaderThatIsNotThere() {
         FirstElections elections = elections(TWO);
-        elections.created(GROUP, MEMBERS, replica);
-        elections.heard(THREE, Set.of(GROUP));
+        elections.created(GROUP, MEMBERS, false, replica);
+        elections.heard(THREE, unvoted(GROUP));
         scheduler.advance(FirstElections.TURN.minus(Duration.ofMillis(1)));
         assertThat(replica.stood).isZero();
 
@@ -72,10 +75,10 @@ class FirstElectionsTest {
     @Test
     void shouldBePatientWithAPreferredLeaderThatIsThere() {
         FirstElections elections = elections(TWO);
-        elections.created(GROUP, MEMBERS, replica);
-        elections.heard(THREE, Set.of(GROUP));
-        elections.heard(ONE, Set.of(GROUP));
-        elections.heard(ONE, Set.of()); // it leads, or has heard of a leader
+        elections.created(GROUP, MEMBERS, false, replica);
+        elections.heard(THREE, unvoted(GROUP));
+        elections.heard(ONE, unvoted(GROUP));
+        elections.heard(ONE, unvoted()); // it leads, or has heard of a leader
         Duration patience = FirstElections.TURN.multipliedBy(FirstElections.TURNS_OF_THE_PRESENT);
         scheduler.advance(patience.minus(Duration.ofMillis(1)));
         assertThat(replica.stood).isZero();
@@ -88,7 +91,7 @@ class FirstElectionsTest {
     @Test
     void shouldPutOffRaftsOwnElectionsForAWhileAndUntilThereIsALeader() {
         FirstElections elections = elections(THREE);
-        elections.created(GROUP, MEMBERS, replica);
+        elections.created(GROUP, MEMBERS, false, replica);
         scheduler.advance(Duration.ofSeconds(1));
         assertThat(replica.putOffs).isGreaterThanOrEqualTo(10);
 
@@ -96,7 +99,7 @@ class FirstElectionsTest {
         scheduler.advance(Duration.ofSeconds(1));
         int before = replica.putOffs;
         FakeReplica never = new FakeReplica();
-        elections.created(OTHER, MEMBERS, never);
+        elections.created(OTHER, MEMBERS, false, never);
         scheduler.advance(Duration.ofMinutes(1));
         assertThat(replica.putOffs).isEqualTo(before);
         assertThat(never.putOffs).isBetween(30, 100);
@@ -105,14 +108,14 @@ class FirstElectionsTest {
     @Test
     void shouldNotStandWhenThereIsALeaderOrNoMajority() {
         FirstElections led = elections(TWO);
-        led.created(GROUP, MEMBERS, replica);
-        led.heard(THREE, Set.of(GROUP));
+        led.created(GROUP, MEMBERS, false, replica);
+        led.heard(THREE, unvoted(GROUP));
         replica.led = true;
         scheduler.advance(FirstElections.TURN.multipliedBy(2));
         assertThat(replica.stood).as("has a leader").isZero();
 
         FakeReplica alone = new FakeReplica();
-        elections(TWO).created(GROUP, MEMBERS, alone);
+        elections(TWO).created(GROUP, MEMBERS, false, alone);
         scheduler.advance(FirstElections.TURN.multipliedBy(2));
         assertThat(alone.stood).as("nobody would vote").isZero();
     }
@@ -120,14 +123,32 @@ class FirstElectionsTest {
     @Test
     void shouldTellOfAGroupUntilItHasALeaderOrIsClosed() {
         FirstElections elections = elections(ONE);
-        elections.created(GROUP, MEMBERS, replica);
-        elections.created(OTHER, MEMBERS, new FakeReplica());
-        assertThat(elections.leaderless()).containsExactlyInAnyOrder(GROUP, OTHER);
+        elections.created(GROUP, MEMBERS, false, replica);
+        elections.created(OTHER, MEMBERS, false, new FakeReplica());
+        assertThat(elections.leaderless().unvoted()).containsExactlyInAnyOrder(GROUP, OTHER);
 
         replica.led = true;
-        assertThat(elections.leaderless()).containsExactly(OTHER);
+        assertThat(elections.leaderless().unvoted()).containsExactly(OTHER);
         elections.forget(OTHER);
-        assertThat(elections.leaderless()).isEmpty();
+        assertThat(elections.leaderless().unvoted()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, true, true", "true, false, false", "false, true, false"})
+    void shouldSkipTheElectionOnlyIfItAndAMajorityHaveVoted(boolean ownVote, boolean otherVote, boolean skipped) {
+        FirstElections elections = elections(ONE);
+        elections.created(GROUP, MEMBERS, ownVote, replica);
+        assertThat(elections.leaderless().voted().contains(GROUP)).isEqualTo(ownVote);
+
+        elections.heard(TWO, otherVote ? new Leaderless(Set.of(), Set.of(GROUP)) : unvoted(GROUP));
+        scheduler.runDue();
+
+        assertThat(replica.stood).isOne();
+        assertThat(replica.elected).isEqualTo(skipped);
+    }
+
+    private static Leaderless unvoted(GroupId... groups) {
+        return new Leaderless(Set.of(groups), Set.of());
     }
 
     private FirstElections elections(NodeId self) {
@@ -136,6 +157,7 @@ class FirstElectionsTest {
 
     private static final class FakeReplica implements FirstElections.Replica {
         private boolean led;
+        private boolean elected;
         private int stood;
         private int putOffs;
 
@@ -145,8 +167,9 @@ class FirstElectionsTest {
         }
 
         @Override
-        public void stand() {
+        public void stand(boolean majorityVoted) {
             stood++;
+            elected = majorityVoted;
         }
 
         @Override

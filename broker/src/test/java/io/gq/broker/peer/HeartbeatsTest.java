@@ -29,7 +29,7 @@ class HeartbeatsTest {
     private final ManualScheduler scheduler = new ManualScheduler();
     private final LeaderTable leaders = new LeaderTable();
     private final Map<GroupId, Long> led = new HashMap<>();
-    private final Map<NodeId, Set<GroupId>> leaderless = new HashMap<>();
+    private final Map<NodeId, Leaderless> leaderless = new HashMap<>();
     private final PeerTable peers = new PeerTable();
     private final Heartbeats heartbeats = new Heartbeats(
             ONE,
@@ -39,7 +39,7 @@ class HeartbeatsTest {
                     HeartbeatRequest.newBuilder(),
                     Map.copyOf(led),
                     Map.of(),
-                    Set.of(),
+                    Leaderless.NONE,
                     BrokerLoad.getDefaultInstance(),
                     false),
             Set::of,
@@ -198,11 +198,14 @@ class HeartbeatsTest {
 
     @Test
     void shouldTellWhichGroupsAnotherHasMadeThatNoLeaderHas() {
-        heartbeats.heard(beat(40, 1).toBuilder().addLeaderless(FIRST.toString()).build());
-        assertThat(leaderless).containsExactly(Map.entry(TWO, Set.of(FIRST)));
+        heartbeats.heard(beat(40, 1).toBuilder()
+                .addLeaderless(FIRST.toString())
+                .addFirstVotes(SECOND.toString())
+                .build());
+        assertThat(leaderless).containsExactly(Map.entry(TWO, new Leaderless(Set.of(FIRST), Set.of(SECOND))));
 
         heartbeats.heard(beat(40, 2, FIRST));
-        assertThat(leaderless).containsExactly(Map.entry(TWO, Set.of()));
+        assertThat(leaderless).containsExactly(Map.entry(TWO, Leaderless.NONE));
     }
 
     @Test

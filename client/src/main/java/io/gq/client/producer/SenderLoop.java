@@ -95,7 +95,7 @@ final class SenderLoop implements Executor, AutoCloseable {
         }
     }
 
-    /** Waits for the tasks that were added before the call, and drops later ones. */
+    /** Waits for the tasks that were added before the call, even if the thread is interrupted, and drops later ones. */
     @Override
     public void close() {
         CountDownLatch drained = new CountDownLatch(1);
@@ -103,13 +103,26 @@ final class SenderLoop implements Executor, AutoCloseable {
             closed = true;
             drained.countDown();
         });
-        try {
-            if (!drained.await(CLOSE_WAIT_S, TimeUnit.SECONDS)) {
-                LOG.warn("the producer's sender did not stop in time");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        if (!awaitUninterruptibly(drained)) {
+            LOG.warn("the producer's sender did not stop in time");
         }
         thread.close();
+    }
+
+    private static boolean awaitUninterruptibly(CountDownLatch latch) {
+        boolean interrupted = false;
+        try {
+            while (true) {
+                try {
+                    return latch.await(CLOSE_WAIT_S, TimeUnit.SECONDS);
+                } catch (InterruptedException e) {
+                    interrupted = true;
+                }
+            }
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
     }
 }

@@ -49,6 +49,18 @@ final class SenderLoopTest {
     }
 
     @Test
+    void shouldRunItsTasksBeforeAnInterruptedThreadClosesIt() {
+        List<Integer> ran = new ArrayList<>();
+        IntStream.range(0, 5_000).forEach(i -> loop.execute(() -> ran.add(i)));
+
+        Thread.currentThread().interrupt();
+        loop.close();
+
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(ran).hasSize(5_000);
+    }
+
+    @Test
     void shouldNotRunATimerThatIsCancelledAfterItBecameDue() {
         List<String> ran = new ArrayList<>();
 

@@ -47,6 +47,11 @@ public interface StateMachine extends AutoCloseable {
      */
     LogPosition checkpoint() throws IOException;
 
+    /** Asks for a {@link #checkpoint} in the background, and returns false if the machine takes none by itself. Must not block. */
+    default boolean requestCheckpoint() {
+        return false;
+    }
+
     /** The position of the last durable state. A machine may also advance it by checkpoints of its own. Any thread. */
     LogPosition checkpointed();
 

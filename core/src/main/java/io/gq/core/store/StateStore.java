@@ -2,6 +2,7 @@ package io.gq.core.store;
 
 import io.gq.core.GroupId;
 import java.io.IOException;
+import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,13 @@ public interface StateStore extends RangeReader, AutoCloseable {
     default void commit(Batch batch) throws IOException {
         write(batch);
         flush();
+    }
+
+    /** As {@link #commit} for each batch, but they may share one flush. If it throws, any of them may be stored. */
+    default void commitAll(List<Batch> batches) throws IOException {
+        for (Batch batch : batches) {
+            commit(batch);
+        }
     }
 
     /**

@@ -3,6 +3,7 @@ package io.gq.partition.log;
 import io.gq.core.time.Scheduler;
 import java.time.Duration;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +40,15 @@ public final class DiskFlusher {
 
     WriteQueue newQueue() {
         return new WriteQueue(tasks, behind == null);
+    }
+
+    /** Drops the task if the process is stopping. */
+    void inBackground(Runnable task) {
+        try {
+            tasks.execute(task);
+        } catch (RejectedExecutionException e) {
+            // closing the log does the same work
+        }
     }
 
     /** Whether writes are told before they are synced. */

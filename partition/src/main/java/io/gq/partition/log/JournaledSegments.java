@@ -4,17 +4,32 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** The segments with payloads that are durable only in the host's journal. Thread-safe. */
 final class JournaledSegments {
 
     private final Set<LogSegment> segments = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean writeDue = new AtomicBoolean();
     private @Nullable IOException failure;
 
-    /** Called after each such write. Does not wait for a sync in progress. */
-    void add(LogSegment segment) {
+    /**
+     * Called after each such write. Does not wait for a sync in progress.
+     *
+     * @return whether the caller has to arrange a call of {@link #writeCompletePieces}
+     */
+    boolean add(LogSegment segment) {
         segments.add(segment);
+        return segment.hasCompletePiece() && writeDue.compareAndSet(false, true);
+    }
+
+    /** Frees memory, but makes nothing durable. */
+    void writeCompletePieces() throws IOException {
+        writeDue.set(false);
+        for (LogSegment segment : segments) {
+            segment.writeCompletePieces();
+        }
     }
 
     /** Makes those payloads durable in their segments. After a failure, every call fails, so that the journal keeps them. */

@@ -209,7 +209,7 @@ final class LogSegment {
         return stored != null;
     }
 
-    /** As {@link #store}, for a payload that the host journals. It reaches the file with later ones, or at {@link #syncLog}. */
+    /** As {@link #store}, for a payload that the host journals. It reaches the file at {@link #writeCompletePieces} or {@link #syncLog}. */
     FileWrite storeBehind(EntryRow row, ByteBuffer payload) throws IOException {
         Stored to = stored();
         to.log.append(payload.duplicate(), row.position());
@@ -218,6 +218,18 @@ final class LogSegment {
         to.rows.append(row.encode(), to.index.endPosition());
         to.index.note(row);
         return new FileWrite(logFileName, row.position(), payload);
+    }
+
+    /** Whether {@link #storeBehind} has collected enough for a write. */
+    boolean hasCompletePiece() {
+        Stored from = stored;
+        return from != null && (from.log.hasCompletePiece() || from.rows.hasCompletePiece());
+    }
+
+    /** Any thread. */
+    void writeCompletePieces() throws IOException {
+        stored().log.writeCompletePieces();
+        stored().rows.writeCompletePieces();
     }
 
     /** Shows what {@link #storeBehind} wrote to other handles of the files. Any thread. */

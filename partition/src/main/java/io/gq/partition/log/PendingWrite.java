@@ -63,7 +63,7 @@ final class PendingWrite implements WriteQueue.Write {
     FileWrite journal() throws IOException {
         log.checkWritable();
         FileWrite write = segment.storeBehind(row, payload());
-        log.journaled().add(segment);
+        log.journaled(segment);
         log.written(this);
         return write;
     }

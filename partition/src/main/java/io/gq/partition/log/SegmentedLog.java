@@ -192,8 +192,19 @@ public final class SegmentedLog implements Closeable {
         }
     }
 
-    JournaledSegments journaled() {
-        return journaled;
+    /** The segment holds a payload that is durable only in the journal. */
+    void journaled(LogSegment segment) {
+        if (journaled.add(segment)) {
+            flusher.inBackground(this::writeJournaled);
+        }
+    }
+
+    private void writeJournaled() {
+        try {
+            journaled.writeCompletePieces();
+        } catch (IOException | RuntimeException | OutOfMemoryError e) {
+            fence(e instanceof IOException io ? io : new IOException(e));
+        }
     }
 
     private CompletableFuture<Void> lastPending(Predicate<PendingWrite> wanted) {

@@ -3,72 +3,126 @@ package io.gq.partition.log;
 import io.gq.core.io.StorageFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Deque;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A file that collects small appends in memory and writes them together. Reads through this object see them at once; other handles and
- * later processes only after {@link #flush} or {@link #force}. Closing discards them. One thread writes, and any thread may do the rest.
+ * A file that collects appends in memory, and writes them later in pieces. Reads through this object see them at once; other handles and
+ * later processes only after {@link #flush} or {@link #force}. Closing discards them. One thread changes the content, and any thread may do
+ * the rest. The monitor is never held while the disk is busy.
  */
 final class WriteBehindFile implements StorageFile {
+    private static final class Piece {
+        final long position;
+        byte[] bytes;
+        int length;
 
-    private static final byte[] EMPTY = new byte[0];
+        /** It takes no more bytes, so they can be written without the monitor. */
+        boolean complete;
+
+        Piece(long position, int capacity) {
+            this.position = position;
+            this.bytes = new byte[capacity];
+        }
+
+        long endPosition() {
+            return position + length;
+        }
+    }
 
     private final StorageFile file;
-    private final int bufferBytesMax;
+    private final int pieceBytes;
+    private final Object writing = new Object();
 
-    private byte[] buffer = EMPTY;
-    private int bufferedBytes;
-    private long bufferPosition;
+    /** Without gaps, oldest first. */
+    private final Deque<Piece> pieces = new ArrayDeque<>(2);
 
-    WriteBehindFile(StorageFile file, int bufferBytesMax) {
+    WriteBehindFile(StorageFile file, int pieceBytes) {
         this.file = file;
-        this.bufferBytesMax = bufferBytesMax;
+        this.pieceBytes = pieceBytes;
     }
 
-    /** As {@link #write}, at or beyond the end of what has been written. */
-    synchronized void append(ByteBuffer src, long position) throws IOException {
-        int length = src.remaining();
-        if (position != bufferPosition + bufferedBytes || length > bufferBytesMax - bufferedBytes) {
-            writeBuffer();
-            bufferPosition = position;
-        }
-        if (length > bufferBytesMax / 2 && bufferedBytes == 0) {
-            file.write(src, position);
-            return;
-        }
-        if (bufferedBytes + length > buffer.length) {
-            buffer = Arrays.copyOf(buffer, Math.min(bufferBytesMax, 2 * (bufferedBytes + length)));
-        }
-        src.get(buffer, bufferedBytes, length);
-        bufferedBytes += length;
-    }
-
-    /** Hands the collected bytes to the operating system and frees their memory. After a failure they remain readable. */
-    synchronized void flush() throws IOException {
-        writeBuffer();
-        buffer = EMPTY;
-    }
-
-    private void writeBuffer() throws IOException {
-        if (bufferedBytes > 0) {
-            file.write(ByteBuffer.wrap(buffer, 0, bufferedBytes), bufferPosition);
-            bufferPosition += bufferedBytes;
-            bufferedBytes = 0;
+    /** As {@link #write}, at or beyond the end of what has been written. It waits for the disk only if it leaves a gap. */
+    void append(ByteBuffer src, long position) throws IOException {
+        if (!tryAppend(src, position)) {
+            flush();
+            append(src, position);
         }
     }
 
-    /** Reads the disk without holding the monitor, so that a slow read does not delay the writer. */
+    private synchronized boolean tryAppend(ByteBuffer src, long position) {
+        Piece last = pieces.peekLast();
+        if (last != null && last.endPosition() != position) {
+            return false;
+        }
+        for (long next = position; src.hasRemaining(); next = last.endPosition()) {
+            if (last == null || last.complete) {
+                // Most of a thousand partitions never fill a piece.
+                last = new Piece(next, last != null && last.length == pieceBytes ? pieceBytes : 0);
+                pieces.add(last);
+            }
+            int count = Math.min(src.remaining(), pieceBytes - last.length);
+            if (last.length + count > last.bytes.length) {
+                last.bytes = Arrays.copyOf(last.bytes, Math.min(pieceBytes, 2 * (last.length + count)));
+            }
+            src.get(last.bytes, last.length, count);
+            last.length += count;
+            last.complete = last.length == pieceBytes;
+        }
+        return true;
+    }
+
+    /** Whether {@link #writeCompletePieces} has something to do. */
+    boolean hasCompletePiece() {
+        return firstIfComplete() != null;
+    }
+
+    private synchronized @Nullable Piece firstIfComplete() {
+        Piece first = pieces.peekFirst();
+        return first != null && first.complete ? first : null;
+    }
+
+    /** Hands them to the operating system and frees their memory. After a failure they remain readable. */
+    void writeCompletePieces() throws IOException {
+        synchronized (writing) {
+            for (Piece piece = firstIfComplete(); piece != null; piece = firstIfComplete()) {
+                file.write(ByteBuffer.wrap(piece.bytes, 0, piece.length), piece.position);
+                synchronized (this) {
+                    pieces.remove(piece);
+                }
+            }
+        }
+    }
+
+    /** As {@link #writeCompletePieces}, for everything that was appended before the call. */
+    void flush() throws IOException {
+        synchronized (this) {
+            Piece last = pieces.peekLast();
+            if (last == null) {
+                return;
+            }
+            last.complete = true;
+        }
+        writeCompletePieces();
+    }
+
     @Override
     public int read(ByteBuffer dst, long position) throws IOException {
         int start = dst.position();
+        long end = position + dst.remaining();
         int stored = dst.remaining();
         int buffered = 0;
         synchronized (this) {
-            if (bufferedBytes > 0 && position + stored > bufferPosition) {
-                stored = (int) Math.max(0, bufferPosition - position);
-                int skipped = (int) Math.min(bufferedBytes, position + stored - bufferPosition);
-                buffered = Math.min(bufferedBytes - skipped, dst.remaining() - stored);
-                dst.put(start + stored, buffer, skipped, buffered);
+            for (Piece piece : pieces) {
+                stored = (int) Math.min(stored, Math.max(0, piece.position - position));
+                long from = Math.max(position, piece.position);
+                long count = Math.min(end, piece.endPosition()) - from;
+                if (count > 0) {
+                    dst.put(start + (int) (from - position), piece.bytes, (int) (from - piece.position), (int) count);
+                    buffered += (int) count;
+                }
             }
         }
         int read = stored == 0 ? 0 : file.read(dst.slice(start, stored), position);
@@ -99,17 +153,18 @@ final class WriteBehindFile implements StorageFile {
     public long size() throws IOException {
         long bufferEnd;
         synchronized (this) {
-            bufferEnd = bufferedBytes == 0 ? 0 : bufferPosition + bufferedBytes;
+            bufferEnd = pieces.isEmpty() ? 0 : pieces.getLast().endPosition();
         }
         return Math.max(bufferEnd, file.size());
     }
 
     @Override
     public void close() throws IOException {
-        synchronized (this) {
-            buffer = EMPTY;
-            bufferedBytes = 0;
+        synchronized (writing) {
+            synchronized (this) {
+                pieces.clear();
+            }
+            file.close();
         }
-        file.close();
     }
 }

@@ -2,6 +2,7 @@ package io.gq.partition.machine;
 
 import io.gq.partition.table.RowTable;
 import io.gq.partition.table.TableMemory;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -11,10 +12,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Checkpoints a broker's partitions in the background, one at a time and the largest first, to keep their changes within the memory budget and
- * the replay after a crash short. It is driven by applied entries, so it also works during replay and catch-up. Thread-safe.
+ * Checkpoints a broker's partitions in the background, the largest first, to keep their changes within the memory budget and the replay after
+ * a crash short. Both limits hold for the broker as a whole. It is driven by applied entries, so it also works during replay and catch-up.
+ * Thread-safe.
  */
 public final class CheckpointScheduler {
 
@@ -24,13 +27,19 @@ public final class CheckpointScheduler {
     private static final long REPLAY_WRITES = 200_000;
     /** Added for each partition: replaying this many costs about as much as a checkpoint. */
     private static final long REPLAY_WRITES_PER_PARTITION = 2_000;
-    /** Below the default of {@code raft.snapshot_entries}, whose checkpoint makes apply wait. */
-    private static final long REPLAY_ENTRIES_MAX = 1_500;
+    /** The entries that the whole broker applies again after a crash. */
+    static final long REPLAY_ENTRIES = 30_000;
+
+    /** These share a flush of the store, and none of them can be closed until all have synced their segments. */
+    private static final int PARTITIONS_PER_FLUSH_MAX = 32;
 
     private final TableMemory memory;
     private final Executor executor;
     private final Set<DurableState> partitions = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean running = new AtomicBoolean();
+
+    /** At least the entries since the partitions' checkpoints. Each run corrects it. */
+    private final AtomicLong unsavedEntries = new AtomicLong();
 
     /** @param executor runs tasks that wait for the disk; not the executor of the logs' {@link io.gq.partition.log.DiskFlusher} */
     public CheckpointScheduler(TableMemory memory, Executor executor) {
@@ -62,7 +71,14 @@ public final class CheckpointScheduler {
     }
 
     void applied(DurableState partition) {
-        if (isCandidate(partition) && (isDue(partition) || pressure() > 1) && running.compareAndSet(false, true)) {
+        unsavedEntries.incrementAndGet();
+        if (!partition.backingOff() && (isDue(partition) || pressure() > 1)) {
+            wake();
+        }
+    }
+
+    void wake() {
+        if (running.compareAndSet(false, true)) {
             inBackground(this::run);
         }
     }
@@ -78,47 +94,86 @@ public final class CheckpointScheduler {
     /** Relieves pressure down to half, taking each partition once. Otherwise idle partitions would keep the budget from a busy one. */
     private void run() {
         try {
-            boolean relieving = pressure() > 1;
-            for (DurableState partition : largestFirst()) {
-                relieving &= pressure() > 0.5;
-                if (isCandidate(partition) && (relieving || isDue(partition))) {
-                    partition.tryCheckpoint();
+            countEntries();
+            Load remaining = load();
+            boolean relieving = share(remaining) > 1;
+            List<DurableState> together = new ArrayList<>();
+            long bytes = 0;
+            for (Map.Entry<DurableState, Load> next : largestFirst()) {
+                DurableState partition = next.getKey();
+                Load load = next.getValue();
+                relieving &= share(remaining) > 0.5;
+                if (partition.backingOff() || !(isDue(partition) || (relieving && share(load) > 0))) {
+                    continue;
+                }
+                together.add(partition);
+                remaining = remaining.minus(load);
+                bytes += load.bytes();
+                if (together.size() == PARTITIONS_PER_FLUSH_MAX || bytes > PARTITION_BYTES_MAX) {
+                    DurableState.tryCheckpoint(together);
+                    together.clear();
+                    bytes = 0;
                 }
             }
+            DurableState.tryCheckpoint(together);
+            countEntries();
         } finally {
             running.set(false);
         }
     }
 
-    private List<DurableState> largestFirst() {
-        Map<DurableState, Double> shares = new HashMap<>(); // sizes must not change during the sort
+    private void countEntries() {
+        long counted = unsavedEntries.get();
+        long actual = partitions.stream()
+                .mapToLong(DurableState::entriesSinceCheckpoint)
+                .sum();
+        unsavedEntries.addAndGet(actual - counted);
+    }
+
+    private List<Map.Entry<DurableState, Load>> largestFirst() {
+        Map<DurableState, Load> loads = new HashMap<>(); // they must not change during the sort
         for (DurableState partition : partitions) {
-            shares.put(
-                    partition,
-                    share(partition.rows().changedBytes(), partition.rows().unsavedWrites()));
+            RowTable rows = partition.rows();
+            loads.put(
+                    partition, new Load(rows.changedBytes(), rows.unsavedWrites(), partition.entriesSinceCheckpoint()));
         }
-        return shares.entrySet().stream()
-                .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
-                .map(Map.Entry::getKey)
+        long writesMax = writesMax();
+        return loads.entrySet().stream()
+                .sorted(Comparator.comparingDouble(load -> -share(load.getValue(), writesMax)))
                 .toList();
     }
 
-    private static boolean isCandidate(DurableState partition) {
-        return (partition.rows().unsavedWrites() > 0 || isDue(partition)) && !partition.backingOff();
-    }
-
     private static boolean isDue(DurableState partition) {
-        return partition.rows().changedBytes() > PARTITION_BYTES_MAX
-                || partition.entriesSinceCheckpoint() > REPLAY_ENTRIES_MAX;
+        return partition.isCheckpointRequested() || partition.rows().changedBytes() > PARTITION_BYTES_MAX;
     }
 
     private double pressure() {
-        return share(memory.changedBytes(), memory.unsavedWrites());
+        return share(load());
+    }
+
+    private Load load() {
+        return new Load(memory.changedBytes(), memory.unsavedWrites(), unsavedEntries.get());
+    }
+
+    private long writesMax() {
+        return REPLAY_WRITES + REPLAY_WRITES_PER_PARTITION * partitions.size();
+    }
+
+    private double share(Load load) {
+        return share(load, writesMax());
     }
 
     /** Returns 1 at the broker's threshold for checkpoints, which for memory is half of the limit. */
-    private double share(long bytes, long writes) {
-        long writesMax = REPLAY_WRITES + REPLAY_WRITES_PER_PARTITION * partitions.size();
-        return Math.max(2.0 * bytes / memory.changedBytesMax(), (double) writes / writesMax);
+    private double share(Load load, long writesMax) {
+        return Math.max(
+                2.0 * load.bytes() / memory.changedBytesMax(),
+                Math.max((double) load.writes() / writesMax, (double) load.entries() / REPLAY_ENTRIES));
+    }
+
+    /** What a checkpoint would store, or a crash would repeat. */
+    private record Load(long bytes, long writes, long entries) {
+        Load minus(Load part) {
+            return new Load(bytes - part.bytes, writes - part.writes, entries - part.entries);
+        }
     }
 }

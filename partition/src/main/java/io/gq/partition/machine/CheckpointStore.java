@@ -114,17 +114,22 @@ final class CheckpointStore {
         return load();
     }
 
+    StateStore store() {
+        return store;
+    }
+
     StateStore.Batch batch() {
         return store.batch(group);
     }
 
     /**
-     * Stores a whole checkpoint, durable when it returns; an incomplete copy is forgotten if {@code keepStaged} is false.
+     * Completes the batch to a whole checkpoint, which the caller commits; an incomplete copy is dropped if {@code keepStaged} is false.
      *
      * @param batch holds the changes of the tables
+     * @return to be run once the batch is durable
      */
-    void save(StateStore.Batch batch, Meta meta, List<SegmentMark> marks, CleaningProgress cleaning, boolean keepStaged)
-            throws IOException {
+    Runnable prepare(
+            StateStore.Batch batch, Meta meta, List<SegmentMark> marks, CleaningProgress cleaning, boolean keepStaged) {
         if (segmentsUnknown) {
             batch.deleteRange(new byte[] {SEGMENT}, new byte[] {SEGMENT + 1});
             segments.clear();
@@ -145,13 +150,14 @@ final class CheckpointStore {
             replace(batch, STAGED, staged, List.of());
         }
         segmentsUnknown = true;
-        store.commit(batch);
-        segmentsUnknown = false;
-        segments.clear();
-        segments.putAll(after);
-        if (!keepStaged) {
-            staged.clear();
-        }
+        return () -> {
+            segmentsUnknown = false;
+            segments.clear();
+            segments.putAll(after);
+            if (!keepStaged) {
+                staged.clear();
+            }
+        };
     }
 
     /** Stores how far an incomplete copy came, durable when it returns. */

@@ -14,6 +14,9 @@ import io.gq.partition.log.SegmentedLog;
 import io.gq.partition.log.StagedLog;
 import io.gq.partition.table.RowTable;
 import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +53,14 @@ final class DurableState {
     private volatile LogPosition checkpointed = LogPosition.NONE;
     private volatile long checkpointedOffset;
     private volatile long retryIndex = -1;
+    private volatile boolean requested;
+
+    private interface Step {
+        void run() throws IOException;
+    }
+
+    /** @param finish to be run once the batch is durable */
+    private record Prepared(StateStore.Batch batch, Step finish) {}
 
     DurableState(
             GroupId group,
@@ -173,33 +184,68 @@ final class DurableState {
 
     // ---- checkpoints
 
-    /** Takes a checkpoint, unless another one or a snapshot is being written. */
-    void tryCheckpoint() {
-        if (!writing.tryLock()) {
+    /** Checkpoints the partitions with one flush per store. It skips those that are writing a checkpoint or a snapshot. */
+    static void tryCheckpoint(List<DurableState> partitions) {
+        List<DurableState> locked = partitions.stream()
+                .filter(partition -> partition.writing.tryLock())
+                .toList();
+        try {
+            Map<StateStore, Map<DurableState, Prepared>> byStore = new LinkedHashMap<>();
+            for (DurableState partition : locked) {
+                partition.attempt(() -> {
+                    Prepared prepared = partition.prepare();
+                    byStore.computeIfAbsent(partition.checkpoints.store(), store -> new LinkedHashMap<>())
+                            .put(partition, prepared);
+                });
+            }
+            byStore.forEach(DurableState::commitAll);
+        } finally {
+            locked.forEach(partition -> partition.writing.unlock());
+        }
+    }
+
+    private static void commitAll(StateStore store, Map<DurableState, Prepared> prepared) {
+        try {
+            store.commitAll(prepared.values().stream().map(Prepared::batch).toList());
+        } catch (IOException | RuntimeException e) {
+            prepared.keySet().forEach(partition -> {
+                partition.notSaved();
+                partition.backOff(e);
+            });
             return;
         }
+        prepared.forEach((partition, checkpoint) -> partition.attempt(checkpoint.finish()));
+    }
+
+    private void attempt(Step step) {
         try {
-            checkpoint();
+            step.run();
         } catch (IOException | RuntimeException e) {
-            retryIndex = applied.position().index() + RETRY_ENTRIES;
-            if (openLog != null) {
-                LOG.warn("checkpoint failed and will be retried group={} cause={}", group, e.toString());
-            }
-        } finally {
-            writing.unlock();
+            backOff(e);
         }
+    }
+
+    private void backOff(Exception cause) {
+        retryIndex = applied.position().index() + RETRY_ENTRIES;
+        if (openLog != null) {
+            LOG.warn("checkpoint failed and will be retried group={} cause={}", group, cause.toString());
+        }
+    }
+
+    /** Has a checkpoint taken in the background. */
+    void requestCheckpoint() {
+        requested = true;
+        scheduler.wake();
+    }
+
+    boolean isCheckpointRequested() {
+        return requested;
     }
 
     LogPosition checkpoint() throws IOException {
         writing.lock();
         try {
-            SegmentedLog log = log();
-            StagedLog staged = log.staging().staged().orElse(null);
-            boolean keepStaged = save(log, staged);
-            if (staged != null && !keepStaged) {
-                log.staging().unstage();
-            }
-            metrics.checkpointed();
+            commit(prepare());
             return checkpointed;
         } finally {
             writing.unlock();
@@ -224,13 +270,17 @@ final class DurableState {
         }
     }
 
-    /** Returns whether the checkpoint keeps the incomplete copy. */
-    private boolean save(SegmentedLog log, @Nullable StagedLog staged) throws IOException {
+    private Prepared prepare() throws IOException {
+        SegmentedLog log = log();
+        return prepare(log, log.staging().staged().orElse(null));
+    }
+
+    /** Captures the state and syncs the segments that it refers to. */
+    private Prepared prepare(SegmentedLog log, @Nullable StagedLog staged) throws IOException {
         StateStore.Batch batch = checkpoints.batch();
         CleaningProgress cleaning = log.cleaning();
-        CheckpointStore.Meta meta;
-        boolean keepStaged;
         try {
+            CheckpointStore.Meta meta;
             SegmentedLog.PendingSync segments;
             synchronized (applied) {
                 segments = log().prepareSync();
@@ -239,19 +289,44 @@ final class DurableState {
                 tables.save(batch);
             }
             rows().writeChanges(batch);
-            keepStaged = staged != null && staged.isUsefulAt(meta.highWatermark());
-            checkpoints.save(batch, meta, segments.sync(), cleaning, keepStaged);
+            boolean keepStaged = staged != null && staged.isUsefulAt(meta.highWatermark());
+            Runnable stored = checkpoints.prepare(batch, meta, segments.sync(), cleaning, keepStaged);
+            return new Prepared(batch, () -> {
+                stored.run();
+                saved(log, meta);
+                if (staged != null && !keepStaged) {
+                    log.staging().unstage();
+                }
+                metrics.checkpointed();
+            });
         } catch (IOException | RuntimeException e) {
-            synchronized (applied) {
-                tables.notSaved();
-            }
+            notSaved();
             throw e;
         }
+    }
+
+    private void commit(Prepared checkpoint) throws IOException {
+        try {
+            checkpoints.store().commit(checkpoint.batch());
+        } catch (IOException | RuntimeException e) {
+            notSaved();
+            throw e;
+        }
+        checkpoint.finish().run();
+    }
+
+    private void saved(SegmentedLog log, CheckpointStore.Meta meta) {
         rows().saved();
         checkpointed = meta.position();
         checkpointedOffset = meta.highWatermark();
+        requested = false;
         log.disposal().checkpointed(meta.position().index(), meta.startOffset());
-        return keepStaged;
+    }
+
+    private void notSaved() {
+        synchronized (applied) {
+            tables.notSaved();
+        }
     }
 
     private SegmentedLog log() throws IOException {
@@ -294,7 +369,7 @@ final class DurableState {
         try {
             applied.adopt(manifest, installer.tables());
             log.staging().adopt(manifest.position().index(), manifest.startOffset(), manifest.highWatermark());
-            save(log, null);
+            commit(prepare(log, null));
         } catch (IOException | RuntimeException e) {
             abandon();
             listener.storageFailed(e); // it is ahead of what Raft knows

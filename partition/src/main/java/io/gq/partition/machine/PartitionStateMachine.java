@@ -418,6 +418,12 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
     }
 
     @Override
+    public boolean requestCheckpoint() {
+        durable.requestCheckpoint();
+        return true;
+    }
+
+    @Override
     public LogPosition checkpointed() {
         return durable.checkpointed();
     }

@@ -33,6 +33,8 @@ final class WriteBehindFileTest {
                 expected.write(bytes);
                 if (seeds.oneIn(10)) {
                     file.flush();
+                } else if (seeds.oneIn(5)) {
+                    file.writeCompletePieces();
                 }
                 int from = seeds.between(Math.max(0, expected.size() - 200), expected.size() + 5);
                 int length = seeds.between(0, 250);
@@ -51,7 +53,7 @@ final class WriteBehindFileTest {
     }
 
     @Test
-    void shouldWriteOncePerFullBuffer() throws IOException {
+    void shouldWriteOncePerCompletePieceAndNeverInAnAppend() throws IOException {
         FaultyFiles disk = new FaultyFiles(1);
         WriteBehindFile file = new WriteBehindFile(disk.open(PATH), 100);
         long before = disk.operations();
@@ -60,7 +62,10 @@ final class WriteBehindFileTest {
             file.append(ByteBuffer.allocate(10), i * 10L);
         }
 
+        assertThat(disk.operations()).isEqualTo(before);
+        file.writeCompletePieces();
         assertThat(disk.operations() - before).isEqualTo(3);
+        assertThat(file.hasCompletePiece()).isFalse();
     }
 
     @Test

@@ -94,6 +94,33 @@ class StoredTablesTest {
     }
 
     @Test
+    void shouldBoundTheReplayOfAllPartitionsTogether() throws IOException {
+        CheckpointScheduler scheduler = new CheckpointScheduler(new TableMemory(1 << 30, () -> {}), Runnable::run);
+        List<DirectGroup> groups = new ArrayList<>();
+        for (int i = 0; i < 40; i++) {
+            groups.add(replica(scheduler));
+            append(groups.get(i), 1_000);
+        }
+
+        assertThat(groups.stream()
+                        .mapToLong(group -> group.machine.applied().index()
+                                - group.machine.checkpointed().index())
+                        .sum())
+                .isBetween(CheckpointScheduler.REPLAY_ENTRIES / 2, CheckpointScheduler.REPLAY_ENTRIES);
+        assertSurvivesACrash(groups.get(0));
+    }
+
+    @Test
+    void shouldCheckpointOnRequestWithoutAnotherEntry() throws IOException {
+        DirectGroup group = replica(prompt);
+        append(group, 3);
+
+        assertThat(group.machine.requestCheckpoint()).isTrue();
+
+        assertThat(group.machine.checkpointed()).isEqualTo(group.machine.applied());
+    }
+
+    @Test
     void shouldCheckpointDuringReplay() throws IOException {
         DirectGroup group = replica(CheckpointScheduler.standalone());
         append(group, 300);

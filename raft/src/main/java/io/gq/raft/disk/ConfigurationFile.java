@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -118,6 +119,9 @@ public final class ConfigurationFile {
                     "the configuration in " + file + " is damaged and cannot be restored from the log (indexes "
                             + tail.startIndex() + " to " + tail.endIndex() + ", checkpoint " + checkpoint + ")");
         }
+        if (!exists()) {
+            return; // a new group had not written it yet
+        }
         LOG.warn("Raft configuration is damaged file={} kept={}", file, kept);
         if (kept) {
             link(whole, file);
@@ -128,7 +132,21 @@ public final class ConfigurationFile {
     }
 
     /**
-     * Ratis has written the entry, or should have: keeps it.
+     * Writes the file if {@link #mend} has left none, because entries up to the checkpoint are not applied again.
+     *
+     * @param logged the entries of the log that hold a configuration, in order
+     */
+    public void restoreFromLog(List<LogEntryProto> logged, LogPosition checkpoint) throws IOException {
+        Optional<LogEntryProto> applied = logged.stream()
+                .filter(entry -> entry.getIndex() <= checkpoint.index())
+                .reduce((older, newer) -> newer);
+        if (applied.isPresent() && !exists()) {
+            written(applied.get());
+        }
+    }
+
+    /**
+     * Stores the entry, unless Ratis has written it.
      *
      * @param entry with a configuration
      * @throws IOException where it is not there and cannot be written

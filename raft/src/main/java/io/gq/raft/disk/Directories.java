@@ -81,6 +81,16 @@ public final class Directories {
         sync(parent(directory));
     }
 
+    /** Whether anything but directories is stored below it. */
+    public static boolean holdsFiles(Path directory) throws IOException {
+        if (!Files.exists(directory)) {
+            return false;
+        }
+        try (Stream<Path> paths = Files.walk(directory)) {
+            return !paths.allMatch(Files::isDirectory);
+        }
+    }
+
     public static List<Path> list(Path directory) {
         try (Stream<Path> files = Files.list(directory)) {
             return files.sorted().toList();

@@ -4,6 +4,7 @@ import io.gq.core.GroupId;
 import io.gq.core.replication.LogPosition;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -28,6 +29,8 @@ public final class MemberConfiguration {
     /** The members that are stored, as far as that is known. */
     private @Nullable RaftConfigurationProto kept;
 
+    private @Nullable LogEntryProto deferred;
+
     /**
      * @param directory the group's {@code current} directory
      * @param failed told, in the middle of a call, that a configuration could not be stored: fences the group
@@ -38,8 +41,30 @@ public final class MemberConfiguration {
         this.failed = failed;
     }
 
+    /**
+     * Leaves a new group's first configuration to {@link #storeDeferred}; until then the log holds it.
+     *
+     * @param schedule arranges that call, or returns false, which is then the result
+     */
+    public synchronized boolean defer(LogEntryProto first, BooleanSupplier schedule) {
+        if (!schedule.getAsBoolean()) {
+            return false;
+        }
+        deferred = first;
+        kept = first.getConfigurationEntry();
+        return true;
+    }
+
+    /** Does nothing if another configuration was stored meanwhile. */
+    public synchronized void storeDeferred() throws IOException {
+        if (deferred != null) {
+            new ConfigurationFile(directory.get()).written(deferred);
+            deferred = null;
+        }
+    }
+
     /** Each new leader names the members again: what is stored already need not be written. */
-    public synchronized boolean isKept(RaftConfigurationProto members) {
+    private boolean isKept(RaftConfigurationProto members) {
         return ofSnapshot == null && members.equals(kept);
     }
 
@@ -55,6 +80,7 @@ public final class MemberConfiguration {
         ConfigurationFile file = new ConfigurationFile(directory.get());
         try {
             file.written(configuration);
+            deferred = null;
             kept = configuration.getConfigurationEntry();
             return true;
         } catch (IOException e) {
@@ -81,6 +107,7 @@ public final class MemberConfiguration {
     public synchronized void beforeInstall(LogEntryProto configuration) throws IOException {
         kept = null;
         try {
+            storeDeferred();
             new ConfigurationFile(directory.get()).beforeInstall(configuration);
         } catch (IOException e) {
             failed.accept(e);

@@ -19,6 +19,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.slf4j.Logger;
@@ -170,7 +171,7 @@ public final class RaftLogFiles {
     }
 
     private LogTail read() throws IOException, DamagedReplicaException {
-        checkMeta(directory.resolve(VoteFile.NAME));
+        RaftStorageMetadata unused = readVote(directory);
         try {
             readSegments();
         } catch (DamagedReplicaException e) {
@@ -183,13 +184,14 @@ public final class RaftLogFiles {
         return startIndex < 0 ? LogTail.EMPTY : new LogTail(startIndex, nextIndex, commands);
     }
 
-    private static void checkMeta(Path file) throws IOException, DamagedReplicaException {
+    /** Reads a group's term and vote. */
+    public static RaftStorageMetadata readVote(Path directory) throws IOException, DamagedReplicaException {
+        Path file = directory.resolve(VoteFile.NAME);
         if (!Files.exists(file)) {
             throw damaged(file, VoteFile.NAME, "missing", "term and vote");
         }
-        if (VoteFile.decode(ByteBuffer.wrap(Files.readAllBytes(file))).isEmpty()) {
-            throw damaged(file, VoteFile.NAME, "corrupt", "term and vote that match their checksum");
-        }
+        return VoteFile.decode(ByteBuffer.wrap(Files.readAllBytes(file)))
+                .orElseThrow(() -> damaged(file, VoteFile.NAME, "corrupt", "term and vote that match their checksum"));
     }
 
     /** Of one that is not whole {@link ConfigurationFile#mend} decides; of entries behind a damage nothing is known. */

@@ -267,7 +267,7 @@ public final class GroupLog implements RaftLog {
 
     @Override
     public long getFlushIndex() {
-        return writer.flushIndex();
+        return storage.flushIndex();
     }
 
     @Override

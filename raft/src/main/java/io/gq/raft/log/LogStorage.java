@@ -20,6 +20,10 @@ final class LogStorage {
     private final GroupLogFiles files;
     private final LogWriter writer;
     private final int fileBytesMax;
+    private int queuedTruncations; // guarded by this
+
+    /** Until a truncation has run, the writer's flush index counts entries that were replaced. */
+    private volatile long flushIndexMax = Long.MAX_VALUE;
 
     LogStorage(LogEntries entries, GroupLogFiles files, LogWriter writer, int fileBytesMax) {
         this.entries = entries;
@@ -34,6 +38,11 @@ final class LogStorage {
         if (open != null) {
             files.resumeSegment(open.startIndex(), open.bytes());
         }
+    }
+
+    /** Any thread. */
+    long flushIndex() {
+        return Math.min(flushIndexMax, writer.flushIndex());
     }
 
     /** As {@link LogWriter#append}. */
@@ -89,15 +98,28 @@ final class LogStorage {
                 ? null
                 : new GroupLogFiles.Remainder(deleted.remove(0), prefix.bytes(), entries.path(prefix));
         Collections.reverse(deleted);
+        truncationQueued(index);
         CompletableFuture<Long> truncated = writer.submit(index - 1, () -> {
             files.truncate(deleted, remainder);
             payloadsRemoved.join();
             writer.resetFlushIndex(index - 1);
+            truncationDone();
         });
         if (prefix != null) {
             storedAfter(prefix, truncated);
         }
         return truncated;
+    }
+
+    private synchronized void truncationQueued(long index) {
+        queuedTruncations++;
+        flushIndexMax = Math.min(flushIndexMax, index - 1);
+    }
+
+    private synchronized void truncationDone() {
+        if (--queuedTruncations == 0) {
+            flushIndexMax = Long.MAX_VALUE;
+        }
     }
 
     /** As {@link GroupLog#purge}. */

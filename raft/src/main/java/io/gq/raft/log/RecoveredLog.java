@@ -2,7 +2,9 @@ package io.gq.raft.log;
 
 import io.gq.core.io.StorageFiles;
 import io.gq.core.replication.DamagedReplicaException;
+import io.gq.core.replication.LogPosition;
 import io.gq.core.replication.LogTail;
+import io.gq.raft.disk.ConfigurationFile;
 import io.gq.raft.disk.DurableLog;
 import io.gq.raft.disk.RaftLogFiles;
 import java.io.IOException;
@@ -12,25 +14,45 @@ import java.util.List;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
 
 /** Collects what a {@link GroupLog} starts with while its files are checked, so that they are read only once. Not thread-safe. */
 public final class RecoveredLog {
     private final Path directory;
-    private final int entryBytesMax;
     private final LogEntries entries;
     private final List<LogEntryProto> configurations = new ArrayList<>();
     private long commitIndex = RaftLog.INVALID_LOG_INDEX;
+    private LogTail tail = LogTail.EMPTY;
+    private RaftStorageMetadata vote = RaftStorageMetadata.getDefault();
 
-    /** @param directory the group's {@code current} directory */
-    public RecoveredLog(Path directory, int entryBytesMax) {
+    private RecoveredLog(Path directory, int entryBytesMax) {
         this.directory = directory;
-        this.entryBytesMax = entryBytesMax;
         this.entries = new LogEntries(directory, entryBytesMax);
     }
 
-    /** As {@link DurableLog#read}. To be called once. */
-    public LogTail read(boolean synced, StorageFiles files) throws IOException, DamagedReplicaException {
-        return DurableLog.read(directory, entryBytesMax, synced, files, this::add);
+    /** The log of a new group that has no files yet. */
+    public static RecoveredLog empty(Path directory, int entryBytesMax, RaftStorageMetadata vote) {
+        RecoveredLog log = new RecoveredLog(directory, entryBytesMax);
+        log.vote = vote;
+        return log;
+    }
+
+    /** As {@link DurableLog#read}. */
+    public static RecoveredLog read(Path directory, int entryBytesMax, boolean synced, StorageFiles files)
+            throws IOException, DamagedReplicaException {
+        RecoveredLog log = new RecoveredLog(directory, entryBytesMax);
+        log.tail = DurableLog.read(directory, entryBytesMax, synced, files, log::add);
+        log.vote = RaftLogFiles.readVote(directory);
+        return log;
+    }
+
+    /** Valid until {@link #continueFrom}, which releases its memory. */
+    public LogTail tail() {
+        return tail;
+    }
+
+    public RaftStorageMetadata vote() {
+        return vote;
     }
 
     private void add(RaftLogFiles.Segment segment, int position, int end, LogEntryProto entry) {
@@ -47,10 +69,17 @@ public final class RecoveredLog {
         }
     }
 
-    /** Deletes the files that the log cannot continue: all of them if it ends before the checkpoint, and an open one without entries. */
-    public void continueFrom(long checkpointIndex) throws IOException {
+    /**
+     * Makes the files fit the machine's checkpoint. It repairs the stored configuration, and deletes the files that the log cannot continue:
+     * all of them if it ends before the checkpoint, and an open one without entries.
+     */
+    public void continueFrom(LogPosition checkpoint) throws IOException, DamagedReplicaException {
+        ConfigurationFile configuration = new ConfigurationFile(directory);
+        configuration.mend(tail, checkpoint);
+        configuration.restoreFromLog(configurations, checkpoint);
+        tail = LogTail.EMPTY;
         TermIndex last = entries.last();
-        if (last != null && last.getIndex() >= checkpointIndex) {
+        if (last != null && last.getIndex() >= checkpoint.index()) {
             RaftLogFiles.deleteFrom(directory, last.getIndex() + 1);
         } else {
             entries.clear();

@@ -37,6 +37,7 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupLogFiles.class);
 
+    private static final CompletableFuture<Boolean> LOGGED = CompletableFuture.completedFuture(true);
     private static final CompletableFuture<Boolean> NOT_LOGGED = CompletableFuture.completedFuture(false);
 
     /** Larger writes of entries gain nothing from sharing a sync, and would delay the other groups. */
@@ -70,6 +71,15 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
     /** A segment's first sync makes its name durable; until then, logged records would have no file to be replayed into. */
     private boolean segmentIsNew;
 
+    /** Set while the group has no files of its own. */
+    private @Nullable ByteBuffer registration;
+
+    /** Whether the segment that {@link #create} started is still waiting for {@link #startSegment}. */
+    private boolean firstSegmentIsUnused;
+
+    /** Completes with false if the write-ahead log has failed to store the group's creation, and is replaced once the group is registered. */
+    private volatile CompletableFuture<Boolean> created = LOGGED;
+
     /**
      * @param vote what the vote file holds
      * @param syncPayloads makes the payloads that were passed to {@link #append} durable in their own files
@@ -98,6 +108,31 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
         return wal.isJournaling();
     }
 
+    /**
+     * Starts a new group in an empty directory, without waiting for the disk. Its files are written at the next {@link #sync}, and it is
+     * {@linkplain GroupCreations registered} then. Must be the first call.
+     *
+     * @return completes with true once the creation and the vote are durable, or with false if that takes a call of {@link #sync}
+     */
+    public synchronized CompletableFuture<Boolean> create(ByteBuffer newRegistration) {
+        ByteBuffer firstVote = VoteFile.encode(vote);
+        registration = newRegistration;
+        firstSegmentIsUnused = true;
+        unwritten.add(() -> {
+            segments.start(0);
+            WholeFiles.replace(files, directory.resolve(VoteFile.NAME), firstVote);
+        });
+        WalRecord magic = enqueue(RaftLogFiles.magic());
+        created = wal.append(
+                List.of(WalRecord.create(group, newRegistration), WalRecord.vote(group, firstVote), magic), member);
+        return created;
+    }
+
+    /** Makes the change together with the group's first files. Returns false, and does nothing, if those are written already. */
+    public synchronized boolean deferWhileNew(Change change) {
+        return registration != null && unwritten.add(change);
+    }
+
     /** Continues a synced open segment, whose entries end at the position. */
     public void resumeSegment(long firstIndex, long position) throws IOException {
         change(() -> {
@@ -107,12 +142,25 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
     }
 
     public void startSegment(long firstIndex) throws IOException {
+        boolean hasEmptySegment = takeFirstSegment();
+        if (hasEmptySegment && firstIndex == 0) {
+            return;
+        }
         change(() -> {
             writeUnwritten();
+            if (hasEmptySegment) {
+                segments.seal(-1);
+            }
             segments.start(firstIndex);
             segments.write(List.of(RaftLogFiles.magic()));
             continueAt(firstIndex, RaftLogFiles.magic().remaining(), true);
         });
+    }
+
+    private synchronized boolean takeFirstSegment() {
+        boolean available = firstSegmentIsUnused;
+        firstSegmentIsUnused = false;
+        return available;
     }
 
     private synchronized void continueAt(long firstIndex, long position, boolean isNew) {
@@ -146,7 +194,11 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
         unloggedRolls.clear();
         boolean logs = !segmentIsNew && entries.remaining() <= LOGGED_BYTES_MAX && wal.isEnabled();
         segmentIsNew = false;
-        return logs ? wal.append(records, member) : NOT_LOGGED;
+        if (!logs) {
+            return NOT_LOGGED;
+        }
+        CompletableFuture<Boolean> logged = wal.append(records, member);
+        return created.getNow(false) ? logged : logged.thenCombine(created, Boolean::logicalAnd);
     }
 
     private synchronized WalRecord enqueue(ByteBuffer entries) {
@@ -223,18 +275,29 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
     private void writeUnwritten() throws IOException {
         List<Change> changes;
         List<Path> purged;
+        ByteBuffer unregistered;
         synchronized (this) {
+            unregistered = registration;
+            registration = null;
             purged = takeUnpurged();
             unwrittenRoll = false;
             changes = unwritten;
             unwritten = new ArrayList<>();
             unwrittenEntries = null;
         }
+        if (unregistered != null && !wal.await(created)) {
+            wal.creations().begin(group);
+        }
         if (!changes.isEmpty()) {
             syncPayloads.run();
         }
         for (Change change : changes) {
             change.run();
+        }
+        if (unregistered != null) {
+            segments.sync();
+            wal.creations().register(group, unregistered);
+            created = LOGGED;
         }
         delete(purged);
     }
@@ -278,6 +341,9 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
             return;
         }
         change(() -> {
+            if (isNew()) {
+                writeUnwritten();
+            }
             ByteBuffer content = VoteFile.encode(wanted);
             boolean logged = wal.isEnabled() && wal.appendNow(WalRecord.vote(group, content), member);
             if (!logged) {
@@ -286,6 +352,10 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
             voteUnsynced = logged;
             vote = wanted;
         });
+    }
+
+    private synchronized boolean isNew() {
+        return registration != null;
     }
 
     private void writeVote() throws IOException {

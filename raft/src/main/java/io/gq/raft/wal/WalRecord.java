@@ -32,7 +32,9 @@ record WalRecord(Kind kind, GroupId group, long startIndex, long position, ByteB
         /** Bytes of a file that holds payloads. From feature level 4. */
         PAYLOAD,
         /** The open segment is sealed, and the next one starts. The bytes are its last index, as an int64. From feature level 4. */
-        ROLL
+        ROLL,
+        /** The group is new, and its vote and first segment follow. The bytes are its registration. From feature level 4. */
+        CREATE
     }
 
     private static final int HEADER_BYTES = 1 + 4 * Long.BYTES + Integer.BYTES;
@@ -59,6 +61,10 @@ record WalRecord(Kind kind, GroupId group, long startIndex, long position, ByteB
 
     static WalRecord vote(GroupId group, ByteBuffer content) {
         return new WalRecord(Kind.VOTE, group, 0, 0, content, "");
+    }
+
+    static WalRecord create(GroupId group, ByteBuffer registration) {
+        return new WalRecord(Kind.CREATE, group, 0, 0, registration, "");
     }
 
     static WalRecord release(GroupId group) {

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
@@ -28,13 +29,18 @@ final class WalReplay {
 
         @Nullable
         ByteBuffer vote;
+
+        @Nullable
+        ByteBuffer registration;
     }
 
     private final StorageFiles files;
+    private final GroupCreations creations;
     private final Map<GroupId, Changes> groups = new HashMap<>();
 
-    WalReplay(StorageFiles files) {
+    WalReplay(StorageFiles files, GroupCreations creations) {
         this.files = files;
+        this.creations = creations;
     }
 
     void add(WalRecord record) {
@@ -46,6 +52,7 @@ final class WalReplay {
                         .computeIfAbsent(record.file(), file -> new ArrayList<>())
                         .add(record);
             case VOTE -> changes.vote = record.bytes();
+            case CREATE -> changes.registration = record.bytes();
             case RELEASE -> groups.put(record.group(), new Changes());
         }
     }
@@ -54,16 +61,36 @@ final class WalReplay {
         return Set.copyOf(groups.keySet());
     }
 
-    /** Durable when it returns. Only a roll creates a file: any other that is missing was sealed, deleted or lost, and opening detects the last. */
+    /**
+     * Durable when it returns. Only a roll or a group's creation creates a file: any other that is missing was sealed, deleted or lost, and
+     * opening detects the last. Different groups may be applied concurrently.
+     */
     void apply(GroupId group, Path directory, Path payloadDirectory) throws IOException {
         Changes changes = groups.getOrDefault(group, new Changes());
+        ByteBuffer registration =
+                changes.registration == null || creations.isRegistered(group) ? null : changes.registration;
+        if (registration != null) {
+            files.createDirectories(payloadDirectory);
+            create(directory, Objects.requireNonNull(changes.vote));
+        }
         for (Map.Entry<String, List<WalRecord>> file : changes.payloads.entrySet()) {
             write(file.getValue(), payloadDirectory.resolve(file.getKey()));
         }
         applyLog(changes.log, directory);
-        if (changes.vote != null) {
+        if (registration != null) {
+            creations.register(group, registration);
+        } else if (changes.vote != null) {
             applyVote(changes.vote, directory.resolve(VoteFile.NAME));
         }
+    }
+
+    /** A group is registered before it votes again, so the file cannot hold a later vote. */
+    private void create(Path directory, ByteBuffer vote) throws IOException {
+        files.createDirectories(directory);
+        if (!hasSegmentAfter(directory, -1)) {
+            files.open(LogDirectory.openSegment(directory, 0)).close();
+        }
+        WholeFiles.replace(files, directory.resolve(VoteFile.NAME), vote);
     }
 
     private void applyLog(List<WalRecord> records, Path directory) throws IOException {

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -57,6 +58,7 @@ public final class WriteAheadLog implements AutoCloseable {
             Path directory,
             Function<GroupId, Path> groupDirectory,
             Function<GroupId, Path> payloadDirectory,
+            GroupCreations creations,
             Features features,
             long fileBytes,
             LongSupplier nanoClock,
@@ -133,7 +135,7 @@ public final class WriteAheadLog implements AutoCloseable {
      */
     public static WriteAheadLog open(Setup setup) throws IOException {
         WriteAheadLog log = new WriteAheadLog(setup);
-        WalReplay replay = new WalReplay(setup.files());
+        WalReplay replay = new WalReplay(setup.files(), setup.creations());
         for (WalFile file : WalFile.list(setup.files(), setup.directory())) {
             log.load(file, replay);
         }
@@ -141,7 +143,7 @@ public final class WriteAheadLog implements AutoCloseable {
             LOG.error("the files of the write-ahead log are missing directory={}", setup.directory());
             log.corrupt = true;
         }
-        for (GroupId group : replay.groups()) {
+        Parallel.forEach(replay.groups(), setup.background(), group -> {
             try {
                 replay.apply(
                         group,
@@ -151,7 +153,7 @@ public final class WriteAheadLog implements AutoCloseable {
                 LOG.warn("cannot replay the write-ahead log into a group's files group={}", group, e);
                 log.unrestored.add(group);
             }
-        }
+        });
         if (!log.parts.isEmpty()) {
             LOG.info(
                     "write-ahead log replayed files={} groups={}",
@@ -161,17 +163,24 @@ public final class WriteAheadLog implements AutoCloseable {
         return log;
     }
 
-    /** Returns the number of records that await a replay, without changing anything. */
-    public static int verify(StorageFiles files, Path directory) throws IOException, DamagedReplicaException {
+    /** The number of records that await a replay, and the groups whose creation is among them. */
+    public record Backlog(int records, Set<GroupId> created) {}
+
+    /** Changes nothing. */
+    public static Backlog verify(StorageFiles files, Path directory) throws IOException, DamagedReplicaException {
         int records = 0;
+        Set<GroupId> created = new HashSet<>();
         for (WalFile file : WalFile.list(files, directory)) {
             WalFile.Content content = file.read();
             if (content.corrupt()) {
                 throw new DamagedReplicaException(file.path() + " has a corrupt block");
             }
             records += content.records().size();
+            content.records().stream()
+                    .filter(record -> record.kind() == WalRecord.Kind.CREATE)
+                    .forEach(record -> created.add(record.group()));
         }
-        return records;
+        return new Backlog(records, created);
     }
 
     private void load(WalFile file, WalReplay replay) throws IOException {
@@ -203,6 +212,10 @@ public final class WriteAheadLog implements AutoCloseable {
         return setup.features().has(Feature.JOURNALED_PAYLOADS);
     }
 
+    GroupCreations creations() {
+        return setup.creations();
+    }
+
     /** Returns a future that completes with true once all the records are durable, or with false if the group has to sync its own files. */
     CompletableFuture<Boolean> append(List<WalRecord> records, Member member) {
         Pending pending = new Pending(records, member, new CompletableFuture<>());
@@ -224,10 +237,15 @@ public final class WriteAheadLog implements AutoCloseable {
         synchronized (queue) {
             queue.add(pending);
         }
-        while (!pending.logged().isDone()) {
+        return await(pending.logged());
+    }
+
+    /** Writes on the calling thread until a result of {@link #append} is known. */
+    boolean await(CompletableFuture<Boolean> logged) {
+        while (!logged.isDone()) {
             writeBlock();
         }
-        return pending.logged().join();
+        return logged.join();
     }
 
     private void scheduleWrite() {
@@ -281,10 +299,15 @@ public final class WriteAheadLog implements AutoCloseable {
                 return false;
             }
             List<WalRecord> records = new ArrayList<>(block.size());
+            boolean createsGroup = false;
             for (Pending pending : block) {
                 // Before the write, because a write that fails may still reach the disk.
                 part.members().put(pending.first().group(), pending.member());
                 records.addAll(pending.records());
+                createsGroup |= pending.first().kind() == WalRecord.Kind.CREATE;
+            }
+            if (createsGroup) {
+                setup.creations().syncDirectories();
             }
             long start = setup.nanoClock().getAsLong();
             part.file().append(records, blocks::take);
@@ -402,10 +425,15 @@ public final class WriteAheadLog implements AutoCloseable {
         unrestored.add(group);
     }
 
+    /** Whether the group's files are incomplete until {@link #restore} succeeds. */
+    public boolean awaitsRestore(GroupId group) {
+        return unrestored.contains(group);
+    }
+
     /** Makes the files of a closed group complete and independent of this log. Must precede opening or rewriting them. */
     public void restore(GroupId group) throws IOException {
         if (unrestored.contains(group)) {
-            WalReplay replay = new WalReplay(setup.files());
+            WalReplay replay = new WalReplay(setup.files(), setup.creations());
             synchronized (reclaiming) {
                 for (Part part : parts) {
                     Part written = active;
@@ -499,14 +527,16 @@ public final class WriteAheadLog implements AutoCloseable {
         }
     }
 
+    private boolean isNeededToRestore(Part part) {
+        return unrestored.stream().anyMatch(part.members()::containsKey);
+    }
+
     private boolean delete(Part part) {
         try {
-            for (Map.Entry<GroupId, Member> member : part.members().entrySet()) {
-                if (unrestored.contains(member.getKey())) {
-                    return false;
-                }
-                member.getValue().sync();
+            if (isNeededToRestore(part)) {
+                return false;
             }
+            Parallel.forEach(List.copyOf(part.members().values()), setup.background(), Member::sync);
             unmark(1);
             part.file().delete();
             parts.remove(0);

@@ -9,6 +9,7 @@ import io.gq.core.io.NioStorageFiles;
 import io.gq.core.io.StorageFiles;
 import io.gq.core.replication.DamagedReplicaException;
 import io.gq.core.replication.FileWrite;
+import io.gq.core.replication.LogPosition;
 import io.gq.raft.FakeLeader;
 import io.gq.raft.disk.ConfigurationFile;
 import io.gq.raft.disk.Directories;
@@ -16,6 +17,7 @@ import io.gq.raft.disk.RaftLogFiles;
 import io.gq.raft.disk.VoteFile;
 import io.gq.raft.wal.GroupLogFiles;
 import io.gq.raft.wal.LogWriter;
+import io.gq.raft.wal.RegistryFiles;
 import io.gq.raft.wal.WriteAheadLog;
 import io.gq.testing.ManualScheduler;
 import io.gq.testing.Seeds;
@@ -176,6 +178,21 @@ final class GroupLogTest implements GroupLog.Owner, LogWriter.Listener {
     }
 
     @Test
+    void shouldNotCommitEntriesThatAreFlushedOnlyInAnEarlierVersion() {
+        replace(0, 10);
+        runTasks(Integer.MAX_VALUE);
+        term = 2;
+        replace(5, 3);
+
+        log.updateCommitIndex(7, 2, false);
+        assertThat(log.getLastCommittedIndex()).isEqualTo(4);
+
+        runTasks(Integer.MAX_VALUE);
+        log.updateCommitIndex(7, 2, false);
+        assertThat(log.getLastCommittedIndex()).isEqualTo(7);
+    }
+
+    @Test
     void shouldDropItsFilesOnlyIfTheCheckpointIsBeyondThem() throws Exception {
         replace(0, 10);
         checkpointIndex = 9;
@@ -233,6 +250,7 @@ final class GroupLogTest implements GroupLog.Owner, LogWriter.Listener {
                 directory.resolve("wal"),
                 group -> directory,
                 group -> directory,
+                new RegistryFiles(disk),
                 () -> featureLevel,
                 1 << 20,
                 () -> 0,
@@ -240,9 +258,8 @@ final class GroupLogTest implements GroupLog.Owner, LogWriter.Listener {
                 tasks::add,
                 tasks::add,
                 tasks::add));
-        RecoveredLog recovered = new RecoveredLog(directory, ENTRY_BYTES_MAX);
-        var unused = recovered.read(true, disk);
-        recovered.continueFrom(checkpointIndex);
+        RecoveredLog recovered = RecoveredLog.read(directory, ENTRY_BYTES_MAX, true, disk);
+        recovered.continueFrom(new LogPosition(term, checkpointIndex));
         GroupLogFiles files = new GroupLogFiles(
                 new GroupId(new UUID(1, 2)),
                 disk,

@@ -125,6 +125,7 @@ final class LogWriterTest implements LogWriter.Listener {
                 Path.of("/wal"),
                 group -> GROUP,
                 group -> GROUP,
+                new RegistryFiles(disk),
                 () -> featureLevel,
                 1 << 20,
                 () -> 0,

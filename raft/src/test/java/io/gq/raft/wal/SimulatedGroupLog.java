@@ -41,6 +41,7 @@ final class SimulatedGroupLog {
     private RaftStorageMetadata vote = RaftStorageMetadata.getDefault();
     private long lastTerm;
     private boolean failed;
+    private CompletableFuture<Boolean> creation = CompletableFuture.completedFuture(true);
     private @Nullable CompletableFuture<Boolean> inFlight;
 
     /** Those that are neither purged nor truncated. */
@@ -64,7 +65,7 @@ final class SimulatedGroupLog {
         this.payloadFile = payloadDirectory(id).resolve(PAYLOAD_FILE);
         disk.createDirectories(directory);
         disk.createDirectories(payloadDirectory(id));
-        this.files = format();
+        this.files = wal.isJournaling() && seeds.oneIn(2) ? create() : format();
     }
 
     static Path directory(GroupId group) {
@@ -73,6 +74,14 @@ final class SimulatedGroupLog {
 
     static Path payloadDirectory(GroupId group) {
         return Path.of("/payloads").resolve(group.toString());
+    }
+
+    private GroupLogFiles create() throws IOException {
+        WholeFiles.replace(disk, payloadFile, ByteBuffer.allocate(0));
+        GroupLogFiles created =
+                new GroupLogFiles(id, disk, directory, wal, vote, this::syncPayloads, failure -> failed = true);
+        creation = created.create(ByteBuffer.allocate(1));
+        return created;
     }
 
     private GroupLogFiles format() throws IOException {
@@ -224,6 +233,9 @@ final class SimulatedGroupLog {
 
     /** Whether the group's own files hold everything that was acknowledged. */
     boolean isComplete() throws IOException {
+        if (!disk.exists(directory.resolve(VoteFile.NAME))) {
+            return !creation.getNow(false) && acknowledgedEnd == 0 && vote.getTerm() == 0;
+        }
         RaftStorageMetadata stored = VoteFile.decode(ByteBuffer.wrap(disk.bytes(directory.resolve(VoteFile.NAME))))
                 .orElseThrow();
         boolean complete = stored.equals(vote) || stored.getTerm() > vote.getTerm();

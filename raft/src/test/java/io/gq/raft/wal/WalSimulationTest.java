@@ -17,7 +17,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Groups append with payloads, vote, roll, purge, truncate and reopen while writes fail and the power goes out in the middle of any of them. */
+/** Groups are created, append with payloads, vote, roll, purge, truncate and reopen while writes fail and the power goes out in the middle of any of them. */
 final class WalSimulationTest {
     private static final Path WAL = Path.of("/wal");
 
@@ -55,6 +55,7 @@ final class WalSimulationTest {
                     WAL,
                     SimulatedGroupLog::directory,
                     SimulatedGroupLog::payloadDirectory,
+                    new RegistryFiles(disk),
                     () -> featureLevel,
                     6_000,
                     () -> nanos,

@@ -40,6 +40,7 @@ final class WriteAheadLogTest {
                 DIRECTORY,
                 group -> Path.of("/groups"),
                 group -> Path.of("/payloads"),
+                new RegistryFiles(disk),
                 () -> Feature.LEVEL_KNOWN,
                 fileBytes,
                 () -> nanos += clockStepNanos,
@@ -87,16 +88,19 @@ final class WriteAheadLogTest {
     void shouldStoreTheFormatOfFeatureLevel4() throws IOException {
         WalRecord payload = WalRecord.payload(GROUP, new FileWrite("a.log", 4, ByteBuffer.wrap(new byte[] {5, 6})));
         WalRecord roll = WalRecord.roll(GROUP, 3, 4, 9);
-        ByteBuffer bytes = ByteBuffer.allocate(payload.sizeBytes() + roll.sizeBytes());
+        WalRecord create = WalRecord.create(GROUP, ByteBuffer.wrap(new byte[] {8}));
+        ByteBuffer bytes = ByteBuffer.allocate(payload.sizeBytes() + roll.sizeBytes() + create.sizeBytes());
         payload.encode(bytes);
         roll.encode(bytes);
+        create.encode(bytes);
 
         String group = "0000000000000001" + "0000000000000002";
         assertThat(HexFormat.of().formatHex(bytes.array()))
                 .isEqualTo("03" + group + "0".repeat(16) + "0000000000000004" + "00000002" + "0506" + "05612e6c6f67"
-                        + "04" + group + "0000000000000003" + "0000000000000004" + "00000008" + "0000000000000009");
-        assertThat(List.of(WalRecord.decode(bytes.flip()), WalRecord.decode(bytes)))
-                .containsExactly(payload, roll);
+                        + "04" + group + "0000000000000003" + "0000000000000004" + "00000008" + "0000000000000009"
+                        + "05" + group + "0".repeat(32) + "00000001" + "08");
+        assertThat(List.of(WalRecord.decode(bytes.flip()), WalRecord.decode(bytes), WalRecord.decode(bytes)))
+                .containsExactly(payload, roll, create);
     }
 
     @ParameterizedTest

@@ -42,6 +42,29 @@ public final class Candidacy {
         }
     }
 
+    /** Makes a replica the leader if it is still in term 1, has voted for itself and has an empty log. The caller has counted the votes. */
+    public static boolean leadFirstTerm(RaftServer.Division division) {
+        RaftServerImpl server = (RaftServerImpl) division;
+        ServerState state = server.getState();
+        synchronized (server) {
+            if (!server.getInfo().isFollower()
+                    || server.getInfo().getLifeCycleState() != LifeCycle.State.RUNNING
+                    || state.getCurrentTerm() != 1
+                    || !server.getId().equals(state.getVotedFor())
+                    || state.getLastEntry() != null) {
+                return false;
+            }
+            server.getRole().setLeaderElectionPause(true);
+            try {
+                server.changeToCandidate(true);
+            } finally {
+                server.getRole().setLeaderElectionPause(false);
+            }
+            server.changeToLeader();
+            return true;
+        }
+    }
+
     /**
      * Begins the timeout anew, as if the leader had been heard now. To be used while somebody else sees to it that the group is led: of two
      * elections at once both may be lost. Asked whether it would vote the replica answers as one with a leader.

@@ -39,10 +39,6 @@ public final class PooledDivision {
             RatisInternals.set(server, "serverExecutor", new GroupTasks(runtime));
             RatisInternals.set(server, "role", new PooledRole(server.getId(), runtime, dismissal));
             RatisInternals.set(server.getState(), "stateMachineUpdater", updater);
-        } catch (IllegalAccessException e) {
-            throw new IllegalStateException(
-                    "This JVM forbids changing final fields. Start it with --enable-final-field-mutation=ALL-UNNAMED.",
-                    e);
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("unsupported Ratis version; gq requires 3.3.0", e);
         }

@@ -3,7 +3,6 @@ package org.apache.ratis.server.impl;
 import io.gq.raft.log.GroupLog;
 import java.io.IOException;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -45,6 +44,9 @@ final class PooledUpdater extends StateMachineUpdater {
     private long applied;
     private long checkpointed;
     private boolean checkpointRequested;
+
+    /** The checkpoint after which the machine was asked for the next one. */
+    private long delegatedAfter = Long.MIN_VALUE;
 
     PooledUpdater(RaftServerImpl server, UpdatedMachine updated, GroupRuntime runtime) {
         super(
@@ -171,18 +173,17 @@ final class PooledUpdater extends StateMachineUpdater {
     }
 
     private void apply(LogEntryProto entry) throws IOException {
-        if (entry.hasConfigurationEntry() && updated.isKept(entry.getConfigurationEntry())) {
+        if (entry.hasConfigurationEntry()) {
             confirm(entry);
         } else if (entry.hasStateMachineLogEntry()) {
             updated.apply(entry);
         } else {
-            // a machine that breaks sees to itself
-            CompletableFuture<?> unused = server.applyLogToStateMachine(entry);
+            machine.event().notifyTermIndexUpdated(entry.getTerm(), entry.getIndex());
         }
         applied++;
     }
 
-    /** As Ratis does with a configuration, but without a file that is written and synced for each new leader. */
+    /** Unlike Ratis, it leaves storing the configuration to the machine, which writes it only if it has changed. */
     private void confirm(LogEntryProto entry) {
         machine.event().notifyConfigurationChanged(entry.getTerm(), entry.getIndex(), entry.getConfigurationEntry());
         server.getRole().getLeaderState().ifPresent(leader -> leader.checkReady(entry));
@@ -203,7 +204,20 @@ final class PooledUpdater extends StateMachineUpdater {
             return false;
         }
         checkpointRequested |= server.getSnapshotRequestHandler().shouldTriggerTakingSnapshot(); // true only once
-        return checkpointRequested || (!stopping.get() && applied - checkpointed >= updated.checkpointEntries());
+        return checkpointRequested || (!stopping.get() && isCheckpointOverdue());
+    }
+
+    /** A checkpoint in the background does not pause applying, so it gets as many entries again to finish. */
+    private boolean isCheckpointOverdue() {
+        long entries = applied - checkpointed;
+        long entriesMax = updated.checkpointEntries();
+        if (entries < entriesMax) {
+            return false;
+        }
+        if (delegatedAfter != checkpointed && updated.requestCheckpoint()) {
+            delegatedAfter = checkpointed;
+        }
+        return delegatedAfter != checkpointed || entries >= 2 * entriesMax;
     }
 
     private void checkpoint() {

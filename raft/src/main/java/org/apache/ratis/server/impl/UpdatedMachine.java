@@ -1,14 +1,10 @@
 package org.apache.ratis.server.impl;
 
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 
 /** What {@link PooledUpdater} needs from a state machine beyond the interface of Ratis. */
 public interface UpdatedMachine {
-
-    /** Whether these members are stored already. */
-    boolean isKept(RaftConfigurationProto members);
 
     /** Whether the entry can be applied now without waiting for a disk. */
     boolean appliesFromMemory(StateMachineLogEntryProto entry);
@@ -18,6 +14,9 @@ public interface UpdatedMachine {
 
     /** How many entries are applied between two checkpoints. */
     long checkpointEntries();
+
+    /** As {@link io.gq.core.replication.StateMachine#requestCheckpoint}. */
+    boolean requestCheckpoint();
 
     /** Whether the machine has taken a checkpoint on its own that {@link #adoptCheckpoint} would accept. */
     boolean hasNewCheckpoint();

@@ -1,0 +1,117 @@
+package io.gq.raft;
+
+import io.gq.core.GroupId;
+import io.gq.core.PeerId;
+import io.gq.raft.disk.Directories;
+import io.gq.raft.disk.VoteFile;
+import io.gq.raft.wal.GroupCreations;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Creates groups whose durability is left to the write-ahead log, so that the partitions of a topic share their syncs. Thread-safe. */
+final class NewGroups implements GroupCreations {
+    private final GroupFiles files;
+    private final GroupRegistry registry;
+    private final Path payloadRoot;
+    private final AtomicLong created = new AtomicLong();
+    private long synced = -1; // an earlier process may have left names that are not durable
+
+    NewGroups(GroupFiles files, Path payloadRoot) {
+        this.files = files;
+        this.registry = files.registry();
+        this.payloadRoot = payloadRoot;
+    }
+
+    Path payloadDirectory(GroupId group) {
+        return payloadRoot.resolve(group.toString());
+    }
+
+    /** Creates only empty directories, and syncs nothing. */
+    void create(GroupId group, List<PeerId> founders) throws IOException {
+        if (!Files.isDirectory(payloadRoot)) {
+            Files.createDirectories(payloadRoot);
+            Directories.sync(Directories.parent(payloadRoot));
+        }
+        registry.putInMemory(group, new GroupRegistry.Entry(GroupRegistry.State.CREATED, founders));
+        try {
+            Files.createDirectory(Files.createDirectory(files.directory(group)).resolve("current"));
+            Files.createDirectories(payloadDirectory(group));
+        } finally {
+            created.incrementAndGet();
+        }
+    }
+
+    @Override
+    public synchronized void syncDirectories() throws IOException {
+        long covered = created.get();
+        if (covered > synced && Files.isDirectory(payloadRoot)) {
+            Directories.sync(files.root());
+            Directories.sync(payloadRoot);
+            synced = covered;
+        }
+    }
+
+    /** A group can be distrusted before it has written its files, and an operator may still need its records. */
+    @Override
+    public boolean isRegistered(GroupId group) {
+        boolean distrusted = registry.find(group)
+                .filter(entry -> entry.state() == GroupRegistry.State.DISTRUSTED)
+                .isPresent();
+        return registry.isStored(group)
+                && (!distrusted
+                        || Files.exists(
+                                files.directory(group).resolve("current").resolve(VoteFile.NAME)));
+    }
+
+    @Override
+    public void begin(GroupId group) throws IOException {
+        registry.storeAsCreating(group);
+    }
+
+    @Override
+    public void register(GroupId group, ByteBuffer registration) throws IOException {
+        syncDirectories();
+        Directories.sync(files.directory(group));
+        registry.store(group, registration);
+    }
+
+    /**
+     * Deals with the directories of groups that are still not registered after the write-ahead log was replayed.
+     *
+     * @param distrust set if the log is corrupt, in which case they may have voted or acknowledged entries
+     */
+    void resolveUnregistered(@Nullable Distrust distrust, Predicate<GroupId> awaitsRestore) throws IOException {
+        Set<String> registered = registry.ids().stream().map(GroupId::toString).collect(Collectors.toSet());
+        for (Path directory : Directories.list(files.root())) {
+            String name = String.valueOf(directory.getFileName());
+            if (registered.contains(name) || !isGroup(name)) {
+                continue;
+            }
+            GroupId group = GroupId.parse(name);
+            if (distrust != null) {
+                registry.put(group, new GroupRegistry.Entry(GroupRegistry.State.DISTRUSTED, List.of(), distrust));
+            } else if (!awaitsRestore.test(group)
+                    && !Directories.holdsFiles(directory)
+                    && !Directories.holdsFiles(payloadDirectory(group))) {
+                Directories.delete(payloadDirectory(group));
+                Directories.delete(directory);
+            }
+        }
+    }
+
+    private static boolean isGroup(String name) {
+        try {
+            return GroupId.parse(name).toString().equals(name);
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
+    }
+}

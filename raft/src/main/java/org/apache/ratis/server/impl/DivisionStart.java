@@ -1,0 +1,60 @@
+package org.apache.ratis.server.impl;
+
+import io.gq.raft.internals.RatisInternals;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
+import org.apache.ratis.server.storage.RaftStorage.StartupOption;
+import org.apache.ratis.server.storage.RaftStorageImpl;
+import org.apache.ratis.server.storage.StorageImplUtils;
+import org.apache.ratis.util.MemoizedCheckedSupplier;
+import org.apache.ratis.util.SizeInBytes;
+
+/**
+ * Starts a group on the calling thread. Ratis would start all groups on one thread, search the directories of all groups for each, sync a
+ * lock file and register an MBean. The broker locks its data directory as a whole.
+ */
+public final class DivisionStart {
+    private DivisionStart() {}
+
+    /** The group must not be in the server. If this throws, it is not. */
+    public static void start(RaftServer server, RaftGroup group, Path directory) throws IOException {
+        try {
+            RaftServerProxy.ImplMap divisions = (RaftServerProxy.ImplMap) RatisInternals.value(server, "impls");
+            boolean started = false;
+            try {
+                started = start(divisions.addNew(group, StartupOption.RECOVER).join(), directory);
+            } finally {
+                if (!started) {
+                    CompletableFuture<?> unused = divisions.remove(group.getGroupId());
+                }
+            }
+            if (!started) {
+                throw new IOException("the group was closed while it was starting");
+            }
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException(
+                    "This JVM forbids changing final fields. Start it with --enable-final-field-mutation=ALL-UNNAMED.",
+                    e);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("unsupported Ratis version; gq requires 3.3.0", e);
+        }
+    }
+
+    private static boolean start(RaftServerImpl division, Path directory)
+            throws IOException, ReflectiveOperationException {
+        RaftStorageImpl storage = StorageImplUtils.newRaftStorage(
+                directory.toFile(), SizeInBytes.ZERO, StartupOption.RECOVER, CorruptionPolicy.EXCEPTION);
+        RatisInternals.set(division.getState(), "raftStorage", MemoizedCheckedSupplier.valueOf(() -> storage));
+        RatisInternals.set(division, "jmxAdapter", new RaftServerJmxAdapter(division) {
+            @Override
+            boolean registerMBean() {
+                return true;
+            }
+        });
+        return division.start();
+    }
+}

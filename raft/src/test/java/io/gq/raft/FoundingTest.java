@@ -1,0 +1,293 @@
+package io.gq.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.gq.core.BrokerException;
+import io.gq.core.GroupId;
+import io.gq.core.io.NioStorageFiles;
+import io.gq.raft.disk.ConfigurationFile;
+import io.gq.raft.disk.Directories;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Groups that are created through the write-ahead log, and led without an election. No election timeout ever expires. */
+final class FoundingTest {
+    @TempDir
+    Path directory;
+
+    private final GroupId group = TestCluster.newGroup();
+    private TestCluster cluster;
+    private TestCluster.Host first;
+    private TestCluster.Host second;
+
+    @BeforeEach
+    void start() throws IOException {
+        RaftConfig patient = TestCluster.quickConfig()
+                .withElectionTimeout(Duration.ofMinutes(5), Duration.ofMinutes(6))
+                .withFirstElectionTimeout(Duration.ofMinutes(5), Duration.ofMinutes(6));
+        cluster = new TestCluster(directory.resolve("cluster"), patient, 3);
+        first = cluster.host(1);
+        second = cluster.host(2);
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void shouldLeadTheFirstTermWithoutWritingAFileOfTheGroup() throws IOException {
+        foundAndWrite();
+
+        assertThat(first.group(group).leadership().term()).isOne();
+        for (TestCluster.Host host : cluster.hosts.values()) {
+            assertThat(Directories.holdsFiles(host.groupDirectory(group))).isFalse();
+            assertThat(host.home.resolve("raft/registry")).isEmptyDirectory();
+            assertThat(host.raft.known()).containsExactly(group);
+        }
+    }
+
+    @Test
+    void shouldLetOnlyTheFirstFounderLeadAndOnlyOnce() {
+        found(first);
+        assertThat(found(second).leadFirstTerm()).isFalse();
+        assertThat(first.group(group).leadFirstTerm()).isTrue();
+        await().until(() -> first.leadsReady(group));
+
+        cluster.get(first.group(group).stepDown(TestCluster.LONG));
+
+        assertThat(first.group(group).leadFirstTerm()).isFalse();
+    }
+
+    @Test
+    void shouldElectAnotherLeaderIfTheFirstFounderIsMissing() {
+        found(second);
+        found(cluster.host(3));
+
+        cluster.lead(group, 2);
+
+        assertThat(second.group(group).leadership().term()).isGreaterThan(1);
+    }
+
+    @Test
+    void shouldNotVoteAtCreationBeforeAnUpgradeIsFinalized() {
+        first.featureLevel = 3;
+
+        RatisGroup replica = first.raft.found(group, cluster.peers(), first);
+
+        assertThat(cluster.get(replica.firstVote())).isFalse();
+        assertThat(replica.leadFirstTerm()).isFalse();
+        assertThat(first.groupDirectory(group).resolve("current/raft-meta")).exists();
+    }
+
+    @Test
+    void shouldRecoverTheGroupFromTheWriteAheadLogAlone() throws IOException {
+        foundAndWrite();
+        crash(second);
+        assertThat(new StoredGroups(second.home.resolve("raft"), RaftConfig.partitions()).all())
+                .isEmpty();
+        Directories.delete(second.groupDirectory(group));
+
+        second.start();
+        RatisGroup replica = second.open(group, List.of());
+
+        assertThat(replica.status().lastIndex()).isEqualTo(1);
+        assertThat(replica.votedFor()).contains(first.self.node());
+        assertThat(replica.members().voters()).containsExactlyInAnyOrderElementsOf(cluster.peers());
+    }
+
+    @Test
+    void shouldRestoreTheConfigurationIfACheckpointCoversItsEntry() throws IOException {
+        foundAndWrite();
+        cluster.get(second.group(group).checkpoint(TestCluster.LONG));
+        crash(second);
+
+        second.start();
+        second.open(group, List.of());
+
+        assertThat(new ConfigurationFile(second.groupDirectory(group).resolve("current")).read())
+                .isPresent();
+    }
+
+    @Test
+    void shouldServeASnapshotBeforeItHasWrittenItsFiles() throws Exception {
+        foundAndWrite();
+
+        try (var snapshot = first.group(group).snapshot(ByteBuffer.allocate(8))) {
+            assertThat(snapshot.position().index()).isOne();
+        }
+        crash(first);
+        assertThat(new StoredGroups(first.home.resolve("raft"), RaftConfig.partitions())
+                        .unregistered(new NioStorageFiles()))
+                .containsExactly(group);
+    }
+
+    @Test
+    void shouldNotRecreateARegisteredGroupWhoseFilesAreLost() throws IOException {
+        foundAndWrite();
+        cluster.lead(group, 2); // a vote registers the group
+        crash(second);
+        Directories.delete(second.groupDirectory(group));
+
+        second.start();
+
+        assertThat(second.raft.presence(group)).isEqualTo(Presence.GONE);
+    }
+
+    @Test
+    void shouldDistrustTheGroupIfTheWriteAheadLogIsLost() throws IOException {
+        foundAndWrite();
+        crash(second);
+        Directories.delete(second.home.resolve("raft/wal"));
+
+        second.start();
+
+        assertThat(second.raft.presence(group)).isEqualTo(Presence.DISTRUSTED);
+    }
+
+    @Test
+    void shouldRemoveTheDirectoriesOfACreationThatWasNeverLogged() throws IOException {
+        second.stop();
+        Files.createDirectories(second.groupDirectory(group).resolve("current"));
+        Files.createDirectories(second.machineDirectory(group));
+
+        second.start();
+
+        assertThat(second.raft.presence(group)).isEqualTo(Presence.NONE);
+        assertThat(second.machineDirectory(group)).doesNotExist();
+    }
+
+    @Test
+    void shouldCreateTheGroupAgainAfterItsCreationFailed() throws IOException {
+        Files.createDirectories(second.machineDirectory(group).getParent());
+        Files.createFile(second.machineDirectory(group));
+        assertThatThrownBy(() -> found(second)).isInstanceOf(BrokerException.class);
+        Files.delete(second.machineDirectory(group));
+        Directories.delete(second.groupDirectory(group));
+
+        assertThat(second.raft.presence(group)).isEqualTo(Presence.PRESENT);
+        RatisGroup replica = second.open(group, List.of());
+
+        assertThat(replica.votedFor()).contains(first.self.node());
+        assertThat(replica.members().voters()).hasSize(3);
+    }
+
+    @Test
+    void shouldSyncItsOwnFilesIfTheWriteAheadLogFails() throws IOException {
+        Files.createFile(second.home.resolve("raft/wal"));
+
+        found(second);
+
+        assertThat(second.home.resolve("raft/registry").resolve(group.toString()))
+                .exists();
+        assertThat(second.groupDirectory(group).resolve("current/raft-meta"))
+                .content()
+                .contains("term=1");
+    }
+
+    @Test
+    void shouldKeepAGroupWhoseReplayFailed() throws IOException {
+        foundAndWrite();
+        crash(second);
+        Path obstacle = Files.createDirectory(second.groupDirectory(group).resolve("current/log_inprogress_0"));
+        Path another = Files.createDirectories(second.groupDirectory(group).resolve("current/raft-meta/x"));
+
+        second.start();
+        Files.deleteIfExists(obstacle);
+        Directories.delete(another.getParent());
+
+        assertThat(second.raft.found(group, cluster.peers(), second).status().lastIndex())
+                .isEqualTo(1);
+    }
+
+    @Test
+    void shouldCreateTheGroupAgainIfNeitherTheLogNorItsOwnFilesStoredIt() throws IOException {
+        Path wal = Files.createFile(second.home.resolve("raft/wal"));
+        TestCluster.MachineMaker maker = cluster.maker;
+        cluster.maker = (host, id, machineDirectory) -> {
+            Files.createDirectories(host.groupDirectory(id).resolve("current/raft-meta/x"));
+            return maker.make(host, id, machineDirectory);
+        };
+        RatisGroup failed = second.raft.found(group, cluster.peers(), second);
+        assertThat(failed.firstVote()).failsWithin(TestCluster.LONG);
+        cluster.maker = maker;
+        second.stop();
+        Files.delete(wal);
+
+        second.start();
+
+        assertThat(second.raft.presence(group)).isEqualTo(Presence.NONE);
+        found(second);
+    }
+
+    @Test
+    void shouldReplayAGroupThatWasDistrustedBeforeItHadFiles() throws Exception {
+        foundAndWrite();
+        crash(second);
+        Path raft = second.home.resolve("raft");
+        new GroupRegistry(raft.resolve("registry"))
+                .put(
+                        group,
+                        new GroupRegistry.Entry(
+                                GroupRegistry.State.DISTRUSTED, cluster.peers(), Distrust.damaged("test")));
+
+        second.start();
+
+        assertThat(second.raft.presence(group)).isEqualTo(Presence.DISTRUSTED);
+        assertThat(new StoredGroups(raft, RaftConfig.partitions()).log(group).endIndex())
+                .isEqualTo(2);
+    }
+
+    @Test
+    void shouldLeaveNothingOfADeletedGroupToReplay() throws IOException {
+        foundAndWrite();
+        second.raft.delete(group, second);
+        crash(second);
+
+        second.start();
+
+        assertThat(second.raft.presence(group)).isEqualTo(Presence.NONE);
+    }
+
+    private RatisGroup found(TestCluster.Host host) {
+        RatisGroup replica = host.raft.found(group, cluster.peers(), host);
+        assertThat(cluster.get(replica.firstVote())).isTrue();
+        return replica;
+    }
+
+    private void foundAndWrite() {
+        cluster.hosts.values().forEach(this::found);
+        assertThat(first.group(group).leadFirstTerm()).isTrue();
+        cluster.write(group, "a");
+        cluster.awaitWords(group, List.of("a"));
+    }
+
+    /** Stops the host, and puts its Raft files back as they were while it ran. */
+    private void crash(TestCluster.Host host) throws IOException {
+        Path raft = host.home.resolve("raft");
+        Path running = directory.resolve("running");
+        copy(raft, running);
+        host.stop();
+        Directories.delete(raft);
+        copy(running, raft);
+    }
+
+    private static void copy(Path from, Path to) throws IOException {
+        try (Stream<Path> files = Files.walk(from)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, to.resolve(from.relativize(file)));
+            }
+        }
+    }
+}
