@@ -4,6 +4,7 @@
 #   GQ_JAVA_OPTS   additional JVM options, separated by spaces; they override those set here
 #   GQ_HEAP        the broker's heap, as a size (1g) or a range (default: 512m..1g, or half of a container's memory limit below 2 GB)
 #   GQ_JIT         full or quick, which leaves out the broker's optimizing compiler (default: quick on a single processor)
+#   CACHE_DIRECTORY  where scripts/train-broker.sh keeps its cache, as systemd sets it (default: next to the broker's jar)
 #   JVM_RECORDING  a single JVM option that records a class archive; used by the scripts
 #
 # The command line grows from its end to its begin, in front of the arguments: each option stays whole, whatever the path in it holds.
@@ -75,7 +76,7 @@ case ${JVM_RECORDING:-}${GQ_JAVA_OPTS:-} in
   *-XX:AOT* | *ArchiveFile* | *ArchiveClassesAtExit* | *-Xshare*) ;;
   *)
     case $main in
-      io.gq.broker.Main) cache=$built/gq-broker.aot ;;
+      io.gq.broker.Main) cache=${CACHE_DIRECTORY:-$built}/gq-broker.aot ;;
       *) cache=$built/gq-${module##*/}-$JAVA_MAJOR.aot ;;
     esac
     if [ "$JAVA_MAJOR" -ge 25 ] && gq_of_this_build "$cache" "$built"; then
@@ -99,7 +100,15 @@ case $main in
     fi
     case $jit in
       # With the default inlining, the compiler needs about twice the CPU time for code that is no faster.
-      full) set -- -XX:MaxInlineLevel=7 -XX:FreqInlineSize=150 -XX:InlineSmallCode=1000 -XX:LoopOptsCount=5 "$@" ;;
+      full)
+        set -- -XX:MaxInlineLevel=7 -XX:FreqInlineSize=150 -XX:InlineSmallCode=1000 -XX:LoopOptsCount=5 "$@"
+        if [ -d /proc/$$/task ] && command -v renice > /dev/null; then
+          . "$home/bin/compilers.sh"
+          (gq_demote_optimizer $$ &) < /dev/null > /dev/null 2>&1
+        else
+          set -- -XX:CompilerThreadPriority=0 "$@"
+        fi
+        ;;
       # Compiling sooner saves a quarter of the CPU time in the first half minute.
       quick) set -- -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=0.2 "$@" ;;
       *)
@@ -127,14 +136,13 @@ case $main in
       heap=512m..1g
       if [ "${memory:-2048}" -lt 2048 ]; then heap=$((memory / 2))m; fi # the other half is for buffers, tables and the JVM itself
     fi
-    # ThreadPriorityPolicy: a broker that starts compiles for a minute, not before what its cluster waits for, beacons and elections least of all.
+    # ThreadPriorityPolicy: beacons, elections and the quick compiler run before other work.
     # G1HeapRegionSize: G1 starts a collection for arrays of half a region or more, and a fetch reads 1 MB per partition.
     collector="-XX:+UseG1GC -XX:G1HeapRegionSize=4m"
     if [ "${0##*/}" = gq ]; then collector=-XX:+UseSerialGC; fi # gq dev: quick to start
     # shellcheck disable=SC2086 # the collector's options are split at blanks
     set -- "-Xms${heap%%..*}" "-Xmx${heap##*..}" $collector -XX:+ExitOnOutOfMemoryError \
-      -XX:ThreadPriorityPolicy=1 -XX:CompilerThreadPriority=10 \
-      -Djava.net.preferIPv4Stack=false "$@"
+      -XX:ThreadPriorityPolicy=1 -Djava.net.preferIPv4Stack=false "$@"
     ;;
   io.gq.broker.*) set -- -Xmx1g -XX:+UseSerialGC "$@" ;;
   io.gq.chaos.*) set -- -Dlogback.configurationFile=io/gq/chaos/logback.xml -Xmx1g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC "$@" ;;
