@@ -22,8 +22,11 @@ RUN groupadd --system --gid 10001 gq \
 
 COPY --from=package /package /opt/gq
 
-# A first start writes class archives for this JVM, which speed up later starts.
+# A training run and a first start write caches for this JVM, which speed up later starts. The image also works without them.
+ARG TRAINING_SECONDS=12
 RUN rm -f /opt/gq/lib/*.jsa /opt/gq/lib/*.aot \
+  && { [ "$TRAINING_SECONDS" = 0 ] || /opt/gq/scripts/train-broker.sh --if-needed --seconds "$TRAINING_SECONDS" \
+    || echo "The training run failed, so brokers will warm up more slowly." >&2; } \
   && /opt/gq/scripts/start-cluster.sh --nodes 1 --dir /tmp/first \
   && /opt/gq/scripts/stop-cluster.sh --dir /tmp/first \
   && rm -rf /tmp/first /tmp/hsperfdata_* /tmp/librocksdbjni*

@@ -64,7 +64,7 @@ build_deb() {
   for name in gq gq-admin gq-broker; do ln -s "../share/gq/bin/$name" "$root/usr/bin/$name"; done
   install -m 644 "$source/broker.yaml" "$root/etc/gq/broker.yaml"
   install -m 644 "$source/default" "$root/etc/default/gq"
-  install -m 644 "$source/gq.service" "$root/usr/lib/systemd/system/gq.service"
+  install -m 644 "$source"/{gq,gq-training}.service "$root/usr/lib/systemd/system"
   install -m 755 "$source"/{postinst,prerm,postrm} "$root/DEBIAN"
   printf '%s\n' /etc/gq/broker.yaml /etc/default/gq > "$root/DEBIAN/conffiles"
   size=$(du -k -s "$root" | cut -f 1)

@@ -6,18 +6,20 @@ set -euo pipefail
 
 usage() {
   cat <<'U'
-usage: train-broker.sh [--seconds S] [--port-offset P]
+usage: train-broker.sh [--seconds S] [--port-offset P] [--if-needed]
 
 Creates an ahead-of-time cache of loaded classes and method profiles (JEP 514 and 515), which shortens a broker's warm-up. It runs a
-temporary cluster through two workloads and a failover, and saves the cache as gq-broker.aot (about 90 MB) next to the broker's jar,
-where bin/gq-broker finds it. It needs JDK 25 or newer and takes about 2 * S + 90 seconds. Run it again after each build.
+temporary cluster through two workloads and a failover, and saves the cache as gq-broker.aot (about 90 MB) in $CACHE_DIRECTORY or
+next to the broker's jar, where bin/gq-broker finds it. It needs JDK 25 or newer, 3 GB of memory and 60 * S MB of temporary files, and
+takes about 2 * S + 90 seconds. Run it again after each build and each update of the JDK.
 
   --seconds S       Duration of each workload (default: 12).
   --port-offset P   Add P to every port of the temporary cluster (default: 700).
+  --if-needed       Do nothing if the JDK is older, or accepts the existing cache.
 U
 }
 
-SECONDS_EACH=12 OFFSET=700
+SECONDS_EACH=12 OFFSET=700 IF_NEEDED=false
 while [ $# -gt 0 ]; do
   case $1 in
     --seconds | --port-offset) [ $# -ge 2 ] || usage_error "$1 needs a value" ;;
@@ -25,6 +27,7 @@ while [ $# -gt 0 ]; do
   case $1 in
     --seconds) SECONDS_EACH=$2; shift 2 ;;
     --port-offset) OFFSET=$2; shift 2 ;;
+    --if-needed) IF_NEEDED=true; shift ;;
     -h | --help) usage; exit 0 ;;
     *) usage_error "$1: unknown option" ;;
   esac
@@ -33,9 +36,18 @@ whole_number --seconds "$SECONDS_EACH" 1 3600
 whole_number --port-offset "$OFFSET" 0 56000
 gq_find_java
 if [ "$JAVA_MAJOR" -lt 25 ]; then
+  if $IF_NEEDED; then say "Java $JAVA_MAJOR has no ahead-of-time cache"; exit 0; fi
   fail "java: $JAVA, version $JAVA_MAJOR (expected: JDK 25 or newer; set JAVA_HOME)"
 fi
 build_missing
+
+cache="${CACHE_DIRECTORY:-$(programs broker)}/gq-broker.aot"
+[ -w "${cache%/*}" ] || fail "cannot write to ${cache%/*}; set CACHE_DIRECTORY here and for the broker"
+if $IF_NEEDED && gq_of_this_build "$cache" "$(programs broker)" &&
+  GQ_JAVA_OPTS='' JVM_RECORDING='' JAVA_TOOL_OPTIONS=-XX:AOTMode=on "$GQ_ROOT/bin/gq-broker" --help > /dev/null 2>&1; then
+  say "$cache is up to date"
+  exit 0
+fi
 
 work=$(mktemp -d)
 DIR="$work/cluster"
@@ -50,7 +62,6 @@ bootstrap=""
 for node in 1 2 3; do bootstrap="$bootstrap${bootstrap:+,}127.0.0.1:$(grpc_port "$node")"; done
 export GQ_BOOTSTRAP=$bootstrap GQ_JIT=full # only then are method profiles collected
 
-cache="$(programs broker)/gq-broker.aot"
 rm -f "$cache"
 say "starting three brokers (port offset $OFFSET) ..."
 JVM_RECORDING="-XX:AOTCacheOutput=$work/%p.aot" \
@@ -58,7 +69,7 @@ JVM_RECORDING="-XX:AOTCacheOutput=$work/%p.aot" \
 say "producing small records for ${SECONDS_EACH} s ..."
 "$GQ_ROOT/bin/gq" bench e2e --rate 1000 --warm-up 1s --time "${SECONDS_EACH}s" > /dev/null 2>&1
 say "producing large batches for ${SECONDS_EACH} s ..."
-"$GQ_ROOT/bin/gq" bench produce --warm-up 1s --time "${SECONDS_EACH}s" > /dev/null 2>&1
+"$GQ_ROOT/bin/gq" bench produce --rate 15000 --warm-up 1s --time "${SECONDS_EACH}s" > /dev/null 2>&1
 
 say "killing and restarting a broker ..."
 first=()
@@ -75,7 +86,8 @@ made="$work/pid${first[$survivor]}.aot"
 for _ in $(seq 1 120); do
   # written by a process that the broker started at its end: whole when its size no longer changes
   if [ -s "$made" ] && [ ! -e "$made.config" ] && [ -z "$(find "$made" -newermt '2 seconds ago')" ]; then
-    mv "$made" "$cache"
+    mv "$made" "$cache.new" # a copy, if it crosses file systems
+    mv "$cache.new" "$cache"
     say "created $cache ($(du -m "$cache" | cut -f1) MB)"
     exit 0
   fi

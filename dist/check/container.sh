@@ -59,7 +59,8 @@ cp -R "$GQ_ROOT/docker" "$work/unbuilt"
 if build "$work/unbuilt" || ! grep -q '^No package found' "$work/build.log"; then with_log "$work/build.log" "an unbuilt clone was not rejected"; fi
 # Only the first stage reads the context.
 build "$tree" --target package || with_log "$work/build.log" "the image does not build from the archive"
-build "$GQ_ROOT" --tag "$IMAGE" || with_log "$work/build.log" "the image does not build from the clone"
+build "$GQ_ROOT" --tag "$IMAGE" --build-arg TRAINING_SECONDS=1 || with_log "$work/build.log" "the image does not build from the clone"
+grep -q -E 'created /opt/gq/lib/gq-broker.aot|has no ahead-of-time cache' "$work/build.log" || with_log "$work/build.log" "the training run failed"
 say "the image builds from the archive and from the clone ($SECONDS s)"
 mapfile -t entrypoint < <(image_list Entrypoint)
 mapfile -t -s 1 healthcheck < <(image_list Healthcheck.Test) # the first item is "CMD"

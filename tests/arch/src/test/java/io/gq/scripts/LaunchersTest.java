@@ -42,6 +42,16 @@ class LaunchersTest {
     }
 
     @Test
+    void shouldUseTheTrainingCacheInTheCacheDirectory() throws Exception {
+        Installation gq = Installation.at(dir.resolve("gq"));
+        Path cache = Files.createFile(dir.resolve("gq-broker.aot"));
+        Files.setLastModifiedTime(cache, FileTime.from(Instant.now().plusSeconds(60)));
+
+        assertThat(gq.run(Map.of("CACHE_DIRECTORY", dir.toString()), "bin/gq-broker"))
+                .contains("-XX:AOTCache=" + cache);
+    }
+
+    @Test
     void shouldPartOptionsAtBlanksAndPutThemAfterItsOwn() throws Exception {
         Installation gq = Installation.at(dir.resolve("gq"));
 
