@@ -114,7 +114,9 @@ final class FrontDoors {
                         threads.calls(),
                         PeerEndpoint.MESH,
                         threads.mesh(),
-                        // adds to the log and returns, so a hand-off to another thread would be most of its cost
+                        // These do not wait, so a hand-off to another thread would be most of their cost.
+                        BrokerEndpoint.FETCH,
+                        threads.raftIo()::inRound,
                         BrokerEndpoint.PRODUCE,
                         threads.raftIo()::inRound)));
     }

@@ -288,6 +288,7 @@ final class NodeServices {
                 router,
                 state.catchUp(),
                 runtime.scheduler(),
+                runtime.threads().raftIo()::inRound,
                 runtime.threads().reads(),
                 config.cluster().requestTimeout());
     }

@@ -46,6 +46,9 @@ public final class BrokerEndpoint implements BindableService {
     /** Full name of the produce method, whose calls touch no file and wait for nothing. */
     public static final String PRODUCE = BrokerGrpc.getProduceMethod().getFullMethodName();
 
+    /** Full name of the fetch method, whose calls read only from memory on their own thread. */
+    public static final String FETCH = BrokerGrpc.getFetchMethod().getFullMethodName();
+
     private static final Duration SWEEP_INTERVAL = Duration.ofMillis(250);
 
     private final Services services;

@@ -35,24 +35,45 @@ final class LongPoll {
     private final FetchQuery query;
     private final List<CompletableFuture<HostedPartition>> replicas;
     private final Scheduler scheduler;
+    private final Executor rounds;
     private final Executor reads;
     private final CompletableFuture<List<Fetched>> done = new CompletableFuture<>();
     private final Runnable waiter = this::look;
     private final AtomicBoolean roundDue = new AtomicBoolean();
     private volatile boolean expired;
 
-    /** @param replicas in the order of the query's partitions; all complete */
-    LongPoll(FetchQuery query, List<CompletableFuture<HostedPartition>> replicas, Scheduler scheduler, Executor reads) {
+    /**
+     * @param replicas in the order of the query's partitions; all complete
+     * @param rounds runs reads from memory
+     * @param reads runs all others
+     */
+    LongPoll(
+            FetchQuery query,
+            List<CompletableFuture<HostedPartition>> replicas,
+            Scheduler scheduler,
+            Executor rounds,
+            Executor reads) {
         this.query = query;
         this.replicas = replicas;
         this.scheduler = scheduler;
+        this.rounds = rounds;
         this.reads = reads;
         this.expired = query.waitMax().isZero();
     }
 
+    /** Does not wait for a disk. */
     CompletableFuture<List<Fetched>> start() {
+        if (readsFromMemory()) {
+            begin();
+        } else {
+            reads.execute(this::begin);
+        }
+        return done;
+    }
+
+    private void begin() {
         if (answered()) {
-            return done;
+            return;
         }
         Scheduler.Cancellable timer = scheduler.after(query.waitMax(), this::expire);
         forEachReplica(replica -> replica.waiters().add(waiter));
@@ -62,7 +83,22 @@ final class LongPoll {
         });
         // A commit between the read and the registration has woken nobody.
         answered();
-        return done;
+    }
+
+    private boolean readsFromMemory() {
+        for (int i = 0; i < replicas.size(); i++) {
+            try {
+                if (!replicas.get(i)
+                        .join()
+                        .view()
+                        .readsFromMemory(query.partitions().get(i).offset())) {
+                    return false;
+                }
+            } catch (RuntimeException e) {
+                return false; // the read reports it
+            }
+        }
+        return true;
     }
 
     private void expire() {
@@ -73,7 +109,7 @@ final class LongPoll {
     /** Reads once more, soon: once for all commits until then. */
     private void look() {
         if (!done.isDone() && roundDue.compareAndSet(false, true)) {
-            reads.execute(() -> {
+            (readsFromMemory() ? rounds : reads).execute(() -> {
                 roundDue.set(false);
                 answered();
             });

@@ -31,18 +31,26 @@ public final class PartitionFetchService implements FetchService {
     private final Router router;
     private final CatchUp catchUp;
     private final Scheduler scheduler;
+    private final Executor rounds;
     private final Executor reads;
     private final Duration barrierTimeout;
 
     /**
-     * @param reads runs reads after a wait; may touch disks
+     * @param rounds runs short steps
+     * @param reads runs whatever may wait for a disk
      * @param barrierTimeout bounds each ReadIndex round
      */
     public PartitionFetchService(
-            Router router, CatchUp catchUp, Scheduler scheduler, Executor reads, Duration barrierTimeout) {
+            Router router,
+            CatchUp catchUp,
+            Scheduler scheduler,
+            Executor rounds,
+            Executor reads,
+            Duration barrierTimeout) {
         this.router = router;
         this.catchUp = catchUp;
         this.scheduler = scheduler;
+        this.rounds = rounds;
         this.reads = reads;
         this.barrierTimeout = barrierTimeout;
     }
@@ -54,7 +62,7 @@ public final class PartitionFetchService implements FetchService {
                 .toList();
         return CompletableFuture.allOf(replicas.toArray(CompletableFuture[]::new))
                 .handle((done, failure) -> null)
-                .thenCompose(ignored -> new LongPoll(query, replicas, scheduler, reads).start())
+                .thenCompose(ignored -> new LongPoll(query, replicas, scheduler, rounds, reads).start())
                 .thenCompose(fetched -> confirmed(replicas, counted(replicas, fetched)));
     }
 

@@ -354,13 +354,17 @@ final class Fetcher {
         wanted.forEach(partition -> partition.fetch = call);
         underWay.put(node, call);
         CompletableFuture<FetchResponse> answer = call.send(runtime, config, isolation, address.get());
-        Futures.whenDone(
-                answer,
-                (response, failure) -> runtime.loop().execute(() -> {
-                    GqException reason =
-                            failure == null ? null : Errors.fromCall("fetch from " + address.get(), failure);
-                    answered(call, response, reason);
-                }));
+        Futures.whenDone(answer, (response, failure) -> {
+            if (failure == null && !Thread.holdsLock(this)) {
+                answered(call, response, null); // on the transport's thread, which saves two wake-ups
+            } else {
+                runtime.loop()
+                        .execute(() -> answered(
+                                call,
+                                response,
+                                failure == null ? null : Errors.fromCall("fetch from " + address.get(), failure)));
+            }
+        });
     }
 
     private synchronized void answered(FetchCall call, @Nullable FetchResponse answer, @Nullable GqException failure) {

@@ -41,6 +41,15 @@ public final class LogReader {
         }
     }
 
+    /** Whether {@link #read} is quick and needs no disk. */
+    public boolean readsFromMemory(long offset) {
+        if (offset >= log.highWatermark()) {
+            return true;
+        }
+        List<LogSegment> segments = log.segments();
+        return !segments.isEmpty() && segments.get(segments.size() - 1).isRecent(offset);
+    }
+
     private interface Read<T extends @Nullable Object> {
         T run() throws IOException;
     }

@@ -29,6 +29,7 @@ final class LogSegment {
 
     private static final int LOG_BUFFER_BYTES = 64 << 10;
     private static final int INDEX_BUFFER_BYTES = 8 << 10;
+    private static final int RECENT_BYTES_MAX = 128 << 10;
 
     private final SegmentName name;
     private final String logFileName;
@@ -50,6 +51,7 @@ final class LogSegment {
     private volatile int liveRows = Integer.MAX_VALUE;
     private volatile long writtenBytes;
     private volatile @Nullable Stored stored;
+    private volatile @Nullable EntryRow firstRecent;
 
     // The writer's side.
     private long allocatedBytes;
@@ -217,7 +219,16 @@ final class LogSegment {
         writtenBytes = row.endPosition();
         to.rows.append(row.encode(), to.index.endPosition());
         to.index.note(row);
+        if (!isRecent(row.baseOffset())) {
+            firstRecent = row;
+        }
         return new FileWrite(logFileName, row.position(), payload);
+    }
+
+    /** Whether little follows the offset, and it was written since the last sync. It is then in a buffer or in the page cache. */
+    boolean isRecent(long offset) {
+        EntryRow first = firstRecent;
+        return first != null && offset >= first.baseOffset() && writtenBytes - first.position() <= RECENT_BYTES_MAX;
     }
 
     /** Whether {@link #storeBehind} has collected enough for a write. */
@@ -270,6 +281,7 @@ final class LogSegment {
         if (from == null) {
             return;
         }
+        firstRecent = null;
         synchronized (syncing) {
             long bytes = writtenBytes;
             if (!closed && bytes > syncedBytes) {

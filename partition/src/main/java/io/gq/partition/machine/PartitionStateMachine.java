@@ -530,6 +530,11 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
     }
 
     @Override
+    public boolean readsFromMemory(long offset) {
+        return offset >= tables.transactions().abortedEnd() && log().reader().readsFromMemory(offset);
+    }
+
+    @Override
     public RecordBatch readNested(long offset, int position, int length) {
         return log().reader().readNested(offset, position, length);
     }

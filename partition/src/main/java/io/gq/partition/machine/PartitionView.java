@@ -48,6 +48,9 @@ public interface PartitionView {
     /** Like {@link #read}, but stops at the last stable offset and returns aborted batches without their records. */
     Slice readCommitted(long offset, int bytesMax);
 
+    /** Whether both kinds of read from the offset are expected to be quick, and to need no disk. */
+    boolean readsFromMemory(long offset);
+
     /**
      * Reads a batch that is nested in a committed one, without reading the rest, and checks its CRC. Fails like {@link #read}.
      *

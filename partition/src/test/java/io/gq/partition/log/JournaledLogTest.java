@@ -41,6 +41,21 @@ final class JournaledLogTest {
     }
 
     @Test
+    void shouldExpectToReadFromMemoryOnlyWhatWasWrittenSinceTheLastSync() throws Exception {
+        LogHarness harness = withSegment();
+        LogReader reader = harness.log.reader();
+        append(harness, 2);
+        harness.commit();
+        assertThat(reader.readsFromMemory(0)).isFalse();
+        assertThat(reader.readsFromMemory(1)).isTrue();
+
+        harness.log.syncJournaled();
+
+        assertThat(reader.readsFromMemory(1)).isFalse();
+        assertThat(reader.readsFromMemory(2)).as("nothing to read").isTrue();
+    }
+
+    @Test
     void shouldNotTakeAFailedWriteForDamageWhileScrubbing() throws Exception {
         LogHarness harness = withSegment();
         append(harness, 2);

@@ -203,7 +203,7 @@ public final class TransactionTable implements FeatureTable {
     }
 
     /** No record at or above this offset is known to be aborted. */
-    long abortedEnd() {
+    public long abortedEnd() {
         return abortedEnd;
     }
 
