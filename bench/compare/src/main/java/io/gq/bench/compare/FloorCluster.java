@@ -47,9 +47,17 @@ final class FloorCluster implements Cluster {
                     file(port).toString(),
                     String.valueOf(port)));
             ports.stream().filter(peer -> peer != port).map(String::valueOf).forEach(command::add);
-            processes.start(new ProcessBuilder(command), directory.resolve("logs/" + port + ".log"));
+            processes.start(new ProcessBuilder(command), log(port));
         }
-        processes.await(() -> ports.stream().allMatch(Commands::listens));
+        processes.await(() -> ports.stream().allMatch(this::isReady));
+    }
+
+    private boolean isReady(int port) {
+        return Commands.lastLines(log(port)).contains(FloorNode.READY);
+    }
+
+    private Path log(int port) {
+        return directory.resolve("logs/" + port + ".log");
     }
 
     Path file(int port) {

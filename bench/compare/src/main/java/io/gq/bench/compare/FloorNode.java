@@ -29,6 +29,9 @@ public final class FloorNode {
 
     static final int FILE_BYTES = 32 << 20;
 
+    /** Printed once the node has reached both peers. It listens earlier, but serves nothing until then. */
+    static final String READY = "connected to both peers";
+
     private final Selector selector;
     private final FileChannel file;
     private final List<FloorLink> peers = new ArrayList<>();
@@ -61,6 +64,7 @@ public final class FloorNode {
             for (String port : Arrays.copyOfRange(args, 2, args.length)) {
                 node.peers.add(new FloorLink(connect(address(port)), selector));
             }
+            System.out.println(READY);
             while (true) {
                 node.runRound(listener);
             }
