@@ -88,6 +88,8 @@
     <test.jvm.args/>
     <!-- Test classes that run at once, each in a JVM of its own: for modules whose tests wait more than they compute. -->
     <test.forks>1</test.forks>
+    <!-- For each test and lifecycle method without a @Timeout of its own. -->
+    <test.timeout>15 m</test.timeout>
     <!-- The tags of tests that run only with -Premaining. -->
     <test.slow>(cluster | node) &amp; !smoke</test.slow>
     <excludedGroups>long | (${test.slow})</excludedGroups>
@@ -200,6 +202,14 @@
             <argLine>@{jacoco.argLine} ${test.jvm.args} -Dgq.seeds.full=${test.seeds.full} -Xmx1g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
             <trimStackTrace>false</trimStackTrace>
             <forkCount>${test.forks}</forkCount>
+            <properties>
+              <!-- On a thread of its own, a test also fails when its wait ignores the interrupt, as join() does. -->
+              <configurationParameters>
+                junit.jupiter.execution.timeout.default=${test.timeout}
+                junit.jupiter.execution.timeout.thread.mode.default=SEPARATE_THREAD
+                junit.jupiter.execution.timeout.threaddump.enabled=true
+              </configurationParameters>
+            </properties>
           </configuration>
         </plugin>
         <plugin>

@@ -12,6 +12,7 @@
   <description>Integration tests: several broker processes</description>
   <properties>
     <test.jvm.args>-Dgq.it.archives=${maven.multiModuleProjectDirectory}/target/archives</test.jvm.args>
+    <test.timeout>3 m</test.timeout>
   </properties>
   <dependencies>
     <dependency><groupId>io.gq</groupId><artifactId>gq-broker</artifactId><scope>test</scope></dependency>
