@@ -171,6 +171,31 @@ final class GroupAppenderTest {
     }
 
     @Test
+    void shouldReadNothingForAFollowerThatHasNotOpenedTheGroup() throws Exception {
+        try (TestCluster cluster = new TestCluster(directory, STEADY, 3)) {
+            GroupId group = cluster.create();
+            TestCluster.Host leader = cluster.lead(group, 1);
+            cluster.write(group, "a");
+            TestCluster.Host follower = stopAFollower(cluster, group);
+            List<String> words = new ArrayList<>(TestCluster.words("+w", 50));
+            writeAll(cluster, group, words);
+            int reads = leader.machine(group).payloadReads.get();
+
+            follower.start();
+            for (int attempt = 0; attempt < 3; attempt++) {
+                var last = follower.raft.lastAppendNanos(leader.self.node());
+                await().until(() ->
+                        !follower.raft.lastAppendNanos(leader.self.node()).equals(last));
+            }
+
+            assertThat(leader.machine(group).payloadReads).hasValue(reads);
+            follower.open(group, List.of());
+            words.add(0, "a");
+            cluster.awaitWords(group, words);
+        }
+    }
+
+    @Test
     void shouldCatchUpInThePoolWhenAFollowerIsFarBehind() throws Exception {
         try (TestCluster cluster = new TestCluster(directory, STEADY, 3)) {
             GroupId group = cluster.create();

@@ -45,6 +45,7 @@ public final class ToyMachine implements StateMachine, PayloadStore {
     /** Runs in the middle of an installation. */
     final AtomicReference<Runnable> duringInstall = new AtomicReference<>(() -> {});
 
+    final AtomicInteger payloadReads = new AtomicInteger();
     volatile Runnable beforeApply = () -> {};
     volatile Runnable beforeCheckpoint = () -> {};
     volatile long purgedBelow;
@@ -263,6 +264,7 @@ public final class ToyMachine implements StateMachine, PayloadStore {
 
     @Override
     public CompletableFuture<ByteBuffer> read(long term, long index) {
+        payloadReads.incrementAndGet();
         try {
             if (readDamaged) {
                 return CompletableFuture.failedFuture(new DamagedReplicaException("toy: rotten"));

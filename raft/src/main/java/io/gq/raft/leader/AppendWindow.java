@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Several may be on their way, but only one until the follower has accepted the first. An epoch ends when what is on its way is given up,
  * to be sent again: what is heard of an append of an earlier epoch says nothing about those on their way now.
+ *
+ * <p>A follower that could not be reached gets only empty appends until it responds, because a starting broker rejects everything for
+ * a group until it has opened it.
  */
 final class AppendWindow {
 
@@ -27,6 +30,13 @@ final class AppendWindow {
      */
     record Sent(long firstIndex, boolean heartbeat, int bytes, Timestamp time, int epoch) {}
 
+    private enum Probe {
+        NONE,
+        DUE,
+        SENT
+    }
+
+    private Probe probe = Probe.NONE;
     private final Deque<Sent> onTheirWay = new ArrayDeque<>();
     private long bytesOnTheirWay;
     private boolean answered;
@@ -45,12 +55,30 @@ final class AppendWindow {
 
     /** Whether another append with entries may be on its way. */
     boolean hasRoom() {
-        return onTheirWay.isEmpty() || (answered && onTheirWay.size() < APPENDS_MAX && bytesOnTheirWay < BYTES_MAX);
+        return !isProbing()
+                && (onTheirWay.isEmpty()
+                        || (answered && onTheirWay.size() < APPENDS_MAX && bytesOnTheirWay < BYTES_MAX));
+    }
+
+    /** The connection is down, or the follower has rejected a request without looking at it. */
+    void unreachable() {
+        probe = Probe.DUE;
+    }
+
+    boolean isProbing() {
+        return probe != Probe.NONE;
+    }
+
+    boolean isProbeDue() {
+        return probe == Probe.DUE;
     }
 
     /** Notes an append that leaves now. Heartbeats carry nothing and take no room. */
     Sent send(long firstIndex, boolean heartbeat, int bytes, Timestamp time) {
         Sent sent = new Sent(firstIndex, heartbeat, bytes, time, epoch);
+        if (isProbeDue()) {
+            probe = Probe.SENT;
+        }
         if (!heartbeat) {
             onTheirWay.add(sent);
             bytesOnTheirWay += sent.bytes();
@@ -64,6 +92,7 @@ final class AppendWindow {
 
     /** The follower has answered, whatever it said. */
     void answered(Sent sent) {
+        probe = Probe.NONE;
         if (isCurrent(sent) && !sent.heartbeat()) {
             if (onTheirWay.remove(sent)) {
                 bytesOnTheirWay -= sent.bytes();
@@ -89,6 +118,9 @@ final class AppendWindow {
         onTheirWay.clear();
         bytesOnTheirWay = 0;
         answered = false;
+        if (isProbing()) {
+            probe = Probe.DUE;
+        }
     }
 
     /** Failures since an append was accepted. */
@@ -102,7 +134,12 @@ final class AppendWindow {
 
     /** Nothing leaves for a while, which is longer after each failure. */
     void delay(long nowNanos) {
-        delay(nowNanos, Math.min(RETRY_MAX_MS, 1L << Math.min(failures, 10)));
+        backOff(nowNanos, RETRY_MAX_MS);
+    }
+
+    /** As {@link #delay(long)}, with another limit. */
+    void backOff(long nowNanos, long msMax) {
+        delay(nowNanos, Math.min(msMax, 1L << Math.min(failures, 10)));
     }
 
     /** Nothing leaves for so long. */

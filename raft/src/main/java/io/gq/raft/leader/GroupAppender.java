@@ -56,6 +56,9 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
     private static final long DOWN_CHECK_MS = 500;
     private static final long SHORT_READ_MS = 5;
 
+    /** The groups of one connection together probe a starting broker about once in this time. */
+    private static final long PROBE_SPACING_MS = 5;
+
     private record Failure(Sent sent, IOException cause) {}
 
     private record Answer(Sent sent, AppendEntriesReplyProto reply) {}
@@ -205,6 +208,9 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
         if (turns.isStopped()) {
             return true;
         }
+        if (!link.isUp()) {
+            window.unreachable();
+        }
         if (link.loop().inEventLoop() && mayReadDisk()) {
             turns.moveToPool();
             return false;
@@ -238,10 +244,11 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
     /** The payload of an entry stays in memory until the entry is applied. */
     private boolean mayReadDisk() {
         long unsent = unsent();
+        if (unsent <= 0 || window.isProbing()) {
+            return false;
+        }
         return unsent > UNCACHED_ENTRIES
-                || (unsent > 0
-                        && link.isUp()
-                        && getFollower().getNextIndex() <= getServer().getInfo().getLastAppliedIndex());
+                || getFollower().getNextIndex() <= getServer().getInfo().getLastAppliedIndex();
     }
 
     private long unsent() {
@@ -251,8 +258,8 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
     @SuppressWarnings("NonAtomicVolatileUpdate") // one turn at a time writes it
     private void sendAll() throws IOException {
         while (isRunning() && window.delayNanos(link.nanoTime()) <= 0) {
-            boolean ask = search != null && !asked;
-            boolean more = search == null && hasAppendEntries();
+            boolean ask = (search != null && !asked) || window.isProbeDue();
+            boolean more = search == null && !window.isProbing() && hasAppendEntries();
             if (more) {
                 snapshot.ask();
             }
@@ -261,7 +268,7 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
                     && admission.mustWait(getFollower().getNextIndex());
             boolean onlyHeartbeat = holdingBack || snapshot.isOpen() || !window.hasRoom() || !link.hasRoom();
             boolean heartbeatDue = getHeartbeatWaitTimeMs() <= 0;
-            boolean tell = !more && isToTell();
+            boolean tell = !more && !window.isProbing() && isToTell();
             if (tell && tellByNotice()) {
                 tell = false;
             }
@@ -484,6 +491,11 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
         }
         resend();
         backOff();
+        window.unreachable();
+        long heartbeatMs = getServer().properties().minRpcTimeoutMs() / 2;
+        window.backOff(
+                link.nanoTime(),
+                Math.max(AppendWindow.RETRY_MAX_MS, Math.min(heartbeatMs, PROBE_SPACING_MS * link.userCount())));
     }
 
     /** What was not acknowledged is sent again, from its first entry on. */

@@ -107,6 +107,7 @@ public final class PeerLink {
     private volatile boolean takesSuspensions;
     private final SuspendedGroups suspended;
     private final Set<User> users = new LinkedHashSet<>();
+    private volatile int userCount;
     private final AtomicInteger handed = new AtomicInteger();
     private long nextCall;
     private long lastHeardNanos;
@@ -164,12 +165,20 @@ public final class PeerLink {
     public void attach(User user) {
         loop.execute(() -> {
             users.add(user);
+            userCount = users.size();
             connect();
         });
     }
 
     public void detach(User user) {
-        loop.execute(() -> users.remove(user));
+        loop.execute(() -> {
+            users.remove(user);
+            userCount = users.size();
+        });
+    }
+
+    public int userCount() {
+        return userCount;
     }
 
     /** Sends an append; fails at once where the connection is down. */

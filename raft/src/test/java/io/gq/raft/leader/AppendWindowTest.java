@@ -51,6 +51,21 @@ final class AppendWindowTest {
     }
 
     @Test
+    void shouldSendOneProbeAtATimeUntilAnUnreachableFollowerResponds() {
+        window.unreachable();
+        assertThat(window.isProbeDue()).isTrue();
+        heartbeat();
+        assertThat(window.isProbeDue()).isFalse();
+        assertThat(window.hasRoom()).isFalse();
+
+        window.newEpoch();
+        assertThat(window.isProbeDue()).isTrue();
+        window.answered(heartbeat());
+
+        assertThat(window.hasRoom()).isTrue();
+    }
+
+    @Test
     void shouldBeFullAtItsBytes() {
         window.accepted();
         AppendWindow.Sent large = send(1, (int) AppendWindow.BYTES_MAX - 1);
