@@ -108,6 +108,21 @@ final class FoundingTest {
     }
 
     @Test
+    void shouldKeepALaterVoteWithoutWritingAFileOfTheGroup() throws IOException {
+        foundAndWrite();
+        cluster.lead(group, 2);
+        long term = second.group(group).leadership().term();
+        assertThat(Directories.holdsFiles(second.groupDirectory(group))).isFalse();
+        crash(second);
+
+        second.start();
+        RatisGroup replica = second.open(group, List.of());
+
+        assertThat(replica.leadership().term()).isEqualTo(term);
+        assertThat(replica.votedFor()).contains(second.self.node());
+    }
+
+    @Test
     void shouldRestoreTheConfigurationIfACheckpointCoversItsEntry() throws IOException {
         foundAndWrite();
         cluster.get(second.group(group).checkpoint(TestCluster.LONG));
@@ -136,7 +151,8 @@ final class FoundingTest {
     @Test
     void shouldNotRecreateARegisteredGroupWhoseFilesAreLost() throws IOException {
         foundAndWrite();
-        cluster.lead(group, 2); // a vote registers the group
+        cluster.write(group, "x".repeat(200_000)); // too large for the write-ahead log
+        await().until(() -> Files.exists(second.home.resolve("raft/registry").resolve(group.toString())));
         crash(second);
         Directories.delete(second.groupDirectory(group));
 

@@ -341,12 +341,13 @@ public final class GroupLogFiles implements RaftStorageMetadataFile {
             return;
         }
         change(() -> {
-            if (isNew()) {
-                writeUnwritten();
-            }
             ByteBuffer content = VoteFile.encode(wanted);
-            boolean logged = wal.isEnabled() && wal.appendNow(WalRecord.vote(group, content), member);
+            boolean logged =
+                    wal.isEnabled() && wal.await(created) && wal.appendNow(WalRecord.vote(group, content), member);
             if (!logged) {
+                if (isNew()) {
+                    writeUnwritten();
+                }
                 WholeFiles.replace(files, directory.resolve(VoteFile.NAME), content);
             }
             voteUnsynced = logged;

@@ -84,7 +84,7 @@ final class WalReplay {
         }
     }
 
-    /** A group is registered before it votes again, so the file cannot hold a later vote. */
+    /** A group is registered before it writes a vote that was not logged, so the file cannot hold a later one. */
     private void create(Path directory, ByteBuffer vote) throws IOException {
         files.createDirectories(directory);
         if (!hasSegmentAfter(directory, -1)) {
