@@ -307,7 +307,7 @@ mesh:
   # Delay between successive candidates in a failover. The most up-to-date replica goes first.
   election_stagger: 300ms
   # Maximum number of concurrent failover elections per broker.
-  elections_max: 16
+  elections_max: 64
 
 # Leader balancing returns leadership to each partition's preferred leader, which is its first replica.
 balance:

@@ -76,8 +76,7 @@ public final class PeerRpcType implements RpcType {
         }
 
         /**
-         * Ratis ends an election or a leadership before it takes the append that ended it, and waits for that: for the votes of peers
-         * that do not answer, up to an election timeout. A new term it writes to the disk.
+         * An append that starts a term syncs the vote, and one that ends a leadership fails its proposals first.
          */
         private boolean mayWait(AppendEntriesRequestProto request) {
             Optional<HostedGroup> group = wiring.groups().find(GatedServer.groupOf(request.getServerRequest()));

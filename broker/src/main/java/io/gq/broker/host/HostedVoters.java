@@ -63,6 +63,9 @@ public final class HostedVoters implements LocalVoters {
     }
 
     private static Optional<LeaderlessGroup> leaderless(RatisGroup group, NodeId dead) {
+        if (group.leadership().leader().filter(leader -> !leader.equals(dead)).isPresent()) {
+            return Optional.empty(); // most groups, and far cheaper to find out
+        }
         return group.standing()
                 .filter(s -> s.leader().map(dead::equals).orElse(s.voters().contains(dead)))
                 .map(HostedVoters::leaderless);

@@ -26,6 +26,10 @@ public final class RuntimeThreads implements AutoCloseable {
     private static final int PASSWORDS_QUEUED_MAX = 64;
     /** Also bounds the memory of dead-letter work, since each thread holds one page of letters. */
     private static final int LETTER_THREADS = 4;
+
+    /** Each waits for the sync of a vote, which they share. */
+    private static final int CANDIDATE_THREADS = 8;
+
     /** Also bounds the memory of routing, since each thread holds one decompressed batch. */
     private static final int ROUTE_THREADS_MAX = 8;
 
@@ -75,7 +79,7 @@ public final class RuntimeThreads implements AutoCloseable {
         raftIo = new IoThreads(
                 Math.max(1, Math.min(RAFT_IO_THREADS_MAX, cores / 2)), RuntimeThreads::prompt, RuntimeThreads::named);
         calls = Executors.newCachedThreadPool(named("gq-calls"));
-        candidates = Executors.newCachedThreadPool(prompt("gq-candidates"));
+        candidates = idling(CANDIDATE_THREADS, prompt("gq-candidates"));
     }
 
     /** Threads that end when there is nothing to do for a while. */

@@ -125,7 +125,7 @@ public final class IoThreads implements AutoCloseable {
         return votes;
     }
 
-    /** Runs appends that end an election or a leadership: Ratis waits until that has ended, under the group's lock. */
+    /** Runs appends that change a replica's term or role. */
     ExecutorService waiting() {
         return waiting;
     }

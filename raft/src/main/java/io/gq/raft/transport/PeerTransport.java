@@ -224,7 +224,12 @@ public final class PeerTransport implements RaftServerRpc, RaftServerAsynchronou
 
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
-        return await(call(request.getServerRequest(), Frame.VOTE, request, RequestVoteReplyProto.parser()));
+        return await(requestVoteAsync(request));
+    }
+
+    /** Completes on an event loop. */
+    public CompletableFuture<RequestVoteReplyProto> requestVoteAsync(RequestVoteRequestProto request) {
+        return call(request.getServerRequest(), Frame.VOTE, request, RequestVoteReplyProto.parser());
     }
 
     @Override

@@ -1,140 +1,144 @@
 package org.apache.ratis.server.impl;
 
+import io.gq.core.time.Scheduler;
+import io.gq.raft.transport.PeerTransport;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import org.apache.ratis.metrics.Timekeeper;
-import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
-import org.apache.ratis.protocol.RaftGroupMemberId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.impl.LeaderElection.ConfAndTerm;
+import org.apache.ratis.server.impl.LeaderElection.Phase;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.util.TimeDuration;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * An election whose steps run in the pool, and what they may do to their server: nothing more once it has another role. Ratis looks that up before it
- * takes the server's monitor, so that a replica which heard of a later term meanwhile, and stands again, leads a term that nobody elected it for.
+ * A candidate's rounds of voting. Ratis' own election blocks one thread and starts another for each voter, which delays a failover of many
+ * groups. Here no thread waits: the response that decides a round starts the next step in the pool.
+ *
+ * <p>The role is checked and changed under one hold of the server's monitor. Otherwise a replica that has learned of a later term and
+ * campaigns again could lead a term in which it was not elected.
  */
-final class PooledElection implements LeaderElection.ServerInterface {
+final class PooledElection {
+    private static final Logger LOG = LoggerFactory.getLogger(PooledElection.class);
+
+    private interface Step {
+        void run() throws IOException;
+    }
 
     private final RaftServerImpl server;
-    private final LeaderElection.ServerInterface present;
-    private final LeaderElection steps;
-    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private final GroupRuntime runtime;
+    private final @Nullable ConfAndTerm forcedRound;
     private volatile boolean over;
+    private volatile Scheduler.Cancellable timeout = () -> {};
 
-    /** @param force whether it asks nobody first if they would vote */
-    PooledElection(RaftServerImpl server, boolean force) {
+    /** @param force whether to skip the pre-vote, in which case the new term is durable on return */
+    PooledElection(RaftServerImpl server, GroupRuntime runtime, boolean force) {
         this.server = server;
-        this.present = LeaderElection.ServerInterface.get(server);
-        this.steps = LeaderElection.newInstance(this, force);
+        this.runtime = runtime;
+        try {
+            this.forcedRound = force ? server.getState().initElection(Phase.ELECTION) : null;
+        } catch (IOException e) {
+            throw new IllegalStateException(server.getMemberId() + " cannot store its vote", e);
+        }
     }
 
-    void start(GroupRuntime runtime) {
+    /** Called under the server's monitor. */
+    void start() {
+        if (forcedRound == null) {
+            inPool(() -> startRound(Phase.PRE_VOTE));
+        } else {
+            ask(Phase.ELECTION, forcedRound);
+        }
+    }
+
+    /** The server takes another role, or closes. */
+    void stop() {
+        over = true;
+        timeout.cancel();
+    }
+
+    private boolean isRunning() {
+        return !over && server.getInfo().isCandidate() && server.getInfo().isAlive();
+    }
+
+    private void startRound(Phase phase) throws IOException {
+        synchronized (server) {
+            if (isRunning()) {
+                ask(phase, server.getState().initElection(phase));
+            }
+        }
+    }
+
+    private void ask(Phase phase, ConfAndTerm round) {
+        boolean hasCommits = server.getRaftLog().getLastCommittedIndex() >= RaftLog.LEAST_VALID_LOG_INDEX;
+        Ballot ballot = new Ballot(server.getId(), round.getConf(), round.getTerm(), hasCommits);
+        Ballot.Result immediate = ballot.open();
+        if (immediate != null) {
+            report(phase, round, immediate);
+            return;
+        }
+        Duration patience = Duration.ofMillis(server.getRandomElectionTimeout().toLong(TimeUnit.MILLISECONDS));
+        timeout = runtime.scheduler().after(patience, () -> report(phase, round, ballot.expire()));
+        TermIndex last = server.getState().getLastEntry();
+        for (RaftPeer voter : round.getConf().getOtherPeers(server.getId())) {
+            RequestVoteRequestProto request = ServerProtoUtils.toRequestVoteRequestProto(
+                    server.getMemberId(), voter.getId(), round.getTerm(), last, phase == Phase.PRE_VOTE);
+            CompletableFuture<?> unused = ((PeerTransport) server.getServerRpc())
+                    .requestVoteAsync(request)
+                    .whenComplete((reply, failure) -> report(
+                            phase, round, failure == null ? ballot.count(voter.getId(), reply) : ballot.failed()));
+        }
+    }
+
+    private void report(Phase phase, ConfAndTerm round, Ballot.@Nullable Result result) {
+        if (result != null && !over) {
+            inPool(() -> conclude(phase, round.getTerm(), result));
+        }
+    }
+
+    private void conclude(Phase phase, long term, Ballot.Result result) throws IOException {
+        synchronized (server) {
+            if (!isRunning() || server.getState().getCurrentTerm() != term) {
+                return;
+            }
+            timeout.cancel();
+            switch (result.verdict()) {
+                case WON -> {
+                    if (phase == Phase.PRE_VOTE) {
+                        startRound(Phase.ELECTION);
+                    } else {
+                        server.changeToLeader();
+                    }
+                }
+                case LOST -> {
+                    CompletableFuture<?> unused =
+                            server.changeToFollowerAndPersistMetadata(result.term(), false, result);
+                }
+                case UNDECIDED -> startRound(forcedRound == null ? Phase.PRE_VOTE : Phase.ELECTION);
+                case DISMISSED -> inPool(this::leaveGroup); // closing waits for steps that need the monitor
+            }
+        }
+    }
+
+    private void leaveGroup() {
+        server.close();
+        server.getStateMachine().event().notifyServerShutdown(server.getRoleInfoProto(), false);
+    }
+
+    private void inPool(Step step) {
         runtime.execute(() -> {
             try {
-                steps.startInForeground();
-            } finally {
-                ended.complete(null);
+                step.run();
+            } catch (IOException | RuntimeException e) {
+                if (server.getInfo().isAlive()) {
+                    LOG.error("election failed group={}", server.getMemberId(), e);
+                }
             }
         });
-    }
-
-    /** Its server takes another role. Completes when the last step has ended: it may be waiting for votes. */
-    CompletableFuture<Void> stop() {
-        over = true;
-        CompletableFuture<Void> unused = steps.shutdown();
-        return ended;
-    }
-
-    @Override
-    public LeaderElection.ConfAndTerm initElection(LeaderElection.Phase phase) throws IOException {
-        synchronized (server) {
-            if (over) {
-                throw new IOException("the election is over");
-            }
-            return present.initElection(phase);
-        }
-    }
-
-    @Override
-    public void changeToLeader() {
-        synchronized (server) {
-            if (!over) {
-                present.changeToLeader();
-            }
-        }
-    }
-
-    @Override
-    public void rejected(long term, LeaderElection.ResultAndTerm result) throws IOException {
-        synchronized (server) {
-            if (!over) {
-                present.rejected(term, result);
-            }
-        }
-    }
-
-    @Override
-    public void shutdown() {
-        present.shutdown();
-    }
-
-    @Override
-    public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
-        return present.requestVote(request);
-    }
-
-    @Override
-    public RaftGroupMemberId getMemberId() {
-        return present.getMemberId();
-    }
-
-    @Override
-    public boolean isAlive() {
-        return present.isAlive();
-    }
-
-    @Override
-    public boolean isCandidate() {
-        return present.isCandidate();
-    }
-
-    @Override
-    public long getCurrentTerm() {
-        return present.getCurrentTerm();
-    }
-
-    @Override
-    public long getLastCommittedIndex() {
-        return present.getLastCommittedIndex();
-    }
-
-    @Override
-    public TermIndex getLastEntry() {
-        return present.getLastEntry();
-    }
-
-    @Override
-    public boolean isPreVoteEnabled() {
-        return present.isPreVoteEnabled();
-    }
-
-    @Override
-    public Timekeeper getLeaderElectionTimer() {
-        return present.getLeaderElectionTimer();
-    }
-
-    @Override
-    public void onNewLeaderElectionCompletion() {
-        present.onNewLeaderElectionCompletion();
-    }
-
-    @Override
-    public TimeDuration getRandomElectionTimeout() {
-        return present.getRandomElectionTimeout();
-    }
-
-    @Override
-    public ThreadGroup getThreadGroup() {
-        return present.getThreadGroup();
     }
 }

@@ -83,7 +83,7 @@ final class PooledRole extends RoleInfo {
     @Override
     void startLeaderElection(RaftServerImpl server, boolean force) {
         if (!electionsPaused && !VotingRights.isSuspended(server)) {
-            begin(candidate, new PooledElection(server, force)).start(runtime);
+            begin(candidate, new PooledElection(server, runtime, force)).start();
         }
     }
 
@@ -95,7 +95,10 @@ final class PooledRole extends RoleInfo {
     @Override
     CompletableFuture<Void> shutdownLeaderElection() {
         PooledElection before = candidate.getAndSet(null);
-        return before == null ? CompletableFuture.completedFuture(null) : before.stop();
+        if (before != null) {
+            before.stop();
+        }
+        return CompletableFuture.completedFuture(null);
     }
 
     private static <T> T begin(AtomicReference<T> role, T next) {

@@ -36,6 +36,6 @@ public final class LateWin {
     private static boolean isAboutToLead(Map.Entry<Thread, StackTraceElement[]> thread) {
         return thread.getKey().getState() == Thread.State.BLOCKED
                 && Arrays.stream(thread.getValue())
-                        .anyMatch(frame -> frame.getMethodName().equals("changeToLeader"));
+                        .anyMatch(frame -> frame.getMethodName().equals("conclude"));
     }
 }

@@ -1,0 +1,90 @@
+package org.apache.ratis.server.impl;
+
+import java.util.HashSet;
+import java.util.Set;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Counts the votes of one round by the rules of Ratis' {@link LeaderElection}, without its priorities, which gq does not use. Each method
+ * returns the result when it decides the round, and null before and afterwards. Thread-safe.
+ */
+final class Ballot {
+    enum Verdict {
+        WON,
+        LOST,
+        UNDECIDED,
+        /** A leader has responded that this replica is no longer a member. */
+        DISMISSED
+    }
+
+    /** @param term the highest that is known */
+    record Result(Verdict verdict, long term) {}
+
+    private final RaftPeerId self;
+    private final RaftConfigurationImpl members;
+    private final long term;
+    private final boolean hasCommits;
+    private final Set<RaftPeerId> granted = new HashSet<>();
+    private final Set<RaftPeerId> denied = new HashSet<>();
+    private int outstanding;
+    private boolean decided;
+
+    /** @param hasCommits whether the candidate knows of a committed entry, in which case a voter with an empty log does not count */
+    Ballot(RaftPeerId self, RaftConfigurationImpl members, long term, boolean hasCommits) {
+        this.self = self;
+        this.members = members;
+        this.term = term;
+        this.hasCommits = hasCommits;
+        this.outstanding = members.getOtherPeers(self).size();
+    }
+
+    /** Decides a round in which there is nobody to ask. */
+    synchronized @Nullable Result open() {
+        return members.containsInConf(self) ? ifComplete() : decide(Verdict.DISMISSED, term);
+    }
+
+    synchronized @Nullable Result count(RaftPeerId voter, RequestVoteReplyProto reply) {
+        outstanding--;
+        if (reply.getShouldShutdown()) {
+            return decide(Verdict.DISMISSED, term);
+        }
+        if (reply.getTerm() > term) {
+            return decide(Verdict.LOST, reply.getTerm());
+        }
+        if (reply.getServerReply().getSuccess() && (!hasCommits || LeaderElection.nonEmptyLog(reply))) {
+            granted.add(voter);
+            return members.hasMajority(granted, self) ? decide(Verdict.WON, term) : ifComplete();
+        }
+        denied.add(voter);
+        return members.majorityRejectVotes(denied) ? decide(Verdict.LOST, term) : ifComplete();
+    }
+
+    /** The request to one voter has failed. */
+    synchronized @Nullable Result failed() {
+        outstanding--;
+        return ifComplete();
+    }
+
+    synchronized @Nullable Result expire() {
+        return end(Verdict.UNDECIDED);
+    }
+
+    private @Nullable Result ifComplete() {
+        return outstanding > 0 ? null : end(Verdict.LOST);
+    }
+
+    /** The only voter of a group that is gaining its second has every committed entry, and nobody can win without its vote. */
+    private @Nullable Result end(Verdict otherwise) {
+        return decide(members.hasMajority(granted, self) || members.isSingleMode(self) ? Verdict.WON : otherwise, term);
+    }
+
+    private @Nullable Result decide(Verdict verdict, long highestTerm) {
+        if (decided) {
+            return null;
+        }
+        decided = true;
+        return new Result(verdict, highestTerm);
+    }
+}
