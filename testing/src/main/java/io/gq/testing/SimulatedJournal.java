@@ -49,11 +49,12 @@ final class SimulatedJournal {
     void replay(StorageFiles files) throws IOException {
         for (FileWrite write : writes) {
             Path path = directory.resolve(write.file());
-            if (files.exists(path)) {
+            if (files.exists(write.createsFile() ? directory : path)) {
                 try (StorageFile file = files.open(path)) {
                     file.write(write.bytes().duplicate(), write.position());
                     file.force();
                 }
+                files.syncDirectory(directory);
             }
         }
         writes.clear();

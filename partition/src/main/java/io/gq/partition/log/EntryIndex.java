@@ -197,7 +197,7 @@ final class EntryIndex {
         return row;
     }
 
-    private ByteBuffer header() {
+    ByteBuffer header() {
         ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
         header.putLong(MAGIC).putInt(VERSION).putInt(name.generation()).putLong(name.baseOffset());
         return header.putInt(HEADER_CRC_AT, crc(header)).rewind();

@@ -159,6 +159,7 @@ final class LogSegment {
 
     /** The later of what its file and its records say. */
     long lastWriteMs() throws IOException {
+        flush();
         return Math.max(maxTimestampMs, files.modifiedMs(name.logFile(directory)));
     }
 
@@ -206,14 +207,12 @@ final class LogSegment {
         }
     }
 
-    /** Whether the files exist. */
-    boolean isStored() {
-        return stored != null;
-    }
-
     /** As {@link #store}, for a payload that the host journals. It reaches the file at {@link #writeCompletePieces} or {@link #syncLog}. */
     FileWrite storeBehind(EntryRow row, ByteBuffer payload) throws IOException {
-        Stored to = stored();
+        Stored to = stored;
+        if (to == null) {
+            to = createBehind();
+        }
         to.log.append(payload.duplicate(), row.position());
         allocatedBytes = Math.max(allocatedBytes, row.endPosition());
         writtenBytes = row.endPosition();
@@ -255,6 +254,15 @@ final class LogSegment {
     private Stored create() throws IOException {
         Stored made = openFiles();
         made.index.writeHeader();
+        stored = made;
+        return made;
+    }
+
+    private Stored createBehind() throws IOException {
+        Stored made = buffered(
+                new LateFile(files, directory, name.logFile(directory)),
+                new LateFile(files, directory, name.indexFile(directory)));
+        made.rows.append(made.index.header(), 0);
         stored = made;
         return made;
     }
@@ -373,21 +381,27 @@ final class LogSegment {
     }
 
     private Stored openFiles() throws IOException {
-        WriteBehindFile log =
-                new WriteBehindFile(new SyncedFile(files.open(name.logFile(directory))), LOG_BUFFER_BYTES);
+        StorageFile log = files.open(name.logFile(directory));
         try {
-            WriteBehindFile rows = new WriteBehindFile(files.open(name.indexFile(directory)), INDEX_BUFFER_BYTES);
-            return new Stored(log, rows, new EntryIndex(rows, name));
+            return buffered(log, files.open(name.indexFile(directory)));
         } catch (IOException e) {
             log.close();
             throw e;
         }
     }
 
+    private Stored buffered(StorageFile log, StorageFile index) {
+        WriteBehindFile rows = new WriteBehindFile(index, INDEX_BUFFER_BYTES);
+        return new Stored(new WriteBehindFile(new SyncedFile(log), LOG_BUFFER_BYTES), rows, new EntryIndex(rows, name));
+    }
+
     // ---- readers' side
 
     /** Its entries read from the disk, through file handles of their own. */
     SegmentCheck check(Flushable writer) throws IOException {
+        if (!files.exists(name.logFile(directory)) || !files.exists(name.indexFile(directory))) {
+            writer.flush(); // a journaled segment may have no files yet
+        }
         return SegmentCheck.open(name, directory, files, writer);
     }
 

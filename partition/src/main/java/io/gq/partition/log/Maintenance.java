@@ -6,8 +6,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Work on files that the log's truth does not depend on. It runs when the round's files are synced: a file that is deleted must not
- * be waiting for that.
+ * Work on files that the log's truth does not depend on. It runs after the writes before it are done, because they may still need a file that it
+ * deletes.
  */
 record Maintenance(String what, Work work) implements WriteQueue.Write {
 
@@ -21,10 +21,12 @@ record Maintenance(String what, Work work) implements WriteQueue.Write {
     public void perform(WriteQueue.Syncs syncs) {}
 
     @Override
-    public void done(@Nullable Exception refused) {
+    public void done(@Nullable Exception refused) {}
+
+    void run() {
         try {
             work.run();
-        } catch (IOException e) {
+        } catch (IOException | RuntimeException e) {
             LOG.warn("maintenance failed what=\"{}\" cause=\"{}\"", what, e.toString());
         }
     }

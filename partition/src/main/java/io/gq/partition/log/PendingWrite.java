@@ -54,11 +54,6 @@ final class PendingWrite implements WriteQueue.Write {
         log.written(this);
     }
 
-    /** Whether {@link #journal} is possible. A journal does not create files. */
-    boolean canJournal() {
-        return segment.isStored();
-    }
-
     /** As {@link #perform}, for a payload that the host journals. */
     FileWrite journal() throws IOException {
         log.checkWritable();

@@ -467,7 +467,7 @@ public final class SegmentedLog implements Closeable {
             state.reclaimer().retired().stream().filter(s -> !all.contains(s)).forEach(all::add);
             staging.staged().ifPresent(copy -> all.addAll(copy.segments()));
         }
-        queue.drain(); // tells what waits that it is too late
+        queue.finish(); // tells what waits that it is too late
         try {
             journaled.sync();
         } catch (IOException e) {

@@ -10,7 +10,9 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.locks.ReentrantLock;
@@ -21,6 +23,7 @@ import org.slf4j.LoggerFactory;
 /**
  * What one log has still to write, worked off in rounds: all that waits is written, then the distinct files it touched are synced once,
  * then each is told, in the order of submission. Whoever calls {@link #drain} runs the rounds, one thread at a time.
+ * {@link Maintenance} runs in the background once the writes before it are done, so that it delays no later one.
  */
 final class WriteQueue {
 
@@ -61,6 +64,9 @@ final class WriteQueue {
     private final ReentrantLock rounds = new ReentrantLock();
     private List<Write> waiting = new ArrayList<>();
 
+    /** Its monitor is held while its work runs. */
+    private final Queue<Maintenance> due = new ConcurrentLinkedQueue<>();
+
     /**
      * @param tasks runs {@link #drainSoon}
      * @param syncing false: writes are told when they are written
@@ -96,6 +102,27 @@ final class WriteQueue {
             }
         } finally {
             rounds.unlock();
+            maintainSoon();
+        }
+    }
+
+    /** As {@link #drain}, and also finishes all maintenance. */
+    void finish() {
+        drain();
+        maintain();
+    }
+
+    private void maintainSoon() {
+        if (!due.isEmpty()) {
+            inBackground(this::maintain);
+        }
+    }
+
+    private void maintain() {
+        synchronized (due) {
+            for (Maintenance next = due.poll(); next != null; next = due.poll()) {
+                next.run();
+            }
         }
     }
 
@@ -110,26 +137,26 @@ final class WriteQueue {
             return round == null ? null : journal(round);
         } finally {
             rounds.unlock();
+            maintainSoon();
         }
     }
 
     private synchronized @Nullable List<Write> takeJournalable(int bytesMax) {
         long bytes = 0;
         for (Write write : waiting) {
-            if (!(write instanceof PendingWrite payload) || !payload.canJournal()) {
-                return null;
-            }
-            bytes += payload.row().length();
+            bytes += write instanceof PendingWrite payload ? payload.row().length() : 0;
         }
         return bytes <= bytesMax ? take() : null;
     }
 
-    private static List<FileWrite> journal(List<Write> round) {
+    private List<FileWrite> journal(List<Write> round) {
         List<FileWrite> journaled = new ArrayList<>(round.size());
         for (Write write : round) {
             Exception failure = null;
             try {
-                journaled.add(((PendingWrite) write).journal());
+                if (write instanceof PendingWrite payload) {
+                    journaled.add(payload.journal());
+                }
             } catch (IOException | RuntimeException | Error e) {
                 failure = failure(e);
             }
@@ -140,10 +167,14 @@ final class WriteQueue {
 
     /** Drains in another thread. */
     void drainSoon() {
+        inBackground(this::drain);
+    }
+
+    private void inBackground(Runnable task) {
         try {
-            tasks.execute(this::drain);
+            tasks.execute(task);
         } catch (RejectedExecutionException e) {
-            drain(); // the process is ending: nobody else will
+            task.run(); // the process is ending: nobody else will
         }
     }
 
@@ -183,7 +214,11 @@ final class WriteQueue {
         }
     }
 
-    private static void tell(Write write, @Nullable Exception failure) {
+    private void tell(Write write, @Nullable Exception failure) {
+        if (write instanceof Maintenance maintenance) {
+            due.add(maintenance);
+            return;
+        }
         try {
             write.done(failure);
         } catch (RuntimeException | Error e) {

@@ -69,13 +69,85 @@ final class JournaledLogTest {
     }
 
     @Test
-    void shouldLeaveNewFilesAndLargePayloadsToAFlush() throws Exception {
+    void shouldStartSegmentsWithoutTouchingTheDisk() throws Exception {
+        LogHarness harness = new LogHarness();
+        long before = harness.faulty.operations();
+
+        append(harness, 1);
+        harness.log.beginSegment();
+        append(harness, 2);
+        harness.commit();
+
+        assertThat(harness.readAll(1000)).containsExactly(0L, 1L);
+        assertThat(harness.faulty.operations()).isEqualTo(before);
+        losePower(harness);
+        assertThat(harness.readAll(1000)).containsExactly(0L, 1L);
+    }
+
+    @Test
+    void shouldAppendWhileAMaintenanceTaskWaits() throws Exception {
+        List<Runnable> background = new ArrayList<>();
+        LogHarness harness = withSegment();
+        harness.flusher = new DiskFlusher(background::add);
+        harness.restart();
+        long before = harness.faulty.operations();
+
+        harness.log.beginSegment();
+        append(harness, 2);
+
+        assertThat(harness.faulty.operations()).isEqualTo(before);
+        background.forEach(Runnable::run);
+        assertThat(harness.faulty.operations())
+                .as("the sealed segment is trimmed")
+                .isGreaterThan(before);
+    }
+
+    @Test
+    void shouldDeleteASegmentAgainThatTheJournalHasRevived() throws Exception {
+        LogHarness harness = new LogHarness();
+        append(harness, 1);
+        Path first = harness.directory.resolve(journal.get(0).file());
+        harness.log.beginSegment();
+        append(harness, 2);
+        harness.commit();
+        harness.log.trim(1);
+        harness.checkpoint();
+        harness.log.disposal().purged(harness.nextIndex);
+        harness.files.syncDirectory(harness.directory);
+        assertThat(harness.files.exists(first)).isFalse();
+
+        losePower(harness);
+        assertThat(harness.files.exists(first)).isTrue();
+        harness.checkpoint();
+
+        assertThat(harness.files.exists(first)).isFalse();
+        assertThat(harness.log.reader().read(1, 1000).nextOffset()).isEqualTo(2);
+        assertThat(harness.damages).isEmpty();
+    }
+
+    @Test
+    void shouldScrubAndDateASegmentThatHasNoFilesYet() throws Exception {
+        LogHarness scrubbed = new LogHarness();
+        append(scrubbed, 1);
+        scrubbed.commit();
+        try (LogScrub scrub = new LogScrub(scrubbed.log, LogScrub.Visitor.NONE)) {
+            assertThat(scrub.step(1 << 20)).matches(step -> step.atEnd() && step.damage() == null);
+        }
+
+        LogHarness dated = new LogHarness();
+        append(dated, 1);
+        dated.commit();
+        assertThat(LastWrites.of(dated.log)).containsOnlyKeys(1L);
+    }
+
+    @Test
+    void shouldSyncALargePayloadWithTheJournaledOnesBeforeIt() throws Exception {
         LogHarness harness = new LogHarness();
 
         append(harness, 1);
         append(harness, LongStream.range(0, 30).toArray());
 
-        assertThat(journal).isEmpty();
+        assertThat(journal).hasSize(1);
         harness.powerLoss();
         assertThat(harness.readAll(1000)).hasSize(31);
     }
@@ -164,11 +236,12 @@ final class JournaledLogTest {
         harness.faulty.crash();
         for (FileWrite write : journal) {
             Path path = harness.directory.resolve(write.file());
-            if (harness.files.exists(path)) {
+            if (write.createsFile() || harness.files.exists(path)) {
                 try (StorageFile file = harness.files.open(path)) {
                     file.write(write.bytes().duplicate(), write.position());
                     file.force();
                 }
+                harness.files.syncDirectory(harness.directory);
             }
         }
         journal.clear();

@@ -71,6 +71,11 @@ record WalRecord(Kind kind, GroupId group, long startIndex, long position, ByteB
         return new WalRecord(Kind.RELEASE, group, 0, 0, ByteBuffer.allocate(0), "");
     }
 
+    /** Only for a PAYLOAD. */
+    FileWrite fileWrite() {
+        return new FileWrite(file, position, bytes);
+    }
+
     /** Only for a ROLL. */
     long lastIndex() {
         return bytes.getLong(bytes.position());

@@ -62,8 +62,8 @@ final class WalReplay {
     }
 
     /**
-     * Durable when it returns. Only a roll or a group's creation creates a file: any other that is missing was sealed, deleted or lost, and
-     * opening detects the last. Different groups may be applied concurrently.
+     * Durable when it returns. Only a roll, a group's creation or a file's first payload creates a file: any other that is missing was
+     * sealed, deleted or lost, and opening detects the last. Different groups may be applied concurrently.
      */
     void apply(GroupId group, Path directory, Path payloadDirectory) throws IOException {
         Changes changes = groups.getOrDefault(group, new Changes());
@@ -73,9 +73,7 @@ final class WalReplay {
             files.createDirectories(payloadDirectory);
             create(directory, Objects.requireNonNull(changes.vote));
         }
-        for (Map.Entry<String, List<WalRecord>> file : changes.payloads.entrySet()) {
-            write(file.getValue(), payloadDirectory.resolve(file.getKey()));
-        }
+        applyPayloads(changes.payloads, payloadDirectory);
         applyLog(changes.log, directory);
         if (registration != null) {
             creations.register(group, registration);
@@ -91,6 +89,21 @@ final class WalReplay {
             files.open(LogDirectory.openSegment(directory, 0)).close();
         }
         WholeFiles.replace(files, directory.resolve(VoteFile.NAME), vote);
+    }
+
+    private void applyPayloads(Map<String, List<WalRecord>> payloads, Path directory) throws IOException {
+        boolean created = false;
+        for (Map.Entry<String, List<WalRecord>> file : payloads.entrySet()) {
+            Path path = directory.resolve(file.getKey());
+            if (file.getValue().get(0).fileWrite().createsFile() && files.exists(directory)) {
+                files.open(path).close();
+                created = true;
+            }
+            write(file.getValue(), path);
+        }
+        if (created) {
+            files.syncDirectory(directory);
+        }
     }
 
     private void applyLog(List<WalRecord> records, Path directory) throws IOException {

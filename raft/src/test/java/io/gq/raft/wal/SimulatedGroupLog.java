@@ -77,7 +77,6 @@ final class SimulatedGroupLog {
     }
 
     private GroupLogFiles create() throws IOException {
-        WholeFiles.replace(disk, payloadFile, ByteBuffer.allocate(0));
         GroupLogFiles created =
                 new GroupLogFiles(id, disk, directory, wal, vote, this::syncPayloads, failure -> failed = true);
         creation = created.create(ByteBuffer.allocate(1));
@@ -98,6 +97,7 @@ final class SimulatedGroupLog {
                 }
                 file.force();
             }
+            disk.syncDirectory(payloadDirectory(id));
             unsyncedPayloads.clear();
         }
     }
@@ -263,7 +263,7 @@ final class SimulatedGroupLog {
     }
 
     private boolean holds(Path file, long from, byte[] expected) {
-        byte[] bytes = disk.bytes(file);
+        byte[] bytes = disk.exists(file) ? disk.bytes(file) : new byte[0];
         int end = (int) from + expected.length;
         return bytes.length >= end && Arrays.equals(bytes, (int) from, end, expected, 0, expected.length);
     }
