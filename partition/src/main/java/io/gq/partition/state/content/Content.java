@@ -25,6 +25,8 @@ public record Content(long high, long low) {
     /** W3C trace context, which differs between two sends of the same record. */
     private static final Set<String> TRACE_HEADERS = Set.of("traceparent", "tracestate");
 
+    private static final MessageDigest UNUSED_SHA_256 = newSha256();
+
     /**
      * @param ignoreTrace false below feature level 3, where the next leader may be a broker that hashes every header
      * @throws io.gq.core.record.CorruptBatchException where the bytes are wrong
@@ -84,7 +86,16 @@ public record Content(long high, long low) {
         }
     }
 
+    /** Copying a digest is several times cheaper than looking up its provider. */
     private static MessageDigest sha256() {
+        try {
+            return (MessageDigest) UNUSED_SHA_256.clone();
+        } catch (CloneNotSupportedException e) {
+            return newSha256();
+        }
+    }
+
+    private static MessageDigest newSha256() {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
