@@ -43,17 +43,6 @@ final class LoggedCommands {
         }
     }
 
-    /** Whether the command only appends batches, without an effect on a feature's table. */
-    static boolean isPlainAppend(ByteBuffer command) {
-        try {
-            return CommandCodec.isBareAppend(command)
-                    || (CommandCodec.decode(command) instanceof PartitionCommand.Append append
-                            && append.effects().isEmpty());
-        } catch (MalformedCommandException e) {
-            return false;
-        }
-    }
-
     /** Why the command cannot be logged next; null if it can. */
     static @Nullable String verify(long term, ByteBuffer command, long endOffset) {
         try {

@@ -209,10 +209,15 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
         return outcome;
     }
 
-    /** The leader of a queue reads rows as soon as an append is applied. */
+    /** The leader of a queue reads rows as soon as any append is applied. */
     @Override
     public boolean appliesFromMemory(ByteBuffer command) {
-        return !applied.mayHaveQueues() && !durable.awaitsMemory() && LoggedCommands.isPlainAppend(command);
+        boolean rowsInMemory = tables.upgraded() && tables.rows().isCached();
+        if (durable.awaitsMemory() || (applied.mayHaveQueues() && !rowsInMemory)) {
+            return false;
+        }
+        EntryCost cost = EntryCost.of(command);
+        return cost == EntryCost.NO_ROWS || (cost == EntryCost.FEW_ROWS && rowsInMemory);
     }
 
     @Override

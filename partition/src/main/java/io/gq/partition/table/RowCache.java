@@ -23,6 +23,12 @@ final class RowCache {
 
     static final int PAGE_ROWS = 64;
 
+    private static final int SLOTS = 256;
+    private static final byte QUEUE_ROWS = RowPrefix.QUEUE_ROWS.key()[0];
+
+    /** Where the key of a queue's row names its table, after the queue's number. */
+    private static final int QUEUE_TABLE_AT = 1 + Integer.BYTES;
+
     private static final int PAGE_BYTES = 32 << 10;
     private static final int MERGE_ROWS = 8;
     private static final int ROW_OVERHEAD_BYTES = 72;
@@ -31,10 +37,11 @@ final class RowCache {
     private final LongConsumer resized;
     private final TreeMap<byte[], Page> pages = new TreeMap<>(Keys.ORDER);
     private final Set<Page> evictionOrder = new LinkedHashSet<>();
-    /** The page last used for each first key byte; it saves most tree lookups. */
-    private final @Nullable Page[] recent = new Page[256];
+    /** The page last used in each {@link #slot}; it saves most tree lookups. */
+    private final @Nullable Page[] recent = new Page[SLOTS];
 
     private long bytes;
+    private volatile boolean complete;
 
     /** @param resized receives each change of {@link #bytes} */
     RowCache(LongConsumer resized) {
@@ -43,6 +50,11 @@ final class RowCache {
 
     synchronized long bytes() {
         return bytes;
+    }
+
+    /** Whether every key is cached. */
+    boolean isComplete() {
+        return complete;
     }
 
     /** Returns the value, null if the key has no row, or {@link #UNKNOWN}. */
@@ -92,6 +104,18 @@ final class RowCache {
         if (page.rows.size() <= MERGE_ROWS) {
             mergeWithNeighbours(page);
         }
+        complete = pages.size() <= PAGE_ROWS && hasNoGap();
+    }
+
+    private boolean hasNoGap() {
+        byte[] next = Keys.START;
+        for (Page page : pages.values()) {
+            if (!Arrays.equals(page.from, next)) {
+                return false;
+            }
+            next = page.to;
+        }
+        return Arrays.equals(next, Keys.END);
     }
 
     /** Updates the row if its range is cached. Returns what {@link #get} returned before. */
@@ -136,6 +160,7 @@ final class RowCache {
 
     /** Drops the pages that overlap the range. */
     synchronized void invalidate(byte[] from, byte[] to) {
+        complete = false;
         Page first = pageOf(from);
         List.copyOf(pages.subMap(first == null ? from : first.from, to).values())
                 .forEach(this::unlink);
@@ -151,6 +176,7 @@ final class RowCache {
                 evictionOrder.remove(oldest);
                 evictionOrder.add(oldest);
             } else {
+                complete = false;
                 unlink(oldest);
             }
         }
@@ -166,11 +192,25 @@ final class RowCache {
         if (floor == null || !Keys.below(key, floor.getValue().to)) {
             return null;
         }
-        recent[slot] = floor.getValue();
-        return floor.getValue();
+        Page found = floor.getValue();
+        forget(found);
+        found.slot = slot;
+        recent[slot] = found;
+        return found;
     }
 
+    @SuppressWarnings("ReferenceEquality")
+    private void forget(Page page) {
+        if (recent[page.slot] == page) {
+            recent[page.slot] = null;
+        }
+    }
+
+    /** One for each first key byte, which is a letter. A delivery alternates between a queue's tables, so these share the upper half. */
     private static int slot(byte[] key) {
+        if (key.length > QUEUE_TABLE_AT + 1 && key[0] == QUEUE_ROWS) {
+            return SLOTS / 2 + Math.floorMod(key[QUEUE_TABLE_AT] + 31 * key[QUEUE_TABLE_AT + 1], SLOTS / 2);
+        }
         return key.length == 0 ? 0 : Byte.toUnsignedInt(key[0]);
     }
 
@@ -210,7 +250,7 @@ final class RowCache {
     private void unlink(Page page) {
         pages.remove(page.from);
         evictionOrder.remove(page);
-        Arrays.fill(recent, slot(page.from), slot(page.to) + 1, null);
+        forget(page);
         account(-page.bytes);
     }
 
@@ -234,6 +274,7 @@ final class RowCache {
         final ArrayList<Row> rows;
         long bytes;
         boolean referenced;
+        int slot;
 
         Page(byte[] from, byte[] to, List<Row> rows) {
             this.from = from;

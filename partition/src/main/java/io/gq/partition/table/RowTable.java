@@ -190,6 +190,11 @@ public final class RowTable implements Rows, PartitionTable {
 
     // ---- memory
 
+    /** Whether no read needs the store at the moment. Does not wait for the monitor. */
+    public boolean isCached() {
+        return cache.isComplete();
+    }
+
     /** Returns the heap size that a checkpoint would free. Does not wait for the monitor. */
     public long changedBytes() {
         return changedBytes;
@@ -240,7 +245,10 @@ public final class RowTable implements Rows, PartitionTable {
         leftovers =
                 !stored.other().in(store).read(Keys.START, Keys.END, 1).rows().isEmpty();
         memory.register(cache);
-        fill(Keys.START, Keys.END, 1); // a new table is then cached completely until it outgrows the budget
+        fill(
+                Keys.START,
+                Keys.END,
+                RowCache.PAGE_ROWS); // a small table is then cached completely until it outgrows the budget
     }
 
     /** Fixes which changes the checkpoint holds; {@link #writeChanges} adds them to the batch. */

@@ -79,6 +79,23 @@ class RowTableTest {
     }
 
     @Test
+    void shouldReportThatItIsCachedOnlyWhileNoReadNeedsTheStore() throws IOException {
+        table.insert(key(-1), VALUE);
+        checkpoint();
+        RowTable reopened = new RowTable(GROUP, store, memory);
+        reopened.load();
+        int before = reads.get();
+
+        assertThat(reopened.isCached()).isTrue();
+        assertThat(reopened.scan(QUEUE, ROWS)).hasSize(1);
+        assertThat(reopened.get(key(5))).isNull();
+        assertThat(reads).hasValue(before);
+
+        fill();
+        assertThat(table.isCached()).as("it has outgrown the cache").isFalse();
+    }
+
+    @Test
     void shouldReadAheadOfAscendingLookups() throws IOException {
         fill();
         IntStream.range(0, ROWS)
