@@ -22,6 +22,7 @@ import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
 import java.io.IOException;
@@ -36,7 +37,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -207,7 +207,7 @@ public final class GrpcFrontDoor implements FrontDoor {
                 .bossEventLoopGroup(io.loops())
                 .workerEventLoopGroup(io.loops())
                 .channelType(io.serverChannelType())
-                .executor(executor)
+                .executor(io::inRound) // only looks up the method, and so its executor
                 .intercept(sizes)
                 .intercept(quotas)
                 .intercept(gate) // runs first
@@ -232,6 +232,8 @@ public final class GrpcFrontDoor implements FrontDoor {
                 .maxRstFramesPerWindow(RESETS_MAX, RESETS_SECONDS)
                 .initialFlowControlWindow(FLOW_CONTROL_WINDOW_BYTES)
                 .withChildOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITE_BUFFER)
+                // gRPC's own allocator frees a chunk after each large response, and clears a new one for the next.
+                .withChildOption(ChannelOption.ALLOCATOR, ByteBufAllocator.DEFAULT)
                 .addService(health.getHealthService())
                 .addService(ProtoReflectionServiceV1.newInstance());
         certificates
@@ -241,8 +243,8 @@ public final class GrpcFrontDoor implements FrontDoor {
         services.forEach(builder::addService);
         builder.callExecutor(new ServerCallExecutorSupplier() {
             @Override
-            public <Q, A> @Nullable Executor getExecutor(ServerCall<Q, A> call, Metadata metadata) {
-                return apart.get(call.getMethodDescriptor().getFullMethodName());
+            public <Q, A> Executor getExecutor(ServerCall<Q, A> call, Metadata metadata) {
+                return apart.getOrDefault(call.getMethodDescriptor().getFullMethodName(), executor);
             }
         });
         return builder.build();

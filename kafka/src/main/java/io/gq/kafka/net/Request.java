@@ -103,8 +103,11 @@ record Request(
         return !(body instanceof ProduceRequestData produce && produce.acks() == 0);
     }
 
-    /** Whether it only appends uncompressed batches, which costs less than a hand-off to a worker thread. */
+    /** Whether it only fetches or appends uncompressed batches, which costs less than a hand-off to a worker thread. */
     boolean runsInRound() {
+        if (api.key() == ApiKeys.FETCH) {
+            return true; // the service reads from disk in its own pool
+        }
         if (!(body instanceof ProduceRequestData produce)) {
             return false;
         }
