@@ -77,7 +77,7 @@ final class NodeLiveness {
                 () -> OwnDisk.waiting(host.rafts()),
                 runtime.config().mesh().diskStall(),
                 threads.meshScheduler(),
-                threads.candidates(),
+                threads.calls(),
                 runtime.nanoClock());
         mesh = createMesh(threads);
         time = new ClockAgreement(

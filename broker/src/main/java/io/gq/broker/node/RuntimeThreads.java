@@ -185,10 +185,7 @@ public final class RuntimeThreads implements AutoCloseable {
         return calls;
     }
 
-    /**
-     * Starts elections, which wait for the disk. The threads that Ratis makes for an election take the priority of the one that started it:
-     * on a busy machine those of the groups that have a leader would come first.
-     */
+    /** Starts elections, which wait for the disk. */
     public ExecutorService candidates() {
         return candidates;
     }

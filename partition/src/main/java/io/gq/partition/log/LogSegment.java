@@ -351,7 +351,10 @@ final class LogSegment {
 
     /** Opens the files of a segment found on disk; false where the index has no valid header. */
     boolean openExisting() throws IOException {
-        Stored found = openFiles();
+        Path index = name.indexFile(directory); // a journal restores only the batches
+        Stored found = files.exists(index)
+                ? openFiles()
+                : buffered(files.open(name.logFile(directory)), new LateFile(files, directory, index));
         allocatedBytes = found.log.size();
         stored = found;
         return found.index.hasHeader();

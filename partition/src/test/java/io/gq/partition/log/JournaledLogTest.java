@@ -126,6 +126,23 @@ final class JournaledLogTest {
     }
 
     @Test
+    void shouldExamineASegmentWithoutAnIndexAndWriteNothing() throws Exception {
+        LogHarness harness = new LogHarness();
+        append(harness, 1);
+        harness.faulty.crash();
+        FileWrite write = journal.get(0);
+        try (StorageFile file = harness.files.open(harness.directory.resolve(write.file()))) {
+            file.write(write.bytes().duplicate(), 0);
+        }
+
+        int held = new LogRecovery(harness.directory, harness.files, harness.config, harness.checkpoint)
+                .held(harness.raftLog);
+
+        assertThat(held).isOne();
+        assertThat(harness.files.list(harness.directory)).containsExactly(Path.of(write.file()));
+    }
+
+    @Test
     void shouldScrubAndDateASegmentThatHasNoFilesYet() throws Exception {
         LogHarness scrubbed = new LogHarness();
         append(scrubbed, 1);

@@ -400,10 +400,13 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
         FollowerInfo follower = getFollower();
         follower.updateLastRespondedAppendEntriesSendTime(sent.time());
         follower.updateLastRpcResponseTime();
+        boolean probed = window.isProbing();
         window.answered(sent);
         switch (reply.getResult()) {
             case SUCCESS -> {
-                window.accepted();
+                if (!probed || unsent() <= 0) { // the backoff must keep growing if only appends with entries fail
+                    window.accepted();
+                }
                 idle.accepted(reply);
                 follower.getErrorState().updateErrorCount(false);
                 getLeaderState().onFollowerCommitIndex(follower, reply.getFollowerCommit());

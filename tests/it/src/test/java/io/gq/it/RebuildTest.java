@@ -97,7 +97,7 @@ class RebuildTest {
         }
         topics.awaitReplicasEqual("holey");
         BrokerProcess victim = topics.followers("holey", 0).get(0);
-        victim.kill();
+        victim.terminate(); // after a kill, the write-ahead log would restore the segment
         Files.delete(
                 DataFiles.segments(victim.dataDir(), topics.groupId("holey", 0)).get(0));
 
@@ -105,6 +105,7 @@ class RebuildTest {
         victim.awaitReady();
 
         topics.awaitReplicasEqual("holey");
+        assertThat(victim.output()).as("reported").containsIgnoringCase("damaged");
     }
 
     @Test

@@ -132,6 +132,7 @@ class StoredOnceTest {
         }
         assertThat(startOffset(topics, "trimmed")).isZero();
         String group = topics.groupId("trimmed", 0);
+        topics.writeSegments("trimmed");
         List<Path> before = DataFiles.segments(cluster.node(1).dataDir(), group);
 
         topics.alter("trimmed", Map.of("retention_bytes", "131072"));

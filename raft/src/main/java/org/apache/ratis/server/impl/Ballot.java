@@ -3,6 +3,7 @@ package org.apache.ratis.server.impl;
 import java.util.HashSet;
 import java.util.Set;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.jspecify.annotations.Nullable;
 
@@ -53,12 +54,17 @@ final class Ballot {
         if (reply.getTerm() > term) {
             return decide(Verdict.LOST, reply.getTerm());
         }
-        if (reply.getServerReply().getSuccess() && (!hasCommits || LeaderElection.nonEmptyLog(reply))) {
+        if (reply.getServerReply().getSuccess() && (!hasCommits || !hasEmptyLog(reply))) {
             granted.add(voter);
             return members.hasMajority(granted, self) ? decide(Verdict.WON, term) : ifComplete();
         }
         denied.add(voter);
         return members.majorityRejectVotes(denied) ? decide(Verdict.LOST, term) : ifComplete();
+    }
+
+    /** An empty log is reported as term 0 and index -1. A voter that reports nothing counts. */
+    private static boolean hasEmptyLog(RequestVoteReplyProto reply) {
+        return reply.getLastEntry().getTerm() <= 0 && !reply.getLastEntry().equals(TermIndexProto.getDefaultInstance());
     }
 
     /** The request to one voter has failed. */

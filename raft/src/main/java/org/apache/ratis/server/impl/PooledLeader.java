@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -90,6 +91,9 @@ final class PooledLeader extends LeaderStateImpl {
         ((MemoizedSupplier<?>) kept("startupLogEntry")).get(); // appends the term's first entry
         turn.wake();
         getLogAppenders().forEach(LogAppender::start);
+        if (!server.getInfo().isAlive()) { // closing takes no monitor, so it may have found no leader to stop
+            CompletableFuture<?> unused = server.getRole().shutdownLeaderState(true);
+        }
     }
 
     /** Called in each turn of an appender. Ratis' own method only reports slow followers, which gq does not use. */
