@@ -48,7 +48,8 @@ enum EntryCost {
 
     private static long records(AppendEffect effect) {
         if (effect instanceof AppendEffect.Ids ids) {
-            return ids.changes().placed().size() + ids.changes().skipped().size();
+            return (long) ids.changes().placed().size()
+                    + ids.changes().skipped().size();
         }
         return effect instanceof AppendEffect.Queue queue ? records(queue.command()) : RECORDS_MAX + 1;
     }

@@ -92,6 +92,7 @@ class StoredOnceTest {
         topics.append("short-lived", 0, bytes(marker));
         topics.append("short-lived", 1, bytes(marker));
         topics.awaitReplicasEqual("short-lived");
+        topics.writeSegments("short-lived");
         assertThat(DataFiles.ofGroup(cluster.node(1).dataDir(), groups.get(0))).isNotEmpty();
 
         topics.delete("short-lived");
