@@ -48,6 +48,7 @@ final class CreditStream {
     private record Unconfirmed(CompletableFuture<SettleResponse> response, long sentAt) {}
 
     private static final Duration CHECK = Duration.ofSeconds(1);
+    private static final Duration REDUCE_AFTER = Duration.ofMillis(250);
 
     final int node;
     final BrokerAddress address;
@@ -127,11 +128,15 @@ final class CreditStream {
         return Map.copyOf(lastTokens);
     }
 
-    /** Keeps about this much credit with the broker. A message costs the same whatever it changes, so small differences are left. */
+    /**
+     * Keeps about this much credit with the broker. A message costs the same whatever it changes, so small differences are left, and
+     * recent credit is not reduced: what a worker wants swings with every record that it takes.
+     */
     synchronized void grant(int records) {
         wanted = true;
         long outstanding = limit - received;
-        if (outstanding <= records / 2 || outstanding > 2L * records) {
+        boolean excessive = outstanding > 2L * records && source.now() - creditedAt >= REDUCE_AFTER.toNanos();
+        if (outstanding <= records / 2 || excessive) {
             limit = received + records;
             sendCredit();
         }

@@ -165,6 +165,18 @@ class LeasesTest {
     }
 
     @Test
+    void shouldNotSendCreditForEachRecordOfAWorkerThatKeepsUp() {
+        broker.acceptStreams();
+        QueueConsumer worker = builder.build();
+        for (int i = 0; i < 100; i++) {
+            broker.offer(record(i));
+            assertThat(worker.poll(LONG, 1)).hasSize(1);
+        }
+
+        assertThat(broker.streamed()).filteredOn(WorkRequest::hasCredit).hasSizeLessThan(50);
+    }
+
+    @Test
     void shouldDeferAcknowledgementsOnlyWhileTheApplicationIgnoresTheirResults() {
         broker.acceptStreams();
         QueueConsumer worker = builder.build();
