@@ -23,6 +23,9 @@ final class AppendWindow {
     static final int APPENDS_MAX = 32;
     static final long BYTES_MAX = 8 << 20;
 
+    /** The groups of one connection together probe a starting broker about once in this time. */
+    private static final long PROBE_SPACING_MS = 5;
+
     /**
      * An append that was sent; of no more interest as data once the epoch has changed.
      *
@@ -137,8 +140,12 @@ final class AppendWindow {
         backOff(nowNanos, RETRY_MAX_MS);
     }
 
-    /** As {@link #delay(long)}, with another limit. */
-    void backOff(long nowNanos, long msMax) {
+    /** As {@link #delay(long)}, but the limit grows with the groups that share the connection, up to the heartbeat interval. */
+    void delayProbe(long nowNanos, int groups, long heartbeatMs) {
+        backOff(nowNanos, Math.max(RETRY_MAX_MS, Math.min(heartbeatMs, PROBE_SPACING_MS * groups)));
+    }
+
+    private void backOff(long nowNanos, long msMax) {
         delay(nowNanos, Math.min(msMax, 1L << Math.min(failures, 10)));
     }
 

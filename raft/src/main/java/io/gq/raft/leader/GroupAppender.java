@@ -56,9 +56,6 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
     private static final long DOWN_CHECK_MS = 500;
     private static final long SHORT_READ_MS = 5;
 
-    /** The groups of one connection together probe a starting broker about once in this time. */
-    private static final long PROBE_SPACING_MS = 5;
-
     private record Failure(Sent sent, IOException cause) {}
 
     private record Answer(Sent sent, AppendEntriesReplyProto reply) {}
@@ -493,12 +490,10 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
                     cause.toString());
         }
         resend();
-        backOff();
+        countFailure();
         window.unreachable();
-        long heartbeatMs = getServer().properties().minRpcTimeoutMs() / 2;
-        window.backOff(
-                link.nanoTime(),
-                Math.max(AppendWindow.RETRY_MAX_MS, Math.min(heartbeatMs, PROBE_SPACING_MS * link.userCount())));
+        window.delayProbe(
+                link.nanoTime(), link.userCount(), getServer().properties().minRpcTimeoutMs() / 2);
     }
 
     /** What was not acknowledged is sent again, from its first entry on. */
@@ -519,17 +514,20 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
 
     /** A follower that was away needs one such round; one that keeps refusing (it is copying a snapshot, say) is not pressed. */
     private void backOffAfterFirst() {
-        window.failed();
-        getFollower().getErrorState().updateErrorCount(true);
+        countFailure();
         if (window.failures() > 1) {
             window.delay(link.nanoTime());
         }
     }
 
     private void backOff() {
+        countFailure();
+        window.delay(link.nanoTime());
+    }
+
+    private void countFailure() {
         window.failed();
         getFollower().getErrorState().updateErrorCount(true);
-        window.delay(link.nanoTime());
     }
 
     /** While entries are on their way an empty append may not name a commit, and the next one with entries will. */

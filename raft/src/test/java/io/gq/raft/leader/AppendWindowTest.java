@@ -126,6 +126,18 @@ final class AppendWindowTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"1, 300, 750, 2", "12, 1, 750, 200", "12, 100, 750, 500", "12, 300, 750, 750", "12, 300, 50, 200"})
+    void shouldProbeLessOftenTheMoreGroupsShareTheConnection(int failures, int groups, long heartbeatMs, long delayMs) {
+        for (int i = 0; i < failures; i++) {
+            window.failed();
+        }
+
+        window.delayProbe(START, groups, heartbeatMs);
+
+        assertThat(window.delayNanos(START)).isEqualTo(TimeUnit.MILLISECONDS.toNanos(delayMs));
+    }
+
+    @ParameterizedTest
     @CsvSource({
         "5, 3, -1, 9, 3", // it goes back
         "5, 5, -1, 9, 4", // and not to the same again
