@@ -154,7 +154,7 @@ public final class GqBench implements ClusterCommand {
             sortOptions = false,
             description = {
                 "Measure a queue's throughput and delivery latency.",
-                "Produces records while workers receive and acknowledge them."
+                "Produces records while workers receive and acknowledge them. With --rate 0, at most 5,000 records wait for a worker."
             })
     @CommandHelp(examples = "gq bench queue --workers 16")
     int queue(

@@ -29,7 +29,7 @@ public final class Load {
         List<RecordSender> senders = senders(driver, spec);
         try {
             LoadSession session = new LoadSession(NANO_TIME, spec.warmUp(), spec.time(), watcher);
-            List<ProducerLane> lanes = lanes(session, spec, senders, false);
+            List<ProducerLane> lanes = lanes(session, spec, senders, false, null);
             Counted counted = session.run(lanes);
             return result(counted, 0, Optional.of(latency(lanes)), Optional.empty());
         } finally {
@@ -43,11 +43,11 @@ public final class Load {
      * @throws LoadFailure where any record failed
      */
     public static LoadResult endToEnd(Driver driver, LoadSpec spec, LoadWatcher watcher) {
-        return endToEnd(driver, spec, watcher, () -> driver.receiver(spec.topic()));
+        return endToEnd(driver, spec, watcher, null, () -> driver.receiver(spec.topic()));
     }
 
     /**
-     * Writes, and lets workers of a queue take the same records.
+     * Writes, and lets workers of a queue take the same records. At full speed, the producers wait for the workers.
      *
      * @throws LoadFailure where any record failed
      */
@@ -56,17 +56,22 @@ public final class Load {
                 driver,
                 spec,
                 watcher,
+                spec.perSecond() == 0 ? new Backlog() : null,
                 () -> driver.workers(spec.topic(), workers, spec.options().jobs()));
     }
 
     private static LoadResult endToEnd(
-            Driver driver, LoadSpec spec, LoadWatcher watcher, Supplier<RecordReceiver> receivers) {
+            Driver driver,
+            LoadSpec spec,
+            LoadWatcher watcher,
+            @Nullable Backlog backlog,
+            Supplier<RecordReceiver> receivers) {
         List<RecordSender> senders = senders(driver, spec);
         try (RecordReceiver receiver = receivers.get()) {
             receiver.seekToEnd();
             LoadSession session = new LoadSession(NANO_TIME, spec.warmUp(), spec.time(), watcher);
-            List<ProducerLane> lanes = lanes(session, spec, senders, true);
-            ReaderLane reader = new ReaderLane(session, NANO_TIME, receiver);
+            List<ProducerLane> lanes = lanes(session, spec, senders, true, backlog);
+            ReaderLane reader = new ReaderLane(session, NANO_TIME, receiver, backlog);
             Thread reading = session.start(reader);
             Counted counted;
             try {
@@ -144,10 +149,14 @@ public final class Load {
     }
 
     private static List<ProducerLane> lanes(
-            LoadSession session, LoadSpec spec, List<RecordSender> senders, boolean stamped) {
+            LoadSession session,
+            LoadSpec spec,
+            List<RecordSender> senders,
+            boolean stamped,
+            @Nullable Backlog backlog) {
         List<ProducerLane> lanes = new ArrayList<>();
         for (int i = 0; i < senders.size(); i++) {
-            lanes.add(new ProducerLane(session, NANO_TIME, spec, i, senders.get(i), stamped));
+            lanes.add(new ProducerLane(session, NANO_TIME, spec, i, senders.get(i), stamped, backlog));
         }
         return lanes;
     }

@@ -17,10 +17,18 @@ final class ProducerLane implements Runnable {
     private final boolean stamped;
     private final LatencyHistogram latency = new LatencyHistogram();
     private final @Nullable Semaphore slots;
+    private final @Nullable Backlog backlog;
 
     /** @param stamped values begin with the time they were meant to be sent */
     ProducerLane(
-            LoadSession session, LongSupplier nanoTime, LoadSpec spec, int lane, RecordSender sender, boolean stamped) {
+            LoadSession session,
+            LongSupplier nanoTime,
+            LoadSpec spec,
+            int lane,
+            RecordSender sender,
+            boolean stamped,
+            @Nullable Backlog backlog) {
+        this.backlog = backlog;
         this.session = session;
         this.nanoTime = nanoTime;
         this.spec = spec;
@@ -33,7 +41,7 @@ final class ProducerLane implements Runnable {
     @Override
     public void run() {
         Pacer pacer = new Pacer(nanoTime, session.startNanos(), spec.perSecond(), lane, spec.producers());
-        for (long n = 0; ; n++) {
+        for (long n = 0; awaitReaders(); n++) {
             // at full speed a record is due when there is room for it, at a fixed rate whether there is or not
             boolean paced = spec.perSecond() > 0;
             if (!paced && slots != null) {
@@ -53,6 +61,16 @@ final class ProducerLane implements Runnable {
             sender.send(value, new Due(intended, value.length));
         }
         sender.flush();
+    }
+
+    /** Returns false if the load ends first. */
+    private boolean awaitReaders() {
+        while (backlog != null && !backlog.tryAdd()) {
+            if (!session.runsAt(nanoTime.getAsLong())) {
+                return false;
+            }
+        }
+        return true;
     }
 
     LatencyHistogram latency() {

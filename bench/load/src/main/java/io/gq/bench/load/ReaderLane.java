@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** Reads what producers of the same process write, and takes the time each record has come. Begins at the end of the topic. */
 final class ReaderLane implements Runnable {
@@ -16,12 +17,14 @@ final class ReaderLane implements Runnable {
     private final LoadSession session;
     private final LongSupplier nanoTime;
     private final RecordReceiver receiver;
+    private final @Nullable Backlog backlog;
     private final LatencyHistogram latency = new LatencyHistogram();
     private volatile long wanted = NOT_KNOWN;
     private volatile long deadlineNanos;
     private volatile long received;
 
-    ReaderLane(LoadSession session, LongSupplier nanoTime, RecordReceiver receiver) {
+    ReaderLane(LoadSession session, LongSupplier nanoTime, RecordReceiver receiver, @Nullable Backlog backlog) {
+        this.backlog = backlog;
         this.session = session;
         this.nanoTime = nanoTime;
         this.receiver = receiver;
@@ -34,6 +37,9 @@ final class ReaderLane implements Runnable {
             receiver.poll(POLL, value -> {
                 count[0]++;
                 record(value);
+                if (backlog != null) {
+                    backlog.read();
+                }
             });
             received = count[0];
         }

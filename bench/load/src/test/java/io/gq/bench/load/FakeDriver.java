@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,7 @@ final class FakeDriver implements Driver {
     final AtomicInteger receivers = new AtomicInteger();
     final AtomicInteger members = new AtomicInteger();
     final AtomicInteger commits = new AtomicInteger();
+    final AtomicInteger unreadMax = new AtomicInteger();
     volatile int receiversMax = Integer.MAX_VALUE;
     volatile Duration stallAt100 = Duration.ZERO;
     volatile @Nullable RuntimeException failure;
@@ -57,7 +59,14 @@ final class FakeDriver implements Driver {
             throw new BrokerException(ErrorCode.BROKER_UNAVAILABLE, "connections: too many");
         }
         receivers.incrementAndGet();
-        return new FakeReceiver(log(topic));
+        return new FakeReceiver(log(topic), 0);
+    }
+
+    /** Workers that are slower than a producer. */
+    @Override
+    public RecordReceiver workers(String topic, int count, boolean jobs) {
+        receivers.incrementAndGet();
+        return new FakeReceiver(log(topic), TimeUnit.MILLISECONDS.toNanos(50));
     }
 
     @Override
@@ -156,10 +165,12 @@ final class FakeDriver implements Driver {
 
     private final class FakeReceiver implements RecordReceiver {
         private final List<byte[]> log;
+        private final long pauseNanos;
         private int next;
 
-        FakeReceiver(List<byte[]> log) {
+        FakeReceiver(List<byte[]> log, long pauseNanos) {
             this.log = log;
+            this.pauseNanos = pauseNanos;
         }
 
         @Override
@@ -181,8 +192,10 @@ final class FakeDriver implements Driver {
 
         @Override
         public void poll(Duration wait, Sink sink) {
+            LockSupport.parkNanos(pauseNanos);
             List<byte[]> found;
             synchronized (log) {
+                unreadMax.accumulateAndGet(log.size() - next, Math::max);
                 found = List.copyOf(log.subList(next, Math.min(log.size(), next + 1000)));
             }
             next += found.size();

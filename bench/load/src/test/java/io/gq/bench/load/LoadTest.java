@@ -59,6 +59,14 @@ class LoadTest {
     }
 
     @Test
+    void shouldNotOutrunTheWorkersOfAQueue() {
+        LoadResult result = Load.queue(cluster, spec(2, 0, 0, 0, 500), 1, LoadWatcher.NONE);
+
+        assertThat(cluster.unreadMax.get()).isBetween(1, Backlog.RECORDS_MAX);
+        assertThat(result.missing()).isZero();
+    }
+
+    @Test
     void shouldReadATopicOverAndOver() {
         Load.fill(cluster, spec(1, 0, 0, 0, 100), 50_000);
         assertThat(cluster.topics.get("t")).hasSize(5000);
