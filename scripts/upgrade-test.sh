@@ -6,19 +6,20 @@ set -euo pipefail
 
 usage() {
   cat <<'U'
-usage: upgrade-test.sh [--from REF] [--builds DIR] [--port-offset P] [--short] [--keep]
+usage: upgrade-test.sh [--from REF] [--builds DIR] [--port-offset P] [--short] [--kill] [--keep]
 
   --from REF        the released version: a commit, tag or branch; fetched from origin where the clone is shallow (default: the last release)
   --builds DIR      where released versions are built, a folder a commit; what is there is used (default ./target/released in the project)
   --port-offset P   added to every port, as of start-cluster.sh (default 12500)
   --short           go back with one broker only, half way
+  --kill            end each broker with SIGKILL, so that the other version recovers its logs
   --keep            leave the cluster's directory behind
 
 Some minutes. On the way a broker of each version loses its disk and copies what it held from brokers of the other one.
 U
 }
 
-FROM=$GQ_RELEASED BUILDS="$GQ_ROOT/target/released" OFFSET=12500 KEEP=false SHORT=false NODES=3
+FROM=$GQ_RELEASED BUILDS="$GQ_ROOT/target/released" OFFSET=12500 KEEP=false SHORT=false KILL=false NODES=3
 while [ $# -gt 0 ]; do
   case $1 in
     --from | --builds | --port-offset) [ $# -ge 2 ] || usage_error "$1: no value" ;;
@@ -28,6 +29,7 @@ while [ $# -gt 0 ]; do
     --builds) BUILDS=$2; shift 2 ;;
     --port-offset) OFFSET=$2; shift 2 ;;
     --short) SHORT=true; shift ;;
+    --kill) KILL=true; shift ;;
     --keep) KEEP=true; shift ;;
     -h | --help) usage; exit 0 ;;
     *) usage_error "$1: unknown option" ;;
@@ -69,9 +71,15 @@ until_ok() {
   done
 }
 
+kill_node() {
+  local pid
+  if pid=$(pid_of "$1"); then kill -KILL "$pid"; fi
+}
+
 # run_as <project> <node> [wiped]: stops the broker and starts it with that version, which also means to have its data on an empty disk.
 run_as() {
   local root=$1 node=$2
+  if $KILL; then kill_node "$node"; fi
   stop_nodes 60 "$node"
   if [ "${3:-}" = wiped ]; then rm -rf "$DIR/broker$node"; fi
   "$root/scripts/start-cluster.sh" --nodes "$NODES" --port-offset "$OFFSET" --dir "$DIR" --timeout 120 > "$WORK/start" 2>&1 ||
@@ -191,8 +199,7 @@ run_as "$GQ_ROOT" 1
 run_as "$GQ_ROOT" 3
 "$GQ_ROOT/bin/gq-admin" finalize-upgrade --dry-run >&2
 "$GQ_ROOT/bin/gq-admin" finalize-upgrade >&2
-read -r pid _ < "$DIR/run/broker3.pid"
-kill -9 "$pid" # before it has checkpointed the migration
+kill_node 3 # before it has checkpointed the migration
 "$GQ_ROOT/bin/gq-admin" finalize-upgrade > /dev/null
 
 stop_nodes 60 3
