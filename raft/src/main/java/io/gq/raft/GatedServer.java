@@ -124,14 +124,18 @@ final class GatedServer implements InvocationHandler {
 
     private RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {
         Optional<HostedGroup> group = find(request.getServerRequest());
-        if (group.isPresent()) {
-            group.get().gate().checkOpen();
-            VotingRights.beforeVote(group.get().division());
+        if (group.isEmpty()) {
+            return server.requestVote(request);
         }
-        if (group.isPresent() && request.getPreVote()) {
-            return Candidacy.timeoutKeptBy(group.get().division(), () -> server.requestVote(request));
-        }
-        return server.requestVote(request);
+        group.get().gate().checkOpen();
+        RaftServer.Division division = group.get().division();
+        VotingRights.beforeVote(division);
+        RequestVoteReplyProto reply = request.getPreVote()
+                ? Candidacy.timeoutKeptBy(division, () -> server.requestVote(request))
+                : server.requestVote(request);
+        return VotingRights.isOutsider(division, request)
+                ? reply.toBuilder().setShouldShutdown(true).build()
+                : reply;
     }
 
     private CompletableFuture<ReadIndexReplyProto> readIndex(ReadIndexRequestProto request) throws IOException {

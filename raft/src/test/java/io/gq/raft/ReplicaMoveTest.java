@@ -13,9 +13,11 @@ import io.gq.raft.leader.CopyThrottle;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.LongStream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
@@ -129,6 +131,38 @@ final class ReplicaMoveTest {
 
             copy(replica, TermIndex.valueOf(1, 0), FakeLeader.configuration(1, List.of(LoneReplica.SECOND)));
             assertThat(votes(replica)).isTrue();
+        }
+    }
+
+    @Test
+    void shouldLeaveWhenItsAdmissionWasLostWithItsLeader() throws Exception {
+        try (TestCluster cluster = new TestCluster(directory, 2)) {
+            TestCluster.Host leader = cluster.host(1);
+            TestCluster.Host joining = cluster.host(2);
+            found(cluster, 10, 1);
+            long lostTerm = leader.group(group).leadership().term();
+            leader.raft.close(group);
+            leader.open(group, List.of());
+            cluster.awaitLeader(group);
+            long lostIndex = leader.group(group).status().lastIndex() + 1;
+            List<LogEntryProto> lost = new ArrayList<>(List.of(FakeLeader.configuration(0, List.of(leader.self))));
+            LongStream.range(1, lostIndex).forEach(index -> lost.add(FakeLeader.entry(lostTerm, index, "lost")));
+            LogEntryProto.Builder joint =
+                    FakeLeader.configuration(lostIndex, List.of(leader.self, joining.self)).toBuilder();
+            joint.setTerm(lostTerm)
+                    .getConfigurationEntryBuilder()
+                    .addAllOldPeers(lost.get(0).getConfigurationEntry().getPeersList());
+            lost.add(joint.build());
+
+            joining.raft.openEmpty(group, new LogPosition(1, 0), joining);
+            cluster.get(GatedServer.of(joining.raft.server(), joining.raft::hosted, new AppendTimes(System::nanoTime))
+                    .appendEntriesAsync(
+                            new FakeLeader(group, leader.self, joining.self, lostTerm).append(null, lost, -1)));
+
+            await().atMost(LONG).until(() -> joining.failures.containsKey(group));
+            assertThat(joining.failures.get(group).kind()).isEqualTo(GroupFailure.Kind.DISMISSED);
+            cluster.get(join(cluster, leader, joining, null));
+            assertThat(leader.group(group).isCommittedVoter(joining.self)).isTrue();
         }
     }
 

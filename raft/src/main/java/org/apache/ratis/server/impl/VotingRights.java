@@ -3,6 +3,8 @@ package org.apache.ratis.server.impl;
 import io.gq.core.replication.LogPosition;
 import io.gq.raft.internals.RatisInternals;
 import java.io.IOException;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.LifeCycle;
@@ -48,6 +50,28 @@ public final class VotingRights {
                     && server.getRole().getFollowerState().isEmpty()) {
                 server.getRole().startFollowerState(server, "vote request");
             }
+        }
+    }
+
+    /**
+     * Whether this replica is a leader that knows the candidate to be no member. Ratis tells a candidate so only if its log is shorter. One
+     * whose admission was lost with an earlier leader has a longer log, and would campaign forever without asking to be admitted again.
+     */
+    public static boolean isOutsider(RaftServer.Division division, RequestVoteRequestProto request) {
+        RaftServerImpl server = (RaftServerImpl) division;
+        RaftPeerId candidate = RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
+        synchronized (server) {
+            RaftConfigurationImpl members = server.getRaftConf();
+            return server.getInfo().isLeaderReady()
+                    && request.getCandidateLastEntry().getTerm()
+                            < server.getState().getCurrentTerm()
+                    && members.isStable()
+                    && server.getState().isConfCommitted()
+                    && !members.containsInConf(candidate)
+                    && server.getRole()
+                            .getLeaderState()
+                            .filter(leader -> !leader.isBootStrappingPeer(candidate))
+                            .isPresent();
         }
     }
 
