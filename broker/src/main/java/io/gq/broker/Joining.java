@@ -99,7 +99,11 @@ final class Joining {
                         .clusterId()
                         .map(id -> new Founding.Membership(id, directory.founders(), directory.featureLevel())));
         endpoint = new PeerEndpoint(
-                directory.peer(), founding, copy.exchange(), runtime.threads().calls());
+                directory.peer(),
+                founding,
+                copy.exchange(),
+                runtime.clock(),
+                runtime.threads().calls());
     }
 
     PeerId self() {

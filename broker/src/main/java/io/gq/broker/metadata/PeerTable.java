@@ -21,6 +21,9 @@ import java.util.function.Consumer;
  */
 public final class PeerTable {
 
+    /** Older brokers report their clock only in their own heartbeats, where a delay on the way looks like a clock that is behind. */
+    private static final int LEVEL_WITH_CLOCK_IN_RESPONSES = 4;
+
     /**
      * @param heardNanos {@link System#nanoTime} clock of the last heartbeat
      * @param stopping the broker is in a graceful stop
@@ -89,11 +92,21 @@ public final class PeerTable {
                 Math.max(Feature.LEVEL_FIRST, beat.getFeatureLevel()),
                 nowNanos);
         states.put(node, state);
-        if (beat.getWallClockMs() > 0) {
+        if (beat.getWallClockMs() > 0 && state.featureLevel() < LEVEL_WITH_CLOCK_IN_RESPONSES) {
             clocks.put(node, new ClockAgreement.Reading(beat.getWallClockMs(), nowNanos));
         }
         learn(node, state.listeners());
         return state;
+    }
+
+    /**
+     * Records the wall clock in a response to a heartbeat. It was read at an unknown moment of the round trip, so the estimate of that
+     * clock, which starts as this broker's own, changes only as far as the response contradicts it.
+     *
+     * @param sent this broker's clock when it sent the heartbeat
+     */
+    public synchronized void responded(NodeId node, long wallMs, ClockAgreement.Reading sent, long nowNanos) {
+        clocks.put(node, clocks.getOrDefault(node, sent).nearest(wallMs, sent.atNanos(), nowNanos));
     }
 
     /** Learns where a node listens, from a heartbeat, a probe, the image or the address file. */
@@ -124,7 +137,7 @@ public final class PeerTable {
         return Map.copyOf(states);
     }
 
-    /** What the node last said of its wall clock, however long ago. */
+    /** The estimate of the node's wall clock, however long ago it was made. */
     public Optional<ClockAgreement.Reading> clock(NodeId node) {
         return Optional.ofNullable(clocks.get(node));
     }

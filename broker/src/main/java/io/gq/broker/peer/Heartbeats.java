@@ -5,6 +5,7 @@ import io.gq.broker.metadata.PeerTable;
 import io.gq.core.ErrorCode;
 import io.gq.core.GroupId;
 import io.gq.core.NodeId;
+import io.gq.core.time.ClockAgreement.Reading;
 import io.gq.core.time.Scheduler;
 import io.gq.proto.v1.BrokerLoad;
 import io.gq.proto.v1.HeartbeatRequest;
@@ -207,6 +208,7 @@ public final class Heartbeats {
     }
 
     private void send(NodeId other, HeartbeatRequest request, Sent sent) {
+        Reading own = new Reading(request.getWallClockMs(), nanoClock.getAsLong());
         CompletableFuture<HeartbeatResponse> answer =
                 clients.call(other, PeerGrpc.getHeartbeatMethod(), request, silence.toMillis());
         CompletableFuture<?> unused = answer.whenComplete((response, failure) -> {
@@ -224,6 +226,8 @@ public final class Heartbeats {
                 LOG.debug("heartbeat not delivered node={} cause={}", other, failure.toString());
             } else if (response.hasError()) {
                 refused(other, response);
+            } else if (response.getWallClockMs() > 0) {
+                peers.responded(other, response.getWallClockMs(), own, nanoClock.getAsLong());
             }
         });
     }

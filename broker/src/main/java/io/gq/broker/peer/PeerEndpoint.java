@@ -65,6 +65,7 @@ import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -104,14 +105,16 @@ public final class PeerEndpoint extends PeerGrpc.PeerImplBase {
     private final PeerId self;
     private final Founding founding;
     private final AgeExchange ages;
+    private final InstantSource clock;
     private final Executor executor;
     private volatile @Nullable Member member;
 
     /** @param executor runs what may touch a disk */
-    public PeerEndpoint(PeerId self, Founding founding, AgeExchange ages, Executor executor) {
+    public PeerEndpoint(PeerId self, Founding founding, AgeExchange ages, InstantSource clock, Executor executor) {
         this.self = self;
         this.founding = founding;
         this.ages = ages;
+        this.clock = clock;
         this.executor = executor;
     }
 
@@ -149,6 +152,7 @@ public final class PeerEndpoint extends PeerGrpc.PeerImplBase {
             Member node = member(request.getClusterId());
             response.setTakesChanges(node.heartbeats().heard(request));
             response.setClusterId(node.clusterId());
+            response.setWallClockMs(clock.millis());
         } catch (BrokerException e) {
             response.setError(ErrorMapping.toProto(e));
         }

@@ -45,6 +45,16 @@ public final class ClockAgreement {
         long aheadOfMs(Reading other) {
             return wallMs - other.wallMs - (atNanos - other.atNanos) / NANOS_PER_MS;
         }
+
+        /** The reading nearest to this one of a clock that showed {@code shownMs} at some moment between the two given ones. */
+        public Reading nearest(long shownMs, long fromNanos, long toNanos) {
+            Reading fastest = new Reading(shownMs, fromNanos);
+            Reading slowest = new Reading(shownMs, toNanos);
+            if (aheadOfMs(fastest) > 0) {
+                return fastest;
+            }
+            return aheadOfMs(slowest) < 0 ? slowest : this;
+        }
     }
 
     private enum State {
