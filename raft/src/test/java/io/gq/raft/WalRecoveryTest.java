@@ -100,6 +100,7 @@ final class WalRecoveryTest {
     void shouldDistrustTheReplicaWhenTheLogWasDeleted() throws Exception {
         appendVoteAndLosePower();
         Directories.delete(raft.resolve("wal"));
+        assertThatThrownBy(this::verifyWal).hasMessageContaining("are missing");
 
         replica.host.start();
 

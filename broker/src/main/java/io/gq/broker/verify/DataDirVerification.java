@@ -20,6 +20,7 @@ import io.gq.store.RocksStateStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -143,6 +144,10 @@ public final class DataDirVerification {
                 partition(groups, group, name(image, group), tables);
             }
         }
+        onlyLogged.stream()
+                .sorted(Comparator.comparing(group -> name(image, group)))
+                .forEach(group ->
+                        found(name(image, group), group, "new, checked only in the write-ahead log", List.of()));
     }
 
     /** Returns the new groups that only a replay completes. */

@@ -168,9 +168,13 @@ public final class WriteAheadLog implements AutoCloseable {
 
     /** Changes nothing. */
     public static Backlog verify(StorageFiles files, Path directory) throws IOException, DamagedReplicaException {
+        List<WalFile> all = WalFile.list(files, directory);
+        if (all.isEmpty() && files.exists(marker(directory))) {
+            throw new DamagedReplicaException("the files of the write-ahead log in " + directory + " are missing");
+        }
         int records = 0;
         Set<GroupId> created = new HashSet<>();
-        for (WalFile file : WalFile.list(files, directory)) {
+        for (WalFile file : all) {
             WalFile.Content content = file.read();
             if (content.corrupt()) {
                 throw new DamagedReplicaException(file.path() + " has a corrupt block");
@@ -326,8 +330,12 @@ public final class WriteAheadLog implements AutoCloseable {
     }
 
     /** Exists beside the directory while groups depend on a file in it, which reveals a log that someone has deleted. */
+    private static Path marker(Path directory) {
+        return directory.resolveSibling(directory.getFileName() + ".in-use");
+    }
+
     private Path marker() {
-        return setup.directory().resolveSibling(setup.directory().getFileName() + ".in-use");
+        return marker(setup.directory());
     }
 
     private void mark() throws IOException {
