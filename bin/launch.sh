@@ -144,6 +144,7 @@ case $main in
     set -- "-Xms${heap%%..*}" "-Xmx${heap##*..}" $collector -XX:+ExitOnOutOfMemoryError \
       -XX:ThreadPriorityPolicy=1 -Djava.net.preferIPv4Stack=false "$@"
     ;;
+  io.gq.broker.VerifyMain) set -- -Dgq.log.level=OFF -Xmx1g -XX:+UseSerialGC "$@" ;; # the log would go into its report
   io.gq.broker.*) set -- -Xmx1g -XX:+UseSerialGC "$@" ;;
   io.gq.chaos.*) set -- -Dlogback.configurationFile=io/gq/chaos/logback.xml -Xmx1g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC "$@" ;;
   io.gq.cli.*)

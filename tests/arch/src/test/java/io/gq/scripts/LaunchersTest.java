@@ -52,6 +52,14 @@ class LaunchersTest {
     }
 
     @Test
+    void shouldKeepTheLogOutOfTheReportOfAnOfflineCheck() throws Exception {
+        Installation gq = Installation.at(dir.resolve("gq"));
+
+        assertThat(gq.run(Map.of(), "bin/gq-admin", "verify", "--data-dir", "data"))
+                .contains("-Dgq.log.level=OFF");
+    }
+
+    @Test
     void shouldPartOptionsAtBlanksAndPutThemAfterItsOwn() throws Exception {
         Installation gq = Installation.at(dir.resolve("gq"));
 
