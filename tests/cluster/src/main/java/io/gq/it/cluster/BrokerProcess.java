@@ -143,7 +143,8 @@ public final class BrokerProcess implements AutoCloseable {
         List<String> command = new ArrayList<>(launcher);
         command.addAll(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xms64m",
+                "-Xms256m", // growing the heap or the metaspace takes full collections, which peers mistake for a death
+                "-XX:MetaspaceSize=128m",
                 "-Xmx512m",
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
