@@ -42,6 +42,7 @@
     <module>tests/it</module>
     <module>tests/features</module>
     <module>tests/chaos</module>
+    <module>tests/simulation</module>
     <module>tests/fuzz</module>
   </modules>
 
