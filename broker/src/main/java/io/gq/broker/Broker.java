@@ -81,7 +81,11 @@ public final class Broker implements AutoCloseable {
     private volatile @Nullable Joined joined;
 
     public Broker(BrokerConfig config) {
-        this(config, UnaryOperator.identity(), BrokerRuntime.create(config));
+        this(BrokerRuntime.create(config));
+    }
+
+    public Broker(BrokerRuntime runtime) {
+        this(runtime.config(), UnaryOperator.identity(), runtime);
     }
 
     /** @param authorizer decides every call in place of the ACLs */
@@ -190,17 +194,17 @@ public final class Broker implements AutoCloseable {
     /** A node that cannot listen formats nothing. If another broker has its directory, that says more than the ports it took. */
     private void requirePorts() {
         try {
-            FreePorts.require(config);
+            runtime.network().requireFreePorts();
         } catch (BrokerException e) {
-            if (DataDirectory.formatted(config.dataDir())) {
-                DataDirectory.open(config.dataDir(), runtime.node(), runtime.random())
+            if (DataDirectory.formatted(runtime.disk().files(), config.dataDir())) {
+                DataDirectory.open(runtime.disk(), config.dataDir(), runtime.node(), runtime.random())
                         .close();
             }
             throw e;
         }
     }
 
-    NodeState state() {
+    public NodeState state() {
         return state;
     }
 
@@ -262,7 +266,7 @@ public final class Broker implements AutoCloseable {
     }
 
     /** Returns when a node that was started is closed, or is to be: then another one on its data directory joins the cluster anew. */
-    void awaitEnd() throws InterruptedException {
+    public void awaitEnd() {
         Objects.requireNonNull(joining).awaitEnd();
     }
 

@@ -15,7 +15,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -69,8 +68,7 @@ public final class EmbeddedBroker implements AutoCloseable {
         LoggingSetup.apply(config);
         BrokerRuntime real = BrokerRuntime.create(config);
         MovableTime time = new MovableTime(real.clock(), real.nanoClock(), real.scheduler());
-        Broker broker =
-                new Broker(config, UnaryOperator.identity(), real.withTime(time::instant, time::nanoTime, time));
+        Broker broker = new Broker(real.withTime(time::instant, time::nanoTime, time));
         try {
             broker.start();
             if (!broker.awaitReady(PATIENCE)) {

@@ -10,7 +10,7 @@ import io.gq.broker.grpc.GrpcFrontDoor;
 import io.gq.broker.grpc.LoginEndpoint;
 import io.gq.broker.grpc.QuotaInterceptor;
 import io.gq.broker.node.BrokerRuntime;
-import io.gq.broker.node.RuntimeThreads;
+import io.gq.broker.node.NodeThreads;
 import io.gq.broker.peer.ForwardingEndpoint;
 import io.gq.broker.peer.PeerEndpoint;
 import io.gq.broker.security.Logins;
@@ -75,7 +75,7 @@ final class FrontDoors {
 
     /** Opens gRPC, which serves clients, operators and the other brokers. */
     void openGrpc(Logins logins, NodeServices node, PeerEndpoint peers, ForwardingEndpoint forwarding) {
-        RuntimeThreads threads = runtime.threads();
+        NodeThreads threads = runtime.threads();
         Authorizer authorizer = node.security().authorizer();
         BrokerEndpoint clients = new BrokerEndpoint(
                 runtime.nanoClock(),
@@ -97,8 +97,7 @@ final class FrontDoors {
         open(new GrpcFrontDoor(
                 runtime.nanoClock(),
                 runtime.live(),
-                runtime.certificates(),
-                threads.raftIo(),
+                runtime.network()::grpcServer,
                 threads.serving(),
                 logins,
                 authorizer,
@@ -116,9 +115,9 @@ final class FrontDoors {
                         threads.mesh(),
                         // These do not wait, so a hand-off to another thread would be most of their cost.
                         BrokerEndpoint.FETCH,
-                        threads.raftIo()::inRound,
+                        threads.rounds(),
                         BrokerEndpoint.PRODUCE,
-                        threads.raftIo()::inRound)));
+                        threads.rounds())));
     }
 
     void open(FrontDoor door) {

@@ -1,12 +1,10 @@
 package io.gq.broker;
 
 import io.gq.broker.data.DataDirectory;
-import io.gq.broker.grpc.TlsContexts;
 import io.gq.broker.host.KnownRoster;
 import io.gq.broker.host.NodeHost;
 import io.gq.broker.node.BrokerRuntime;
 import io.gq.broker.node.NodeState;
-import io.gq.broker.node.RuntimeThreads;
 import io.gq.broker.peer.ClusterSearch;
 import io.gq.broker.peer.Founding;
 import io.gq.broker.peer.FoundingRule;
@@ -20,15 +18,14 @@ import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.NodeId;
 import io.gq.core.PeerId;
+import io.gq.core.time.Waits;
 import io.gq.proto.v1.Endpoint;
-import io.netty.handler.ssl.SslContext;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -71,7 +68,10 @@ final class Joining {
         this.addresses = addresses;
         this.listeners = listeners;
         clients = new PeerClients(
-                state.peers(), runtime.nanoClock(), runtime.threads().calls(), peerTls());
+                state.peers(),
+                runtime.nanoClock(),
+                runtime.network().peers(runtime.threads().calls()));
+        Waits waits = runtime.threads().waits();
         roster = new KnownRoster(runtime.config(), directory, state.images(), state.peers());
         copy = new OlderCopy(
                 directory,
@@ -80,11 +80,12 @@ final class Joining {
                 clients,
                 state.member()::controllerLeader,
                 runtime.scheduler(),
-                runtime.threads().calls());
+                runtime.threads().calls(),
+                waits);
         founding = new Founding(
                 directory.peer(),
                 addresses.controllers(),
-                new ClusterSearch(directory.peer(), addresses.seeds(), clients),
+                new ClusterSearch(directory.peer(), addresses.seeds(), clients, waits),
                 listeners,
                 clients,
                 state.peers(),
@@ -97,7 +98,8 @@ final class Joining {
                 directory::featureLevel,
                 directory
                         .clusterId()
-                        .map(id -> new Founding.Membership(id, directory.founders(), directory.featureLevel())));
+                        .map(id -> new Founding.Membership(id, directory.founders(), directory.featureLevel())),
+                waits);
         endpoint = new PeerEndpoint(
                 directory.peer(),
                 founding,
@@ -158,8 +160,7 @@ final class Joining {
     }
 
     MeshChannels openMeshChannels() {
-        MeshChannels channels =
-                new MeshChannels(runtime.threads().mesh(), peerTls(), RuntimeThreads.prompt("gq-mesh-io"));
+        MeshChannels channels = new MeshChannels(runtime.network().mesh());
         meshChannels = channels;
         return channels;
     }
@@ -181,7 +182,7 @@ final class Joining {
      *
      * @return whether every controller has answered
      */
-    private boolean checkCluster() throws InterruptedException {
+    private boolean checkCluster() {
         String clusterId = membership().clusterId();
         Map<NodeId, FoundingRule.Answer> answers = new HashMap<>(founding.probeControllers());
         answers.putAll(founding.probeSeeds());
@@ -215,16 +216,9 @@ final class Joining {
                 }
             } catch (BrokerException e) {
                 fail(e);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
             }
         };
         runtime.scheduler().after(wait, () -> runtime.threads().calls().execute(check));
-    }
-
-    /** How this node talks to other brokers' gRPC listeners; empty for plaintext. */
-    private Optional<SslContext> peerTls() {
-        return runtime.certificates().of(addresses.peerListener()).map(TlsContexts::client);
     }
 
     /**
@@ -232,7 +226,7 @@ final class Joining {
      *
      * @throws BrokerException CLUSTER_MISMATCH as {@link #join}, if a controller responded late; BROKER_REMOVED
      */
-    void awaitEnd() throws InterruptedException {
+    void awaitEnd() {
         copy.awaitEnd();
         if (fatal != null) {
             throw fatal;

@@ -37,7 +37,7 @@ final class NodeAddresses {
     }
 
     /** By it brokers call each other. */
-    Listener peerListener() {
+    private Listener peerListener() {
         return config.grpcListeners().get(0);
     }
 

@@ -6,10 +6,10 @@ import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.config.Listener;
 import io.gq.broker.config.ListenerTls;
 import io.gq.broker.data.DiskGuard;
-import io.gq.broker.grpc.TlsContexts;
 import io.gq.broker.metrics.BrokerMetrics;
 import io.gq.broker.node.BrokerRuntime;
 import io.gq.broker.node.NodeState;
+import io.gq.broker.peer.Connector;
 import io.gq.broker.peer.ForwardingClient;
 import io.gq.broker.peer.ForwardingEndpoint;
 import io.gq.broker.peer.PeerClients;
@@ -22,10 +22,8 @@ import io.gq.console.cluster.Backend;
 import io.gq.core.security.SecurityServices;
 import io.gq.core.service.Address;
 import io.gq.core.service.OperationsService;
-import io.netty.handler.ssl.SslContext;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -49,9 +47,7 @@ final class NodeApi implements AutoCloseable {
                 runtime.random(),
                 workers,
                 node.services().budgets().fetch());
-        Optional<SslContext> tls = runtime.certificates()
-                .of(runtime.config().grpcListeners().get(0))
-                .map(TlsContexts::client);
+        Connector connector = runtime.network().peers(workers);
         BrokerMetrics metrics = runtime.metrics();
         RateHistory history = new RateHistory(
                 runtime.clock(),
@@ -77,7 +73,7 @@ final class NodeApi implements AutoCloseable {
                 runtime.node(),
                 state.images(),
                 state::heardLately,
-                () -> new PeerClients(state.peers(), runtime.nanoClock(), workers, tls),
+                () -> new PeerClients(state.peers(), runtime.nanoClock(), connector),
                 runtime.config().server().callsPerConnectionMax());
         backend = new Backend(
                 node.services(),

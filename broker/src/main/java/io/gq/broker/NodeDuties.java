@@ -18,7 +18,7 @@ import io.gq.broker.metrics.ScrubMeters;
 import io.gq.broker.moves.MoveDuty;
 import io.gq.broker.node.BrokerRuntime;
 import io.gq.broker.node.NodeState;
-import io.gq.broker.node.RuntimeThreads;
+import io.gq.broker.node.NodeThreads;
 import io.gq.broker.peer.Founding;
 import io.gq.broker.scrub.Scrubber;
 import io.gq.core.time.ClockAgreement;
@@ -52,7 +52,7 @@ final class NodeDuties {
             NodeHosting hosting) {
         BrokerConfig config = runtime.config();
         Scheduler scheduler = runtime.scheduler();
-        RuntimeThreads threads = runtime.threads();
+        NodeThreads threads = runtime.threads();
         BooleanSupplier diskFull = storage.guard()::full;
         live = runtime.live();
         controller = new ControllerDuties(
@@ -83,7 +83,8 @@ final class NodeDuties {
                 host::flushTables,
                 scheduler,
                 threads.calls(),
-                config.storage().cleanupInterval());
+                config.storage().cleanupInterval(),
+                threads.waits());
         moves = new MoveDuty(runtime, state, hosting.members, hosting::proposeMove, leaders::isRunning, diskFull);
         preferredLeaders = new PreferredLeaderMover(
                 config.balance(),

@@ -15,7 +15,7 @@ import io.gq.broker.host.ReplicaRejoin;
 import io.gq.broker.metadata.ImageHolder;
 import io.gq.broker.node.BrokerRuntime;
 import io.gq.broker.node.NodeState;
-import io.gq.broker.node.RuntimeThreads;
+import io.gq.broker.node.NodeThreads;
 import io.gq.broker.peer.ControllerClient;
 import io.gq.broker.repair.DistrustedReplicas;
 import io.gq.broker.repair.ReplicaRepair;
@@ -31,8 +31,8 @@ import io.gq.core.PeerId;
 import io.gq.core.TopicId;
 import io.gq.core.time.Scheduler;
 import io.gq.proto.v1.ControllerCommand;
-import io.gq.raft.RaftHost;
-import io.gq.raft.RatisGroup;
+import io.gq.raft.GroupHost;
+import io.gq.raft.GroupReplica;
 import io.gq.raft.leader.CopyThrottle;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -79,7 +79,7 @@ final class NodeHosting {
         this.controller = services.controller();
         PeerId self = cluster.self();
         ImageHolder images = state.images();
-        RuntimeThreads threads = runtime.threads();
+        NodeThreads threads = runtime.threads();
         Scheduler scheduler = runtime.scheduler();
 
         ReplicaRejoin rejoin = new ReplicaRejoin(self, services.replicas(), threads.hosting());
@@ -101,7 +101,8 @@ final class NodeHosting {
                 host,
                 scheduler,
                 threads.calls(),
-                runtime.nanoClock());
+                runtime.nanoClock(),
+                threads.waits());
         partitions = new PartitionHost(
                 lanes(self, host, rejoin),
                 images,
@@ -154,14 +155,14 @@ final class NodeHosting {
                 roster,
                 members,
                 new DistrustedReplicas(self, distrustedLanes(host)),
-                new ReplicaVerifier(self.node(), repair::damaged, scheduler, threads.scrubbing()),
+                new ReplicaVerifier(self.node(), repair::damaged, scheduler, threads.scrubbing(), threads.waits()),
                 load::told);
     }
 
     private static Map<Durability, PartitionHost.Lane> lanes(PeerId self, NodeHost host, ReplicaRejoin rejoin) {
         Map<Durability, PartitionHost.Lane> lanes = new EnumMap<>(Durability.class);
         for (Durability durability : Durability.values()) {
-            RaftHost raft = host.partitionRaft(durability);
+            GroupHost raft = host.partitionRaft(durability);
             PartitionMachines machines = host.partitionMachines(durability);
             lanes.put(
                     durability,
@@ -210,7 +211,7 @@ final class NodeHosting {
         gate.imageChanged();
     }
 
-    private void controllerOpened(RatisGroup replica) {
+    private void controllerOpened(GroupReplica replica) {
         latest.opened(replica);
         gate.controllerOpened(replica);
     }
@@ -235,13 +236,9 @@ final class NodeHosting {
     private void confirmDeletion(TopicId topic) {
         try {
             ClusterImage image = state.images().image();
-            controller
-                    .propose(
-                            proposals
-                                    .confirmDeletion(image, runtime.node(), topic)
-                                    .command(),
-                            CONFIRM_TIMEOUT)
-                    .join();
+            ControllerCommand confirmation =
+                    proposals.confirmDeletion(image, runtime.node(), topic).command();
+            runtime.threads().waits().join(controller.propose(confirmation, CONFIRM_TIMEOUT));
         } catch (BrokerException e) {
             if (state.images().image().deletedTopic(topic).isPresent()) {
                 throw e;

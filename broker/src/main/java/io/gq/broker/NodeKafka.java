@@ -12,12 +12,10 @@ import io.gq.core.service.Address;
 import io.gq.core.service.FetchService;
 import io.gq.core.service.FrontDoor;
 import io.gq.core.tls.TlsFiles;
-import io.gq.kafka.KafkaFrontDoor;
 import io.gq.kafka.api.KafkaConfig;
 import io.gq.kafka.api.KafkaEnvironment;
 import io.gq.kafka.net.ConnectionLimits;
 import io.gq.kafka.net.KafkaListener;
-import io.gq.raft.transport.IoThreads;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -51,12 +49,12 @@ final class NodeKafka {
                 node.quotas().rates(),
                 () -> handlerConfig(runtime.live().current()),
                 new KafkaMeters(runtime.metrics()));
-        IoThreads io = runtime.threads().raftIo();
+
         BooleanSupplier registered = () -> state.member()
                 .get()
                 .filter(joined -> joined.registration().registered())
                 .isPresent();
-        return Optional.of(new KafkaFrontDoor(env, io.loops(), io::inRound, listeners, registered));
+        return Optional.of(runtime.network().kafkaDoor(env, listeners, registered));
     }
 
     private static KafkaConfig handlerConfig(BrokerConfig config) {

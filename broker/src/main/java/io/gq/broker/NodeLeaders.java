@@ -12,7 +12,7 @@ import io.gq.controller.image.ClusterImage;
 import io.gq.core.NodeId;
 import io.gq.core.PeerId;
 import io.gq.core.replication.Leadership;
-import io.gq.raft.RatisGroup;
+import io.gq.raft.GroupReplica;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,7 +45,7 @@ record NodeLeaders(BrokerRuntime runtime, NodeState state, Mesh mesh) {
 
     void handOverForRoom() {
         Predicate<NodeId> hasRoom = node -> !node.equals(runtime.node()) && takesOverWithRoom(node);
-        List<RatisGroup> led = led();
+        List<GroupReplica> led = led();
         led.removeIf(
                 group -> group.members().voters().stream().map(PeerId::node).noneMatch(hasRoom));
         if (!led.isEmpty()) {
@@ -53,13 +53,19 @@ record NodeLeaders(BrokerRuntime runtime, NodeState state, Mesh mesh) {
         }
     }
 
-    private void handOver(List<RatisGroup> led, Predicate<NodeId> takesOver, Duration timeout) {
-        led.forEach(RatisGroup::interruptMove);
-        new LeaderHandover(runtime.node(), takesOver, runtime.scheduler(), runtime.nanoClock()).run(led, timeout);
+    private void handOver(List<GroupReplica> led, Predicate<NodeId> takesOver, Duration timeout) {
+        led.forEach(GroupReplica::interruptMove);
+        new LeaderHandover(
+                        runtime.node(),
+                        takesOver,
+                        runtime.scheduler(),
+                        runtime.nanoClock(),
+                        runtime.threads().waits())
+                .run(led, timeout);
     }
 
-    private List<RatisGroup> led() {
-        List<RatisGroup> led = new ArrayList<>();
+    private List<GroupReplica> led() {
+        List<GroupReplica> led = new ArrayList<>();
         state.hosted().all().stream().filter(HostedPartition::leadsReady).forEach(p -> led.add(p.group()));
         state.member()
                 .controllerReplica()

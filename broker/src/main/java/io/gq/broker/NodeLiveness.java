@@ -9,7 +9,7 @@ import io.gq.broker.host.OwnDisk;
 import io.gq.broker.metrics.MeshMeters;
 import io.gq.broker.node.BrokerRuntime;
 import io.gq.broker.node.NodeState;
-import io.gq.broker.node.RuntimeThreads;
+import io.gq.broker.node.NodeThreads;
 import io.gq.broker.peer.ElectionDriver;
 import io.gq.broker.peer.Heartbeats;
 import io.gq.broker.peer.Mesh;
@@ -19,7 +19,7 @@ import io.gq.core.NodeId;
 import io.gq.core.replication.Leadership;
 import io.gq.core.time.ClockAgreement;
 import io.gq.proto.v1.HeartbeatRequest;
-import io.gq.raft.RatisGroup;
+import io.gq.raft.GroupReplica;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -57,7 +57,7 @@ final class NodeLiveness {
         this.state = state;
         this.cluster = cluster;
         this.host = host;
-        RuntimeThreads threads = runtime.threads();
+        NodeThreads threads = runtime.threads();
         firstElections = new FirstElections(runtime.node(), runtime.scheduler());
         heartbeats = new Heartbeats(
                 runtime.node(),
@@ -90,7 +90,7 @@ final class NodeLiveness {
     }
 
     /** Failover has its own threads and connections, apart from those that carry records. */
-    private Mesh createMesh(RuntimeThreads threads) {
+    private Mesh createMesh(NodeThreads threads) {
         HostedVoters voters = new HostedVoters(host, state.hosted());
         ElectionDriver driver = new ElectionDriver(
                 runtime.node(),
@@ -164,7 +164,7 @@ final class NodeLiveness {
         }
         member.controller()
                 .replica()
-                .map(RatisGroup::leadership)
+                .map(GroupReplica::leadership)
                 .filter(l -> l.role() == Leadership.Role.LEADER && l.ready())
                 .ifPresent(l -> led.put(member.controller().group(), l.term()));
         HeartbeatRequest.Builder identity = HeartbeatRequest.newBuilder()

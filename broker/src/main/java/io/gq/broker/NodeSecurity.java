@@ -88,7 +88,7 @@ final class NodeSecurity {
                         && !listener.bind().loopback())
                 .map(Listener::name)
                 .toList();
-        Optional<SecurityMode> last = ModeMarker.load(config.dataDir());
+        Optional<SecurityMode> last = ModeMarker.load(directory.files(), config.dataDir());
         if (last.equals(Optional.of(SecurityMode.ENFORCED)) && !peersSecured) {
             throw new BrokerException(
                     ErrorCode.INVALID_CONFIG,
@@ -211,7 +211,7 @@ final class NodeSecurity {
     private void mark(SecurityMode mode) {
         try {
             if (images.has(Feature.SECURITY)) {
-                ModeMarker.store(config.dataDir(), mode);
+                ModeMarker.store(runtime.disk().files(), config.dataDir(), mode);
             }
             marked = mode;
         } catch (IOException e) {

@@ -288,7 +288,7 @@ final class NodeServices {
                 router,
                 state.catchUp(),
                 runtime.scheduler(),
-                runtime.threads().raftIo()::inRound,
+                runtime.threads().rounds(),
                 runtime.threads().reads(),
                 config.cluster().requestTimeout());
     }

@@ -21,7 +21,6 @@ import io.gq.controller.ControllerProposals;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.io.GatedFiles;
-import io.gq.core.io.NioStorageFiles;
 import io.gq.core.io.SyncGate;
 import io.gq.partition.leader.delay.DelayedDispatcher;
 import io.gq.partition.table.TableMemory;
@@ -55,7 +54,7 @@ final class NodeStorage {
                 runtime.scheduler(),
                 runtime.threads().calls(),
                 QuotaDisk.of(
-                        DiskGuard.Disk.of(directory.path()),
+                        runtime.disk().space(directory.path()),
                         () -> runtime.live()
                                 .current()
                                 .storage()
@@ -68,7 +67,8 @@ final class NodeStorage {
 
     /** @param storedBytes how much of the disk the partitions take */
     static NodeStorage open(BrokerRuntime runtime, LongSupplier storedBytes) throws IOException {
-        DataDirectory directory = DataDirectory.open(runtime.config().dataDir(), runtime.node(), runtime.random());
+        DataDirectory directory =
+                DataDirectory.open(runtime.disk(), runtime.config().dataDir(), runtime.node(), runtime.random());
         return new NodeStorage(runtime, directory, storedBytes);
     }
 
@@ -124,14 +124,15 @@ final class NodeStorage {
                 directory.path(),
                 directory.peer(),
                 new NodeHost.Environment(
-                        new GatedFiles(new NioStorageFiles(), syncs),
+                        runtime.disk(),
+                        new GatedFiles(directory.files(), syncs),
                         state.clock(),
                         runtime.nanoClock(),
                         runtime.scheduler(),
                         runtime.threads().calls(),
                         runtime.threads().calls(),
                         runtime.threads().disk(),
-                        runtime.threads().raftIo(),
+                        runtime.network()::startRaft,
                         runtime.certificates(),
                         tableMemory,
                         new PartitionMeters(runtime.metrics()),
@@ -164,7 +165,7 @@ final class NodeStorage {
         host = opened;
         TableMeters.register(
                 runtime.metrics(), heapBytes + storage.storeBytes().bytes(), tableMemory, opened::storeMemoryBytes);
-        SyncedStop stop = SyncedStop.begin(directory, opened);
+        SyncedStop stop = SyncedStop.begin(directory, runtime.disk().bootId(), opened);
         syncedStop = stop;
         events.opened(opened, stop);
         return opened;

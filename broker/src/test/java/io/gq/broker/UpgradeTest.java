@@ -8,6 +8,7 @@ import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.config.BrokerFlags;
 import io.gq.broker.config.ConfigLoader;
 import io.gq.broker.data.DataDirectory;
+import io.gq.broker.data.LocalDisk;
 import io.gq.core.Feature;
 import io.gq.core.NodeId;
 import io.gq.core.PeerId;
@@ -111,7 +112,8 @@ class UpgradeTest {
 
     private static void foundAtFirstLevel(Path dir) {
         List<DataDirectory> directories = IntStream.rangeClosed(1, 3)
-                .mapToObj(node -> DataDirectory.open(dir.resolve("" + node), new NodeId(node), new Random(node)))
+                .mapToObj(node ->
+                        DataDirectory.open(new LocalDisk(), dir.resolve("" + node), new NodeId(node), new Random(node)))
                 .toList();
         List<PeerId> founders = directories.stream().map(DataDirectory::peer).toList();
         for (DataDirectory directory : directories) {

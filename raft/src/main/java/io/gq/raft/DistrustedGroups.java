@@ -21,13 +21,8 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Groups of which this disk may lack entries that it acknowledged: they were not synced when the machine went down, they are damaged, or
- * for whatever other reason is given. Such a replica must not vote with what it still holds: it is dismissed by the others, opened empty,
- * and admitted again. Until then its files stay as they are, and so does the mark, whatever happens to the process. Where a majority is
- * distrusted nobody can dismiss anybody; then an operator's word makes a replica trusted again, with what it still holds whole.
- */
-public final class DistrustedGroups {
+/** Keeps the marks of distrusted groups in the server's registry. */
+public final class DistrustedGroups implements GroupTrust {
 
     private static final Logger LOG = LoggerFactory.getLogger(DistrustedGroups.class);
 
@@ -50,17 +45,7 @@ public final class DistrustedGroups {
         });
     }
 
-    /** As {@link #addAll(Distrust)}, since the machine went down before everything was synced. */
-    public Set<GroupId> addAll() {
-        return addAll(Distrust.UNSYNCED);
-    }
-
-    /**
-     * Distrusts every group made here before; one that is distrusted already keeps its reason. Durable when it returns. To be called before
-     * any group is opened.
-     *
-     * @return all groups that are distrusted now
-     */
+    @Override
     public Set<GroupId> addAll(Distrust why) {
         try {
             for (Map.Entry<GroupId, GroupRegistry.Entry> known : registry.all().entrySet()) {
@@ -74,7 +59,7 @@ public final class DistrustedGroups {
         }
     }
 
-    /** Distrusts one group, which is fenced or not open. Durable when it returns. One that is deleted, or about to be, stays so. */
+    @Override
     public void add(GroupId group, Distrust why) {
         try {
             if (registry.distrust(group, why)) {
@@ -99,30 +84,19 @@ public final class DistrustedGroups {
         }
     }
 
-    /** Why the group is distrusted; empty where it is not. */
+    @Override
     public Optional<Distrust> why(GroupId group) {
         return registry.find(group)
                 .filter(entry -> entry.state() == GroupRegistry.State.DISTRUSTED)
                 .map(GroupRegistry.Entry::distrust);
     }
 
-    /**
-     * What a distrusted group holds whole, including what only the write-ahead log has. Discards nothing.
-     *
-     * @throws BrokerException INVALID_REQUEST where it is not distrusted, REPLICA_DAMAGED where it holds nothing of use, STORAGE_ERROR
-     *     where it cannot be read
-     */
+    @Override
     public DistrustedHolding holding(GroupId group, PayloadExamination payloads) {
         return examine(group, payloads, (salvage, holding) -> {});
     }
 
-    /**
-     * Trusts a group again, with what it holds whole; the rest is cut off its log. To be called only where the entries that may be
-     * missing are given up. Durable when it returns; the group may then be opened. After a failure it may be called again.
-     *
-     * @param expected the last entry it holds
-     * @throws BrokerException as {@link #holding}; also INVALID_REQUEST where it holds something else
-     */
+    @Override
     public DistrustedHolding trust(GroupId group, LogPosition expected, PayloadExamination payloads) {
         return examine(group, payloads, (salvage, holding) -> {
             if (!holding.last().equals(expected)) {
@@ -176,7 +150,7 @@ public final class DistrustedGroups {
         return new BrokerException(ErrorCode.INVALID_REQUEST, "group " + group + " is already trusted");
     }
 
-    /** The groups that wait to be opened as new members. Reads the disk for each of them. */
+    @Override
     public Set<GroupId> groups() {
         marked.removeIf(group -> why(group).isEmpty());
         return Set.copyOf(marked);

@@ -2,6 +2,7 @@ package io.gq.raft;
 
 import io.gq.core.replication.DamagedReplicaException;
 import io.gq.core.replication.LogPosition;
+import io.gq.raft.transport.IoThreads;
 import io.gq.raft.wal.GroupLogFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -54,6 +55,11 @@ final class GroupOwner implements MachineOwner {
     }
 
     @Override
+    public IoThreads io() {
+        return groups.io();
+    }
+
+    @Override
     public LogPosition dismissal() {
         return groups.dismissal(hosted().id());
     }
@@ -76,10 +82,8 @@ final class GroupOwner implements MachineOwner {
         CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
         return groups.unstoredRegistration(hosted().id())
                 .map(registration -> files.create(registration)
-                        .thenCompose(logged -> logged
-                                ? done
-                                : CompletableFuture.runAsync(
-                                        () -> sync(files), environment.io().logWrites())))
+                        .thenCompose(logged ->
+                                logged ? done : CompletableFuture.runAsync(() -> sync(files), io().logWrites())))
                 .orElse(done);
     }
 

@@ -1,6 +1,7 @@
 package io.gq.raft;
 
 import io.gq.core.replication.LogPosition;
+import io.gq.raft.transport.IoThreads;
 import io.gq.raft.wal.GroupLogFiles;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -8,6 +9,9 @@ import org.apache.ratis.server.storage.RaftStorageMetadata;
 
 /** To whom {@link RatisStateMachine} tells what happens to its group. All calls return at once. */
 interface MachineOwner {
+
+    /** The threads on which the group runs. */
+    IoThreads io();
 
     /** The dismissal after which the replica was opened empty; {@link LogPosition#NONE} if none is recorded. */
     LogPosition dismissal();

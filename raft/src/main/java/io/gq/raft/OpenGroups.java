@@ -6,6 +6,7 @@ import io.gq.core.replication.DamagedReplicaException;
 import io.gq.core.replication.LogPosition;
 import io.gq.core.replication.StateMachine;
 import io.gq.raft.log.RecoveredLog;
+import io.gq.raft.transport.IoThreads;
 import io.gq.raft.transport.PeerTls;
 import io.gq.raft.transport.PeerTransport;
 import io.gq.raft.wal.WriteAheadLog;
@@ -49,6 +50,7 @@ final class OpenGroups {
     private final RaftNode node;
     private final RaftConfig config;
     private final RaftEnvironment environment;
+    private final IoThreads io;
     private final GroupFiles files;
     private final WriteAheadLog wal;
     private final RaftServer server;
@@ -65,6 +67,7 @@ final class OpenGroups {
             RaftNode node,
             RaftConfig config,
             RaftEnvironment environment,
+            IoThreads io,
             GroupFiles files,
             WriteAheadLog wal,
             AppendTimes appendTimes)
@@ -72,6 +75,7 @@ final class OpenGroups {
         this.node = node;
         this.config = config;
         this.environment = environment;
+        this.io = io;
         this.files = files;
         this.wal = wal;
         RaftProperties properties = config.properties();
@@ -93,7 +97,7 @@ final class OpenGroups {
                 environment.addresses().of(of.kind()),
                 peer -> PeerId.parse(peer).node(),
                 of.tls().map(RaftTls::contexts).orElse(PeerTls.NONE),
-                environment.io(),
+                io,
                 config.requestTimeout(),
                 PeerTransport.SILENCE_MAX);
     }
@@ -101,6 +105,10 @@ final class OpenGroups {
     /** Without the gate before it. */
     RaftServer server() {
         return server;
+    }
+
+    IoThreads io() {
+        return io;
     }
 
     WriteAheadLog wal() {

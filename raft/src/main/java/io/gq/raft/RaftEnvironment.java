@@ -3,7 +3,6 @@ package io.gq.raft;
 import io.gq.core.Features;
 import io.gq.core.io.StorageFiles;
 import io.gq.core.time.Scheduler;
-import io.gq.raft.transport.IoThreads;
 import java.time.InstantSource;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -19,7 +18,6 @@ import org.slf4j.LoggerFactory;
  * @param nanoClock monotonic, nanoseconds
  * @param events tells {@link GroupListener} of leaders: short, and not to wait behind what {@code background} runs
  * @param background runs tasks that may block for long (copying snapshots, closing groups), several at a time
- * @param io the event loops of the servers; outlives them
  */
 public record RaftEnvironment(
         StorageFiles files,
@@ -31,8 +29,7 @@ public record RaftEnvironment(
         LongSupplier nanoClock,
         Scheduler scheduler,
         Executor events,
-        Executor background,
-        IoThreads io) {
+        Executor background) {
 
     private static final Logger LOG = LoggerFactory.getLogger(RaftEnvironment.class);
 

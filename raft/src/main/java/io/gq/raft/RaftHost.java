@@ -11,6 +11,7 @@ import io.gq.core.replication.LogPosition;
 import io.gq.core.replication.LogTail;
 import io.gq.core.replication.StateMachine;
 import io.gq.raft.log.RecoveredLog;
+import io.gq.raft.transport.IoThreads;
 import io.gq.raft.transport.PeerTransport;
 import io.gq.raft.wal.WriteAheadLog;
 import java.io.IOException;
@@ -33,8 +34,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A Raft server with its groups. Safe for use by many threads; opening, closing and deleting one and the same group is the business of one
- * thread at a time.
+ * A Ratis server with its groups.
  *
  * <pre>
  *   directory/groups/&lt;group&gt;/    what Ratis keeps: term and vote, configuration, log
@@ -46,7 +46,7 @@ import org.slf4j.LoggerFactory;
  * <p>Ratis opens every group it finds when it starts, and starts none where one of them fails. So it is started without any, and each is
  * added by {@link #open} after its files were looked through.
  */
-public final class RaftHost implements AutoCloseable {
+public final class RaftHost implements GroupHost {
 
     private static final Logger LOG = LoggerFactory.getLogger(RaftHost.class);
 
@@ -73,14 +73,14 @@ public final class RaftHost implements AutoCloseable {
     private final OpenGroups groups;
     private volatile boolean closing;
 
-    private RaftHost(RaftNode node, RaftConfig config, RaftEnvironment environment) throws IOException {
+    private RaftHost(RaftNode node, RaftConfig config, RaftEnvironment environment, IoThreads io) throws IOException {
         this.node = node;
         this.config = config;
         this.environment = environment;
         this.appendTimes = new AppendTimes(environment.nanoClock());
         this.files = new GroupFiles(node.directory(), node.self(), environment.clock());
         this.newGroups = new NewGroups(files, node.payloadDirectory());
-        this.wal = openWal();
+        this.wal = openWal(io);
         Distrust lostLog = new Distrust(false, "the broker's write-ahead log was corrupt or missing after a crash");
         newGroups.resolveUnregistered(wal.isCorrupt() ? lostLog : null, wal::awaitsRestore);
         this.distrusted = new DistrustedGroups(files.registry(), files::directory, wal, config.storedEntryBytesMax());
@@ -88,11 +88,11 @@ public final class RaftHost implements AutoCloseable {
             distrusted.addAll(lostLog);
         }
         wal.reclaim();
-        this.groups = new OpenGroups(node, config, environment, files, wal, appendTimes);
+        this.groups = new OpenGroups(node, config, environment, io, files, wal, appendTimes);
     }
 
     /** The controller has no group to share syncs with, and groups with replicated durability wait for none. */
-    private WriteAheadLog openWal() throws IOException {
+    private WriteAheadLog openWal(IoThreads io) throws IOException {
         boolean shared = node.kind() == RaftHostKind.PARTITIONS;
         return WriteAheadLog.open(new WriteAheadLog.Setup(
                 environment.files(),
@@ -104,19 +104,21 @@ public final class RaftHost implements AutoCloseable {
                 WAL_FILE_BYTES,
                 environment.nanoClock(),
                 environment.scheduler(),
-                environment.io()::afterRound,
-                environment.io().groups(),
+                io::afterRound,
+                io.groups(),
                 environment.background()));
     }
 
     /**
      * Starts a server without groups.
      *
+     * @param io the event loops, which outlive the server
      * @throws BrokerException ADDRESS_IN_USE where the port is taken, INVALID_CONFIG where the certificates are of no use
      */
-    public static RaftHost start(RaftNode node, RaftConfig config, RaftEnvironment environment) throws IOException {
+    public static RaftHost start(RaftNode node, RaftConfig config, RaftEnvironment environment, IoThreads io)
+            throws IOException {
         checkFree(node);
-        RaftHost host = new RaftHost(node, config, environment);
+        RaftHost host = new RaftHost(node, config, environment, io);
         try {
             host.server().start();
         } catch (ExitUtils.ExitException e) {
@@ -155,54 +157,39 @@ public final class RaftHost implements AutoCloseable {
                 cause);
     }
 
-    /** The port this server listens on. */
+    @Override
     public int port() {
         return server().getServerRpc().getInetSocketAddress().getPort();
     }
 
+    @Override
     public RaftHostKind kind() {
         return node.kind();
     }
 
-    /**
-     * When this server last got an append or a Raft heartbeat from the node, in the environment's nanoseconds: a sign of life besides
-     * what the node says of itself.
-     */
+    @Override
     public OptionalLong lastAppendNanos(NodeId from) {
         return appendTimes.last(from);
     }
 
-    /** Whether appends of the node may still come in here: one of its connections is open, or was not read to its end. */
+    @Override
     public boolean hears(NodeId from) {
         return server().getServerRpc() instanceof PeerTransport transport && transport.hears(from);
     }
 
-    /** The node is there again after a silence: connections over which it owes answers are made anew. */
+    @Override
     public void reconnect(NodeId to) {
         if (server().getServerRpc() instanceof PeerTransport transport) {
             transport.reconnect(to);
         }
     }
 
-    /**
-     * Opens a group: creates it, or recovers what is on disk. Blocks while the files are read.
-     *
-     * @param founders the voters of a group that is being created for the first time, this peer among them. Empty where this replica
-     *     joins a group that exists, or comes back empty after its old self was dismissed: then it waits to be admitted. Of no effect
-     *     where the group's files are here
-     * @throws BrokerException REPLICA_DAMAGED where the files are damaged (they stay, the replica is distrusted from now on, and the
-     *     listener has been told), where it is distrusted, or where founders are given but the group was created before and its files are
-     *     gone: the replica is then to be dismissed, opened empty, and admitted; STORAGE_ERROR where it could not be opened, NOT_READY
-     *     while it is still closing
-     */
+    @Override
     public RatisGroup open(GroupId group, Collection<PeerId> founders, StateMachineFactory factory) {
         return open(group, List.copyOf(founders), factory, false, LogPosition.NONE);
     }
 
-    /**
-     * As {@link #open}, for a founder of a group that has never been on this disk. From feature level 4, a partition starts with a vote for
-     * the first founder (see {@link RatisGroup#firstVote}), and shares the syncs of its creation if it uses the write-ahead log.
-     */
+    @Override
     public RatisGroup found(GroupId group, List<PeerId> founders, StateMachineFactory factory) {
         if (node.kind() == RaftHostKind.CONTROLLER
                 || !environment.features().has(Feature.JOURNALED_CREATION)
@@ -222,15 +209,7 @@ public final class RaftHost implements AutoCloseable {
         });
     }
 
-    /**
-     * Opens a replica whose old self was dismissed: empty, and waiting to be admitted. It may come back under the id it had, so it takes
-     * nothing from a leader of before the dismissal, who might count it as the member it was. What a distrusted replica holds here goes;
-     * else it is of no effect where the group's files are here.
-     *
-     * @param dismissal the result of {@link RatisGroup#dismiss}. The replica takes no part in elections until its log reaches it, unless
-     *     the index is negative
-     * @throws BrokerException as {@link #open}
-     */
+    @Override
     public RatisGroup openEmpty(GroupId group, LogPosition dismissal, StateMachineFactory factory) {
         return open(group, List.of(), factory, true, dismissal);
     }
@@ -328,7 +307,7 @@ public final class RaftHost implements AutoCloseable {
         }
     }
 
-    /** Closes a group and keeps its files. Nothing happens where it is not open. */
+    @Override
     public void close(GroupId group) {
         Optional<HostedGroup> hosted = hosted(group);
         if (hosted.isPresent() && hosted.get().end("closed")) {
@@ -337,30 +316,24 @@ public final class RaftHost implements AutoCloseable {
         }
     }
 
-    /** What a group stores here is not what was written: it is closed and distrusted; the listener is told. */
+    @Override
     public void damaged(GroupId group, String what) {
         hosted(group).ifPresent(hosted -> hosted.machine().damaged(what));
     }
 
-    /** What a group's machine stores could not be written or synced: the group is closed; the listener is told. */
+    @Override
     public void storageFailed(GroupId group, Exception cause) {
         hosted(group)
                 .ifPresent(
                         hosted -> hosted.machine().storageFailed("write or sync of the state machine's files", cause));
     }
 
-    /**
-     * What a group stores here is not what was written, and it goes on until its leader has dismissed it: then it is closed as by
-     * {@link #damaged}. So no two replicas of a group are rebuilt at a time, however many are damaged.
-     */
+    @Override
     public void condemn(GroupId group, String what) {
         hosted(group).ifPresent(hosted -> hosted.condemn(what));
     }
 
-    /**
-     * Deletes a group and all its files. After a crash in the middle it is to be called again. Nothing
-     * happens where the group is not known.
-     */
+    @Override
     public void delete(GroupId group, StateMachineFactory factory) {
         try {
             files.beginDelete(group);
@@ -376,52 +349,48 @@ public final class RaftHost implements AutoCloseable {
         }
     }
 
-    /** The groups here that are not trusted. */
+    @Override
     public DistrustedGroups distrusted() {
         return distrusted;
     }
 
-    /** Tells a disk that never held the group from one that lost it. */
+    @Override
     public Presence presence(GroupId group) {
         return files.presence(group);
     }
 
-    /** The groups that are open. */
+    @Override
     public Set<GroupId> groups() {
         return groups.ids();
     }
 
-    /**
-     * The open groups whose logs have entries that are not on disk, each with a number that changes when its log gets on. Costs a look at
-     * each group; waits for nothing.
-     */
+    @Override
     public Map<GroupId, Long> waitingWrites() {
         Map<GroupId, Long> waiting = new HashMap<>();
         groups.all().forEach(group -> group.waitingWrites().ifPresent(got -> waiting.put(group.id(), got)));
         return waiting;
     }
 
-    /** Whether its logs are on disk before they are acknowledged. */
+    @Override
     public boolean synced() {
         return node.kind() != RaftHostKind.REPLICATED;
     }
 
-    /** The groups that were created on this disk and not deleted, open or not. */
+    @Override
     public Set<GroupId> known() {
         return files.known();
     }
 
-    /** An open group. */
+    @Override
     public Optional<RatisGroup> group(GroupId group) {
         return groups.get(group);
     }
 
-    /** Whether the server was closed and nobody here asked for it. It takes no group any more: only a new process helps. */
+    @Override
     public boolean closedByItself() {
         return !closing && server().getLifeCycleState().isClosingOrClosed();
     }
 
-    /** Closes all groups and the server; keeps the files. */
     @Override
     public void close() {
         closing = true;

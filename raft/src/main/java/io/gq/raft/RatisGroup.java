@@ -8,7 +8,6 @@ import io.gq.core.PeerId;
 import io.gq.core.replication.Leadership;
 import io.gq.core.replication.LogPosition;
 import io.gq.core.replication.Outcome;
-import io.gq.core.replication.ReplicatedGroup;
 import io.gq.core.replication.SnapshotReader;
 import io.gq.core.replication.StateMachine;
 import io.gq.core.time.Scheduler;
@@ -48,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Futures of {@link #propose} complete on the thread that applies the group's entries, or the one that closes the group: what is
  * chained to them must be short.
  */
-public final class RatisGroup implements ReplicatedGroup {
+public final class RatisGroup implements GroupReplica {
 
     private interface Call<T> {
         CompletableFuture<T> send() throws IOException;
@@ -80,16 +79,12 @@ public final class RatisGroup implements ReplicatedGroup {
         return hosted.id();
     }
 
-    /** The machine behind this group, as its factory made it. */
+    @Override
     public StateMachine machine() {
         return hosted.machine().machine();
     }
 
-    /**
-     * A snapshot of the machine, after the configuration that goes with it: for the replica of another broker, which takes it apart again.
-     *
-     * @param held what that one holds already, see {@link StateMachine#held}
-     */
+    @Override
     public SnapshotReader snapshot(ByteBuffer held) throws IOException {
         SnapshotReader snapshot = machine().snapshot(held);
         try {
@@ -105,7 +100,7 @@ public final class RatisGroup implements ReplicatedGroup {
         }
     }
 
-    /** Like {@link #snapshot(ByteBuffer)}. If the receiver's admission is throttled, reading blocks to keep the rate. */
+    @Override
     public SnapshotReader snapshot(ByteBuffer held, NodeId receiver) throws IOException {
         SnapshotReader snapshot = snapshot(held);
         return hosted.admission()
@@ -145,7 +140,7 @@ public final class RatisGroup implements ReplicatedGroup {
         return within("readBarrier", ErrorCode.NO_QUORUM, timeout, barrier);
     }
 
-    /** Completes once this replica has applied the entries that it knows to be committed. Unlike a read barrier, it needs no leader. */
+    @Override
     public CompletableFuture<Void> replayed() {
         try {
             return hosted.machine()
@@ -209,10 +204,7 @@ public final class RatisGroup implements ReplicatedGroup {
         });
     }
 
-    /**
-     * Gives leadership up, whoever takes it. A change of members that is under way is broken off: for a leader that cannot bring it to its
-     * end, and cannot hand over because of it.
-     */
+    @Override
     public CompletableFuture<Void> stepDown(Duration timeout) {
         return bounded(
                 "stepDown",
@@ -227,12 +219,12 @@ public final class RatisGroup implements ReplicatedGroup {
                         timeout.toMillis())));
     }
 
-    /** Whether what is stored here is known not to be what was written: {@link RaftHost#condemn}. */
+    @Override
     public boolean condemned() {
         return hosted.condemned().isPresent();
     }
 
-    /** Whom this replica voted for in its present term, as its disk has it; empty where it voted for none or that cannot be read. */
+    @Override
     public Optional<NodeId> votedFor() {
         return view.votedFor();
     }
@@ -243,12 +235,7 @@ public final class RatisGroup implements ReplicatedGroup {
                 .findFirst();
     }
 
-    /**
-     * Stands for election at once, without waiting for a timeout and without asking first whether anybody would vote. Meant for the
-     * preferred leader of a group that was just created, and for a follower whose leader is known to be dead.
-     *
-     * @return false where this replica may not stand now: it leads, stands already, or is no voter
-     */
+    @Override
     public boolean startElection() {
         try {
             hosted.checkStands();
@@ -279,20 +266,12 @@ public final class RatisGroup implements ReplicatedGroup {
         }
     }
 
-    /**
-     * For a group from {@link RaftHost#found}: completes once its creation is durable, with whether it has voted for the first founder.
-     * What is chained to it must be short.
-     */
+    @Override
     public CompletableFuture<Boolean> firstVote() {
         return hosted.machine().firstVote();
     }
 
-    /**
-     * Leads term 1 without an election. The caller must know that a majority has completed {@link #firstVote} with true, and may call this
-     * only once, in the process that created the replica.
-     *
-     * @return false if those votes are for another replica, or the group has moved on
-     */
+    @Override
     public boolean leadFirstTerm() {
         try {
             hosted.checkStands();
@@ -302,10 +281,7 @@ public final class RatisGroup implements ReplicatedGroup {
         }
     }
 
-    /**
-     * Begins the election timeout anew, as if the leader had been heard: while somebody else sees to it that the group is led. Cheap, for any
-     * thread.
-     */
+    @Override
     public void putOffElection() {
         try {
             Candidacy.putOff(hosted.division());
@@ -314,55 +290,38 @@ public final class RatisGroup implements ReplicatedGroup {
         }
     }
 
-    /** How this replica stands for an election; empty where it is no follower with a vote. Cheap, for any thread. */
+    @Override
     public Optional<VoterPosition> standing() {
         return view.standing();
     }
 
-    /** The members of the configuration in force here; empty where this replica has not heard of one. */
+    @Override
     public GroupMembers members() {
         return view.members();
     }
 
-    /** The old half of this replica's configuration if it is joint; otherwise empty. */
+    @Override
     public List<PeerId> previousVoters() {
         return view.previousVoters();
     }
 
-    /** Whether {@link #members} is a committed configuration and not half of a joint one. */
+    @Override
     public boolean hasCommittedMembers() {
         return view.hasCommittedMembers();
     }
 
-    /**
-     * Commits a configuration without any incarnation of the node; leader only, and not the leader's own node. Nothing is changed where
-     * there is none, but others are asked whether this leader still leads. Harmless when repeated.
-     *
-     * @return completes when that is committed, with its position: leaders of earlier terms may still count the node's old member, so it is to
-     *     come back by {@link RaftHost#openEmpty} with this position; exceptionally with NOT_READY while another change is under way
-     */
-    public CompletableFuture<LogPosition> dismiss(NodeId node, Duration timeout) {
-        return dismiss(node, () -> {}, timeout);
-    }
-
-    /**
-     * @param check throws to reject the change. It runs on a ready leader, atomically with the start of the change, and must not block
-     */
+    @Override
     public CompletableFuture<LogPosition> dismiss(NodeId node, Runnable check, Duration timeout) {
         return within("dismiss", ErrorCode.NO_QUORUM, timeout, call(() -> membership.dismiss(node, check)));
     }
 
-    /**
-     * Like {@link #dismiss(NodeId, Runnable, Duration)}, for a planned removal, which may also go from two voters to one.
-     *
-     * @param remaining the intended voters; the call fails with NO_QUORUM unless a majority of them are responsive voters
-     */
+    @Override
     public CompletableFuture<LogPosition> retire(
             NodeId node, Collection<NodeId> remaining, Runnable check, Duration timeout) {
         return within("retire", ErrorCode.NO_QUORUM, timeout, call(() -> membership.retire(node, remaining, check)));
     }
 
-    /** Whether this replica leads, and the peer votes in a configuration that is committed and not joint. */
+    @Override
     public boolean isCommittedVoter(PeerId peer) {
         try {
             return membership.isCommittedVoter(peer);
@@ -371,7 +330,7 @@ public final class RatisGroup implements ReplicatedGroup {
         }
     }
 
-    /** Whether this replica was opened empty and is still so far behind that its {@link #members} are obsolete. */
+    @Override
     public boolean isBehindDismissal() {
         try {
             return VotingRights.isSuspended(hosted.division());
@@ -380,7 +339,7 @@ public final class RatisGroup implements ReplicatedGroup {
         }
     }
 
-    /** Fails a throttled admission, which would block a leadership transfer. The new member keeps what it has copied. */
+    @Override
     public void interruptMove() {
         try {
             membership.abortAdmission(Admission::isMove);
@@ -389,46 +348,23 @@ public final class RatisGroup implements ReplicatedGroup {
         }
     }
 
-    /** The bytes sent for the throttled admission that is in progress; 0 if there is none. */
+    @Override
     public long moveSentBytes() {
         return hosted.admission().map(Admission::sentBytes).orElse(0L);
     }
 
-    /**
-     * Makes a new member a voter; leader only. It is first brought up to date, by a snapshot where needed, without counting for any
-     * majority. Harmless when repeated.
-     *
-     * @return completes when it is a voter; exceptionally with NOT_READY while another change is under way, then try again
-     */
-    public CompletableFuture<Void> admit(PeerId peer, Duration timeout) {
-        return admit(peer, null, () -> {}, timeout);
-    }
-
-    /**
-     * The admission continues after the timeout for as long as the member responds; calling again waits for it.
-     *
-     * @param throttle set for a move, which any other membership change interrupts
-     * @param check as for {@link #dismiss(NodeId, Runnable, Duration)}
-     */
+    @Override
     public CompletableFuture<Void> admit(
             PeerId peer, @Nullable CopyThrottle throttle, Runnable check, Duration timeout) {
         return bounded("admit", ErrorCode.TIMEOUT, timeout, () -> membership.admit(peer, throttle, check));
     }
 
-    /**
-     * Makes a new member a learner: it gets every entry and counts for no majority; leader only. Harmless when repeated.
-     *
-     * @return completes when the configuration that names it is committed
-     */
+    @Override
     public CompletableFuture<Void> admitLearner(PeerId peer, Duration timeout) {
         return bounded("admitLearner", ErrorCode.TIMEOUT, timeout, () -> membership.admitLearner(peer));
     }
 
-    /**
-     * Takes a checkpoint now and purges what it makes superfluous in the Raft log, so that trimmed payload can leave the disk.
-     *
-     * @return the index up to which (inclusive) everything is durable in the machine
-     */
+    @Override
     public CompletableFuture<Long> checkpoint(Duration timeout) {
         CompletableFuture<RaftClientReply> reply =
                 call(() -> server.snapshotManagementAsync(SnapshotManagementRequest.newCreate(
@@ -439,12 +375,12 @@ public final class RatisGroup implements ReplicatedGroup {
         });
     }
 
-    /** Purges the log up to the last checkpoint, as far as the other members allow by now. Does not wait. */
+    @Override
     public void purgeLog() {
         hosted.machine().purgeLog();
     }
 
-    /** How the group stands, as far as this replica knows. Not for every request: it walks over the members. */
+    @Override
     public GroupStatus status() {
         return view.status();
     }

@@ -218,7 +218,7 @@ final class RaftHostTest {
                     Optional.empty());
 
             assertThatThrownBy(() -> RaftHost.start(
-                            twin, TestCluster.quickConfig(), cluster.host(1).environment()))
+                            twin, TestCluster.quickConfig(), cluster.host(1).environment(), cluster.io))
                     .extracting(e -> ((BrokerException) e).code())
                     .isEqualTo(ErrorCode.ADDRESS_IN_USE);
         }

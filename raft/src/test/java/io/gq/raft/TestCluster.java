@@ -56,7 +56,7 @@ public final class TestCluster implements AutoCloseable {
     volatile MachineMaker maker;
     private final IntFunction<Optional<RaftTls>> tls;
     private final ExecutorService background = Executors.newCachedThreadPool();
-    private final IoThreads io;
+    final IoThreads io;
     private final ScheduledExecutorService timer = Executors.newScheduledThreadPool(2);
     /** What was to run after this long, or longer, waits in {@link #postponed} for the test instead. */
     volatile Duration postponedFrom = Duration.ofDays(1);
@@ -255,7 +255,8 @@ public final class TestCluster implements AutoCloseable {
                             0,
                             tls.apply(id)),
                     config,
-                    environment());
+                    environment(),
+                    io);
             addresses.put(RaftHostKind.PARTITIONS, self.node(), "127.0.0.1", raft.port());
         }
 
@@ -270,8 +271,7 @@ public final class TestCluster implements AutoCloseable {
                     System::nanoTime,
                     scheduler(),
                     background,
-                    background,
-                    io);
+                    background);
         }
 
         void stop() {

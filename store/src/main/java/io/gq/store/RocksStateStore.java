@@ -155,6 +155,7 @@ public final class RocksStateStore implements StateStore {
     }
 
     /** Returns the native memory in use for blocks, indexes, filters and memtables; 0 while the store is closed or reopening. */
+    @Override
     public long memoryBytes() {
         Lock lock = lifetime.readLock();
         if (!lock.tryLock()) {

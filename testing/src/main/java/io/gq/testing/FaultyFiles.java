@@ -40,6 +40,7 @@ public final class FaultyFiles implements StorageFiles {
     private long powerOffAt = Long.MAX_VALUE;
     private boolean powerOff;
     private int generation;
+    private Runnable onPowerOff = () -> {};
     private int forcesAfterFailure;
 
     public FaultyFiles(long seed) {
@@ -90,6 +91,11 @@ public final class FaultyFiles implements StorageFiles {
         powerOffAt = operations + nth;
     }
 
+    /** Sets what runs at the moment of a planned power cut. */
+    public synchronized void onPowerOff(Runnable listener) {
+        onPowerOff = listener;
+    }
+
     /** Changes so far, for {@link #powerOffAt}. */
     public synchronized long operations() {
         return operations;
@@ -118,7 +124,10 @@ public final class FaultyFiles implements StorageFiles {
         faults.add(new Fault(Call.READ, where, nth));
     }
 
-    /** Damages a file at rest. */
+    /** Drops the failures of calls that are planned and have not happened yet. */
+public synchronized void cancelFaults() { faults.clear(); }
+
+/** Damages a file at rest. */
     public synchronized void flipBit(Path path, long position, int bit) {
         content(path).flipBit(position, bit);
     }
@@ -266,7 +275,13 @@ public final class FaultyFiles implements StorageFiles {
         if (random.nextBoolean()) {
             operation.run();
         }
+        onPowerOff.run();
         throw new PowerLostException();
+    }
+
+    /** Adding up the files is slow, so it is skipped without a limit. */
+    private long room() {
+        return quotaBytes == Long.MAX_VALUE ? quotaBytes : Math.max(0, quotaBytes - names.usedBytes());
     }
 
     private boolean fails(Call call, Path path) {
@@ -317,7 +332,7 @@ public final class FaultyFiles implements StorageFiles {
                     throw new IOException(path + ": write at " + position + ": Input/output error");
                 }
                 long growth = Math.max(0, position + src.remaining() - content.size());
-                long room = Math.max(0, quotaBytes - names.usedBytes());
+                long room = room();
                 if (growth > room) {
                     writePart(src, position, (int)
                             Math.max(0, Math.min(src.remaining(), content.size() + room - position)));
@@ -351,7 +366,7 @@ public final class FaultyFiles implements StorageFiles {
         public void truncate(long size) throws IOException {
             synchronized (FaultyFiles.this) {
                 checkUsable();
-                if (size - content.size() > Math.max(0, quotaBytes - names.usedBytes())) {
+                if (size - content.size() > room()) {
                     throw noSpace(size);
                 }
                 change(() -> content.truncate(size));

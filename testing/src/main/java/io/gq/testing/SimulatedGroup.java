@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 public final class SimulatedGroup {
 
     private static final int HEALING_ROUNDS_MAX = 400;
+private static final int JOURNALED_BYTES_MAX = 128 << 10;
 
     /** What runs on the replicas, and who uses it. */
     public interface Workload {
@@ -395,7 +396,7 @@ public final class SimulatedGroup {
             durable = payloads.write(item.term(), item.index(), command.asReadOnlyBuffer(), payload.asReadOnlyBuffer());
             SimulatedJournal journal = node.journal;
             // Every third payload stands for one that is too large for the journal.
-            if (journal == null || item.index() % 3 == 0 || !journal.take(payloads)) {
+            if (journal == null || item.index() % 3 == 0 || !journal.take(payloads, JOURNALED_BYTES_MAX)) {
                 node.diskWork.add(() -> {
                     CompletableFuture<Void> unused = payloads.flush(item.index());
                 });

@@ -10,34 +10,33 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The payloads in a simulated replica's write-ahead log. It survives every crash. */
-final class SimulatedJournal {
+public final class SimulatedJournal {
 
-    private static final int BYTES_MAX = 128 << 10;
+    
     private static final int WRITES_BEFORE_SYNC = 20;
 
     private final Path directory;
     private final List<FileWrite> writes = new ArrayList<>();
 
     /** @param directory has the files of the machine's payloads */
-    SimulatedJournal(Path directory) {
+    public SimulatedJournal(Path directory) {
         this.directory = directory;
     }
 
     /** Takes the store's waiting writes. Returns false if they need a flush instead. */
-    boolean take(PayloadStore payloads) {
-        List<FileWrite> taken = payloads.journal(BYTES_MAX);
+    public boolean take(PayloadStore payloads, int bytesMax) { List<FileWrite> taken = payloads.journal(bytesMax);
         if (taken != null) {
             writes.addAll(taken);
         }
         return taken != null;
     }
 
-    boolean isFull() {
+    public boolean isFull() {
         return writes.size() >= WRITES_BEFORE_SYNC;
     }
 
     /** Drops the writes once the store has synced them. */
-    void reclaim(PayloadStore payloads) {
+    public void reclaim(PayloadStore payloads) {
         try {
             payloads.syncJournaled();
             writes.clear();
@@ -46,7 +45,7 @@ final class SimulatedJournal {
         }
     }
 
-    void replay(StorageFiles files) throws IOException {
+    public void replay(StorageFiles files) throws IOException {
         for (FileWrite write : writes) {
             Path path = directory.resolve(write.file());
             if (files.exists(write.createsFile() ? directory : path)) {

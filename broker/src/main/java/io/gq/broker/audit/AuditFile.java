@@ -18,9 +18,15 @@ import java.util.Set;
  *
  * @param filesMax how many rotated files are kept, as {@code audit.log.1} (the newest) and up
  */
-public record AuditFile(Path path, long bytesMax, int filesMax) {
+public record AuditFile(Path path, long bytesMax, int filesMax) implements AuditLog.Output {
 
-    void append(byte[] lines) throws IOException {
+    @Override
+    public String toString() {
+        return path.toString();
+    }
+
+    @Override
+    public void append(byte[] lines) throws IOException {
         if (Files.exists(path) && Files.size(path) >= bytesMax) {
             rotate();
         }

@@ -30,8 +30,13 @@ public final class AuditLog implements AuditSink {
 
     private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
 
+    /** Where the lines go. */
+    public interface Output {
+        void append(byte[] lines) throws IOException;
+    }
+
     private final NodeId node;
-    private final AuditFile file;
+    private final Output file;
     private final InstantSource clock;
     private final Executor writer;
     private final Repeats repeats = new Repeats();
@@ -40,7 +45,7 @@ public final class AuditLog implements AuditSink {
     private boolean failing; // confined to the writer
 
     /** @param writer runs one task at a time */
-    public AuditLog(NodeId node, AuditFile file, InstantSource clock, Executor writer) {
+    public AuditLog(NodeId node, Output file, InstantSource clock, Executor writer) {
         this.node = node;
         this.file = file;
         this.clock = clock;
@@ -115,7 +120,7 @@ public final class AuditLog implements AuditSink {
         } catch (IOException e) {
             dropped.addAndGet(lines.stream().mapToLong(AuditLine::count).sum());
             if (!failing) {
-                LOG.error("cannot write the audit log, dropping events file={} cause={}", file.path(), e.toString());
+                LOG.error("cannot write the audit log, dropping events file={} cause={}", file, e.toString());
             }
             failing = true;
         }

@@ -2,9 +2,8 @@ package io.gq.broker.data;
 
 import io.gq.broker.config.HostPort;
 import io.gq.core.NodeId;
+import io.gq.core.io.StorageFiles;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
@@ -22,9 +21,11 @@ public final class AddressCache {
     private static final Logger log = LoggerFactory.getLogger(AddressCache.class);
     private static final String HEADER = "gq-addresses 1\n";
 
+    private final StorageFiles files;
     private final Path file;
 
-    AddressCache(Path file) {
+    AddressCache(StorageFiles files, Path file) {
+        this.files = files;
         this.file = file;
     }
 
@@ -32,10 +33,10 @@ public final class AddressCache {
     public synchronized Map<NodeId, Map<String, HostPort>> load() {
         Map<NodeId, Map<String, HostPort>> nodes = new TreeMap<>();
         try {
-            if (!Files.exists(file)) {
+            if (!files.exists(file)) {
                 return nodes;
             }
-            String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+            String text = DurableFiles.read(files, file);
             int crcAt = text.lastIndexOf('\n', text.length() - 2) + 1;
             String body = text.substring(0, crcAt);
             if (!body.startsWith(HEADER) || !text.substring(crcAt).trim().equals(DurableFiles.crc(body))) {
@@ -66,7 +67,7 @@ public final class AddressCache {
                                 .append(address)
                                 .append('\n')));
         try {
-            DurableFiles.replace(file, text + DurableFiles.crc(text.toString()) + "\n");
+            DurableFiles.replace(files, file, text + DurableFiles.crc(text.toString()) + "\n");
         } catch (IOException e) {
             log.warn("cannot write address cache file={} error={}", file, e.toString());
         }

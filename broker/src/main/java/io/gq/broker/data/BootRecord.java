@@ -2,6 +2,7 @@ package io.gq.broker.data;
 
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.io.StorageFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -35,11 +36,13 @@ public final class BootRecord {
     private static final Logger LOG = LoggerFactory.getLogger(BootRecord.class);
     private static final String MAGIC = "gq-boot 1\n";
 
+    private final StorageFiles files;
     private final Path file;
     private final Optional<String> bootId;
 
     /** @param bootId of the machine's present run; empty where it tells none: then every end but a clean stop counts as the machine's */
-    public BootRecord(Path directory, Optional<String> bootId) {
+    public BootRecord(StorageFiles files, Path directory, Optional<String> bootId) {
+        this.files = files;
         this.file = directory.resolve(NAME);
         this.bootId = bootId;
     }
@@ -72,10 +75,10 @@ public final class BootRecord {
     }
 
     private List<String> read() throws IOException {
-        if (!Files.exists(file)) {
+        if (!files.exists(file)) {
             return List.of();
         }
-        String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8); // bad characters fail the checksum
+        String text = DurableFiles.read(files, file);
         int crcAt = text.lastIndexOf("crc32c=");
         if (!text.startsWith(MAGIC)
                 || crcAt < 0
@@ -99,7 +102,7 @@ public final class BootRecord {
     private void write(String state) {
         String body = MAGIC + "state=" + state + "\n" + "boot_id=" + bootId.orElse("") + "\n";
         try {
-            DurableFiles.replace(file, body + "crc32c=" + DurableFiles.crc(body) + "\n");
+            DurableFiles.replace(files, file, body + "crc32c=" + DurableFiles.crc(body) + "\n");
         } catch (IOException e) {
             throw new BrokerException(ErrorCode.STORAGE_ERROR, "cannot write " + file + ": " + e, e);
         }

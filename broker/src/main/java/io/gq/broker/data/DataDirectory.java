@@ -7,19 +7,16 @@ import io.gq.core.NodeId;
 import io.gq.core.PeerId;
 import io.gq.core.UnsupportedVersionException;
 import io.gq.core.io.NativeDirectory;
+import io.gq.core.io.StorageFiles;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,15 +38,17 @@ public final class DataDirectory implements Closeable {
             Set.of(DirectoryLock.NAME, MetaFile.NAME + ".tmp", "lost+found", NativeDirectory.NAME);
 
     private final Path path;
-    private final DirectoryLock lock;
+    private final NodeDisk disk;
+    private final NodeDisk.Lock lock;
     private final AddressCache addresses;
     private MetaFile meta;
 
-    private DataDirectory(Path path, DirectoryLock lock, MetaFile meta) throws IOException {
+    private DataDirectory(NodeDisk disk, Path path, NodeDisk.Lock lock, MetaFile meta) {
+        this.disk = disk;
         this.path = path;
         this.lock = lock;
         this.meta = meta;
-        this.addresses = new AddressCache(path.resolve("gq.addresses"));
+        this.addresses = new AddressCache(disk.files(), path.resolve("gq.addresses"));
     }
 
     /**
@@ -58,16 +57,17 @@ public final class DataDirectory implements Closeable {
      * @throws BrokerException DATA_DIR_IN_USE where another process has it; DATA_DIR_MISMATCH where it belongs to another node or
      *     holds files that are not gq's; STORAGE_ERROR where it cannot be written or its own files are damaged
      */
-    public static DataDirectory open(Path directory, NodeId node, RandomGenerator random) {
+    public static DataDirectory open(NodeDisk disk, Path directory, NodeId node, RandomGenerator random) {
         Path path = directory.toAbsolutePath().normalize();
-        DirectoryLock lock = null;
+        StorageFiles files = disk.files();
+        NodeDisk.Lock lock = null;
         try {
-            createPrivate(path);
-            if (!formatted(path)) {
-                refuseStrangers(path); // before the lock, which would be a file of ours among theirs
+            disk.createPrivate(path);
+            if (!formatted(files, path)) {
+                refuseStrangers(files, path); // before the lock, which would be a file of ours among theirs
             }
-            lock = DirectoryLock.take(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-            return new DataDirectory(path, lock, meta(path, node, random));
+            lock = disk.lock(path);
+            return new DataDirectory(disk, path, lock, meta(files, path, node, random));
         } catch (IOException e) {
             closeQuietly(lock);
             throw new BrokerException(ErrorCode.STORAGE_ERROR, "cannot write to data_dir " + path + ": " + e, e);
@@ -78,8 +78,12 @@ public final class DataDirectory implements Closeable {
     }
 
     /** Whether some node stores, or has stored, its data there. */
-    public static boolean formatted(Path directory) {
-        return Files.exists(directory.resolve(MetaFile.NAME));
+    public static boolean formatted(StorageFiles files, Path directory) {
+        return files.exists(directory.resolve(MetaFile.NAME));
+    }
+
+    public StorageFiles files() {
+        return disk.files();
     }
 
     public Path path() {
@@ -149,7 +153,7 @@ public final class DataDirectory implements Closeable {
 
     private void write(MetaFile next) {
         try {
-            next.write(path.resolve(MetaFile.NAME));
+            next.write(files(), path.resolve(MetaFile.NAME));
         } catch (IOException e) {
             throw new BrokerException(ErrorCode.STORAGE_ERROR, "cannot write to data_dir " + path + ": " + e, e);
         }
@@ -174,7 +178,7 @@ public final class DataDirectory implements Closeable {
         MetaFile renewed = new MetaFile(
                 newPeer(meta.peer().node(), random), meta.clusterId(), meta.founders(), meta.featureLevel());
         try {
-            renewed.write(path.resolve(MetaFile.NAME));
+            renewed.write(files(), path.resolve(MetaFile.NAME));
         } catch (IOException e) {
             throw new BrokerException(ErrorCode.STORAGE_ERROR, "cannot write to data_dir " + path + ": " + e, e);
         }
@@ -184,7 +188,7 @@ public final class DataDirectory implements Closeable {
     /** Makes all files below these places of the directory durable, when nothing writes to them any more. */
     public void sync(Collection<Path> places) throws IOException {
         for (Path place : places) {
-            DurableFiles.syncTree(path.resolve(place));
+            disk.syncTree(path.resolve(place));
         }
     }
 
@@ -194,10 +198,11 @@ public final class DataDirectory implements Closeable {
         lock.close();
     }
 
-    private static MetaFile meta(Path path, NodeId node, RandomGenerator random) throws IOException {
+    private static MetaFile meta(StorageFiles files, Path path, NodeId node, RandomGenerator random)
+            throws IOException {
         Path file = path.resolve(MetaFile.NAME);
-        if (formatted(path)) {
-            MetaFile meta = MetaFile.read(file);
+        if (formatted(files, path)) {
+            MetaFile meta = MetaFile.read(files, file);
             if (!meta.peer().node().equals(node)) {
                 throw new BrokerException(
                         ErrorCode.DATA_DIR_MISMATCH,
@@ -205,25 +210,23 @@ public final class DataDirectory implements Closeable {
             }
             return meta;
         }
-        refuseStrangers(path);
+        refuseStrangers(files, path);
         MetaFile meta = new MetaFile(newPeer(node, random), Optional.empty(), List.of(), Feature.LEVEL_FIRST);
-        meta.write(file);
-        DurableFiles.syncDirectory(path.getParent() == null ? path : path.getParent());
+        meta.write(files, file);
+        files.syncDirectory(path.getParent() == null ? path : path.getParent());
         log.info("formatted dir={} peer={}", path, meta.peer());
         return meta;
     }
 
-    private static void refuseStrangers(Path path) throws IOException {
-        try (Stream<Path> files = Files.list(path)) {
-            Optional<Path> stranger = files.filter(
-                            f -> !NOBODYS.contains(f.getFileName().toString()))
-                    .findFirst();
-            if (stranger.isPresent() && !formatted(path)) { // not by another broker in this very moment
-                throw new BrokerException(
-                        ErrorCode.DATA_DIR_MISMATCH,
-                        "data_dir " + path + " contains " + stranger.get().getFileName() + " but no " + MetaFile.NAME
-                                + "; use an empty directory or an existing gq data directory");
-            }
+    private static void refuseStrangers(StorageFiles files, Path path) throws IOException {
+        Optional<Path> stranger = files.list(path).stream()
+                .filter(name -> !NOBODYS.contains(name.toString()))
+                .findFirst();
+        if (stranger.isPresent() && !formatted(files, path)) { // not by another broker in this very moment
+            throw new BrokerException(
+                    ErrorCode.DATA_DIR_MISMATCH,
+                    "data_dir " + path + " contains " + stranger.get() + " but no " + MetaFile.NAME
+                            + "; use an empty directory or an existing gq data directory");
         }
     }
 
@@ -231,17 +234,7 @@ public final class DataDirectory implements Closeable {
         return new PeerId(node, String.format(Locale.ROOT, "%016x", random.nextLong()));
     }
 
-    private static void createPrivate(Path path) throws IOException {
-        if (Files.isDirectory(path)) {
-            return;
-        }
-        if (path.getParent() != null) {
-            Files.createDirectories(path.getParent());
-        }
-        Files.createDirectory(path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-    }
-
-    private static void closeQuietly(@Nullable DirectoryLock lock) {
+    private static void closeQuietly(NodeDisk.@Nullable Lock lock) {
         if (lock != null) {
             lock.close();
         }

@@ -2,7 +2,6 @@ package io.gq.broker.data;
 
 import io.gq.core.time.Scheduler;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -42,11 +41,6 @@ public final class DiskGuard {
 
         /** Writes and deletes a small file. */
         void probe() throws IOException;
-
-        /** The disk that holds a directory. */
-        static Disk of(Path directory) {
-            return new DirectoryDisk(directory);
-        }
     }
 
     private final Scheduler scheduler;

@@ -1,16 +1,12 @@
 package io.gq.broker.data;
 
+import io.gq.core.io.StorageFile;
+import io.gq.core.io.StorageFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.util.List;
 import java.util.Locale;
-import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /** Small text files that are there whole or not at all. */
@@ -19,44 +15,20 @@ final class DurableFiles {
     private DurableFiles() {}
 
     /** Puts a file in the place of another; durable when it returns. */
-    static void replace(Path file, String text) throws IOException {
+    static void replace(StorageFiles files, Path file, String text) throws IOException {
         Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
-        try (FileChannel channel = FileChannel.open(
-                temporary, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
-            writeAll(channel, text);
-            channel.force(true);
+        try (StorageFile written = files.open(temporary)) {
+            written.truncate(0);
+            written.write(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)), 0);
+            written.force();
         }
-        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-        syncDirectory(file.getParent());
+        files.rename(temporary, file);
+        files.syncDirectory(file.getParent());
     }
 
-    static void writeAll(FileChannel channel, String text) throws IOException {
-        ByteBuffer bytes = ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
-        while (bytes.hasRemaining()) {
-            channel.write(bytes);
-        }
-    }
-
-    /** Makes creations and renames in a directory durable. */
-    static void syncDirectory(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
-    }
-
-    /** Makes everything in a directory and below durable; nothing happens where it is not there. */
-    static void syncTree(Path directory) throws IOException {
-        if (!Files.isDirectory(directory)) {
-            return;
-        }
-        List<Path> all;
-        try (Stream<Path> tree = Files.walk(directory)) {
-            all = tree.filter(p -> Files.isDirectory(p) || Files.isRegularFile(p))
-                    .toList();
-        }
-        for (Path path : all) {
-            syncDirectory(path);
-        }
+    /** Replaces invalid characters, so that the file fails its checksum. */
+    static String read(StorageFiles files, Path file) throws IOException {
+        return new String(files.readAll(file), StandardCharsets.UTF_8);
     }
 
     /** Eight hexadecimal digits. */

@@ -6,9 +6,8 @@ import io.gq.core.Feature;
 import io.gq.core.NodeId;
 import io.gq.core.PeerId;
 import io.gq.core.UnsupportedVersionException;
+import io.gq.core.io.StorageFiles;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -49,8 +48,8 @@ record MetaFile(PeerId peer, Optional<String> clusterId, List<PeerId> founders, 
      * @throws BrokerException with STORAGE_ERROR where the file is damaged
      * @throws UnsupportedVersionException where a newer version used the directory
      */
-    static MetaFile read(Path file) throws IOException {
-        String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+    static MetaFile read(StorageFiles files, Path file) throws IOException {
+        String text = DurableFiles.read(files, file);
         int crcAt = text.lastIndexOf("crc32c=");
         if (!text.startsWith(MAGIC + " ")) {
             throw damaged(file, "the header " + MAGIC);
@@ -96,7 +95,7 @@ record MetaFile(PeerId peer, Optional<String> clusterId, List<PeerId> founders, 
         }
     }
 
-    void write(Path file) throws IOException {
+    void write(StorageFiles files, Path file) throws IOException {
         boolean withLevel = featureLevel > Feature.LEVEL_FIRST;
         String body = MAGIC + " " + (withLevel ? WITH_LEVEL : VERSION) + "\n"
                 + "node_id=" + peer.node() + "\n"
@@ -104,7 +103,7 @@ record MetaFile(PeerId peer, Optional<String> clusterId, List<PeerId> founders, 
                 + "cluster_id=" + clusterId.orElse("") + "\n"
                 + "founders=" + founders.stream().map(PeerId::toString).collect(Collectors.joining(",")) + "\n"
                 + (withLevel ? "feature_level=" + featureLevel + "\n" : "");
-        DurableFiles.replace(file, body + "crc32c=" + DurableFiles.crc(body) + "\n");
+        DurableFiles.replace(files, file, body + "crc32c=" + DurableFiles.crc(body) + "\n");
     }
 
     private static String field(Map<String, String> fields, String name) {

@@ -1,9 +1,8 @@
 package io.gq.broker.data;
 
+import io.gq.core.io.StorageFiles;
 import io.gq.core.security.SecurityMode;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -21,9 +20,9 @@ public final class ModeMarker {
     private ModeMarker() {}
 
     /** Empty if the file is missing or corrupt. */
-    public static Optional<SecurityMode> load(Path dataDir) throws IOException {
+    public static Optional<SecurityMode> load(StorageFiles files, Path dataDir) throws IOException {
         try {
-            String text = Files.readString(dataDir.resolve(NAME), StandardCharsets.ISO_8859_1);
+            String text = DurableFiles.read(files, dataDir.resolve(NAME));
             return Arrays.stream(SecurityMode.values())
                     .filter(mode -> text(mode).equals(text))
                     .findFirst();
@@ -32,8 +31,8 @@ public final class ModeMarker {
         }
     }
 
-    public static void store(Path dataDir, SecurityMode mode) throws IOException {
-        DurableFiles.replace(dataDir.resolve(NAME), text(mode));
+    public static void store(StorageFiles files, Path dataDir, SecurityMode mode) throws IOException {
+        DurableFiles.replace(files, dataDir.resolve(NAME), text(mode));
     }
 
     private static String text(SecurityMode mode) {

@@ -2,8 +2,8 @@ package io.gq.broker.data;
 
 import io.gq.core.NodeId;
 import io.gq.core.PeerId;
+import io.gq.core.io.StorageFiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -25,9 +25,9 @@ public record RosterCache(long imageVersion, List<NodeId> voters, List<PeerId> r
     private static final RosterCache EMPTY = new RosterCache(0, List.of(), List.of());
     private static final String NAME = "gq.roster";
 
-    public static RosterCache load(Path dataDir) {
+    public static RosterCache load(StorageFiles files, Path dataDir) {
         try {
-            String text = Files.readString(dataDir.resolve(NAME));
+            String text = DurableFiles.read(files, dataDir.resolve(NAME));
             List<String> lines = text.lines().toList();
             RosterCache cache = new RosterCache(
                     Long.parseLong(lines.get(1)),
@@ -46,9 +46,9 @@ public record RosterCache(long imageVersion, List<NodeId> voters, List<PeerId> r
     }
 
     /** A failure is only logged. */
-    public void store(Path dataDir) {
+    public void store(StorageFiles files, Path dataDir) {
         try {
-            DurableFiles.replace(dataDir.resolve(NAME), text());
+            DurableFiles.replace(files, dataDir.resolve(NAME), text());
         } catch (IOException e) {
             LOG.warn("cannot write roster cache dir={} error={}", dataDir, e.toString());
         }

@@ -2,6 +2,7 @@ package io.gq.broker.data;
 
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.io.NioStorageFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -48,7 +49,8 @@ public final class StoppedDirectory implements Closeable {
      */
     public Optional<String> clusterId() {
         try {
-            return MetaFile.read(path.resolve(MetaFile.NAME)).clusterId();
+            return MetaFile.read(new NioStorageFiles(), path.resolve(MetaFile.NAME))
+                    .clusterId();
         } catch (IOException e) {
             throw new BrokerException(ErrorCode.STORAGE_ERROR, "file: " + path.resolve(MetaFile.NAME) + ": " + e, e);
         }

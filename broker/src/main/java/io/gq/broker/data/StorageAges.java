@@ -3,9 +3,8 @@ package io.gq.broker.data;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.PeerId;
+import io.gq.core.io.StorageFiles;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -34,6 +33,7 @@ public final class StorageAges {
     private static final String MAGIC = "gq-ages 1\n";
     private static final long AGE_MAX = 1L << 53; // nobody gets so old
 
+    private final StorageFiles files;
     private final Path file;
     private final PeerId self;
     private final Object writing = new Object(); // taken first: nobody who asks waits for a disk
@@ -41,7 +41,8 @@ public final class StorageAges {
     private long own;
 
     /** @param self the storage that the directory is */
-    public StorageAges(Path directory, PeerId self) {
+    public StorageAges(StorageFiles files, Path directory, PeerId self) {
+        this.files = files;
         this.file = directory.resolve(NAME);
         this.self = self;
         read();
@@ -103,11 +104,11 @@ public final class StorageAges {
     }
 
     private void read() {
-        if (!Files.exists(file)) {
+        if (!files.exists(file)) {
             return;
         }
         try {
-            String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+            String text = DurableFiles.read(files, file);
             int crcAt = text.lastIndexOf("crc32c=");
             if (!text.startsWith(MAGIC)
                     || crcAt < 0
@@ -149,7 +150,7 @@ public final class StorageAges {
 
     private void write(String text) {
         try {
-            DurableFiles.replace(file, text);
+            DurableFiles.replace(files, file, text);
         } catch (IOException e) {
             throw new BrokerException(ErrorCode.STORAGE_ERROR, "cannot write " + file + ": " + e, e);
         }

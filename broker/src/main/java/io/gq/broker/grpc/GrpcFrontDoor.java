@@ -6,35 +6,29 @@ import io.gq.broker.config.Listener;
 import io.gq.broker.config.LiveConfig;
 import io.gq.broker.config.ServerConfig;
 import io.gq.broker.security.Logins;
-import io.gq.broker.tls.Certificates;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.security.Authorizer;
 import io.gq.core.service.Address;
 import io.gq.core.service.FrontDoor;
-import io.gq.raft.transport.IoThreads;
 import io.grpc.BindableService;
 import io.grpc.Metadata;
 import io.grpc.Server;
+import io.grpc.ServerBuilder;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallExecutorSupplier;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
-import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
-import io.netty.buffer.ByteBufAllocator;
-import io.netty.channel.ChannelOption;
-import io.netty.channel.WriteBufferWaterMark;
 import java.io.IOException;
 import java.net.BindException;
-import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -53,20 +47,10 @@ public final class GrpcFrontDoor implements FrontDoor {
 
     private static final Duration STOP_LOOK = Duration.ofMillis(20);
 
-    /** With Netty's default of 64 KB, a fetch response takes a system call and a round of flow control for each 64 KB. */
-    private static final WriteBufferWaterMark WRITE_BUFFER = new WriteBufferWaterMark(256 << 10, 1 << 20);
-
-    private static final int FLOW_CONTROL_WINDOW_BYTES = 4 << 20;
-    /** Streams a client may reset in so many seconds; more is an attack. */
-    private static final int RESETS_MAX = 1000;
-
-    private static final int RESETS_SECONDS = 10;
-
     private final LongSupplier nanoTime;
     private final BrokerConfig config;
     private final LiveConfig live;
-    private final Certificates certificates;
-    private final IoThreads io;
+    private final Function<Listener, ServerBuilder<?>> transports;
     private final Executor executor;
     private final FrontDoorMetrics metrics;
     private final BrokerEndpoint clients;
@@ -82,7 +66,7 @@ public final class GrpcFrontDoor implements FrontDoor {
 
     /**
      * @param nanoTime monotonic, nanoseconds
-     * @param io has the event loops of the connections; outlives this door
+     * @param transports returns a builder with a listener's address, TLS and connection limits
      * @param executor runs calls; they do not block
      * @param clients what producers and consumers call; drained with this door
      * @param others beside it, and beside health and reflection, which are always there
@@ -91,8 +75,7 @@ public final class GrpcFrontDoor implements FrontDoor {
     public GrpcFrontDoor(
             LongSupplier nanoTime,
             LiveConfig live,
-            Certificates certificates,
-            IoThreads io,
+            Function<Listener, ServerBuilder<?>> transports,
             Executor executor,
             Logins logins,
             Authorizer authorizer,
@@ -104,8 +87,7 @@ public final class GrpcFrontDoor implements FrontDoor {
         this.nanoTime = nanoTime;
         this.config = live.current();
         this.live = live;
-        this.certificates = certificates;
-        this.io = io;
+        this.transports = transports;
         this.executor = executor;
         this.logins = logins;
         this.quotas = quotas;
@@ -195,19 +177,8 @@ public final class GrpcFrontDoor implements FrontDoor {
 
     private Server server(Listener listener) {
         ServerConfig limits = config.server();
-        InetSocketAddress address =
-                new InetSocketAddress(listener.bind().host(), listener.bind().port());
-        if (address.isUnresolved()) {
-            throw new BrokerException(
-                    ErrorCode.INVALID_CONFIG,
-                    "listeners." + listener.name() + ".bind: " + listener.bind() + " (expected: a host that resolves)",
-                    new UnknownHostException(listener.bind().host()));
-        }
-        NettyServerBuilder builder = NettyServerBuilder.forAddress(address)
-                .bossEventLoopGroup(io.loops())
-                .workerEventLoopGroup(io.loops())
-                .channelType(io.serverChannelType())
-                .executor(io::inRound) // only looks up the method, and so its executor
+        ServerBuilder<?> builder = transports
+                .apply(listener)
                 .intercept(sizes)
                 .intercept(quotas)
                 .intercept(gate) // runs first
@@ -220,26 +191,8 @@ public final class GrpcFrontDoor implements FrontDoor {
                         logins,
                         metrics))
                 .addStreamTracerFactory(sizes)
-                .maxInboundMessageSize(RequestSizes.BYTES_MAX)
-                .maxInboundMetadataSize(limits.headerBytesMax().toIntExact())
-                .maxConcurrentCallsPerConnection(limits.callsPerConnectionMax())
-                .maxConnectionIdle(limits.connectionIdleTimeout().toMillis(), TimeUnit.MILLISECONDS)
-                .keepAliveTime(limits.keepaliveInterval().toMillis(), TimeUnit.MILLISECONDS)
-                .keepAliveTimeout(limits.keepaliveTimeout().toMillis(), TimeUnit.MILLISECONDS)
-                .permitKeepAliveTime(limits.keepaliveMin().toMillis(), TimeUnit.MILLISECONDS)
-                .permitKeepAliveWithoutCalls(true)
-                .handshakeTimeout(limits.handshakeTimeout().toMillis(), TimeUnit.MILLISECONDS)
-                .maxRstFramesPerWindow(RESETS_MAX, RESETS_SECONDS)
-                .initialFlowControlWindow(FLOW_CONTROL_WINDOW_BYTES)
-                .withChildOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITE_BUFFER)
-                // gRPC's own allocator frees a chunk after each large response, and clears a new one for the next.
-                .withChildOption(ChannelOption.ALLOCATOR, ByteBufAllocator.DEFAULT)
                 .addService(health.getHealthService())
                 .addService(ProtoReflectionServiceV1.newInstance());
-        certificates
-                .of(listener)
-                .ifPresent(files -> builder.sslContext(
-                        TlsContexts.server(files, listener.tls().orElseThrow().clientAuth())));
         services.forEach(builder::addService);
         builder.callExecutor(new ServerCallExecutorSupplier() {
             @Override

@@ -12,7 +12,7 @@ import io.gq.core.replication.Leadership;
 import io.gq.core.time.Scheduler;
 import io.gq.proto.v1.ControllerCommand;
 import io.gq.proto.v1.SetBrokerState;
-import io.gq.raft.RatisGroup;
+import io.gq.raft.GroupReplica;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -34,7 +34,7 @@ public final class ControllerDuties {
     private final NodeId self;
     private final String clusterId;
     private final int foundingLevel;
-    private final Supplier<Optional<RatisGroup>> replica;
+    private final Supplier<Optional<GroupReplica>> replica;
     private final ImageHolder images;
     private final PeerTable peers;
     private final ControllerProposals proposals;
@@ -53,7 +53,7 @@ public final class ControllerDuties {
             NodeId self,
             String clusterId,
             int foundingLevel,
-            Supplier<Optional<RatisGroup>> replica,
+            Supplier<Optional<GroupReplica>> replica,
             ImageHolder images,
             PeerTable peers,
             ControllerProposals proposals,
@@ -92,7 +92,7 @@ public final class ControllerDuties {
     }
 
     private synchronized void tick() {
-        Leadership leadership = replica.get().map(RatisGroup::leadership).orElse(null);
+        Leadership leadership = replica.get().map(GroupReplica::leadership).orElse(null);
         if (leadership == null || leadership.role() != Leadership.Role.LEADER || !leadership.ready()) {
             return;
         }

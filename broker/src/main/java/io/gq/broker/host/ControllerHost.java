@@ -6,7 +6,7 @@ import io.gq.core.GroupId;
 import io.gq.core.NodeId;
 import io.gq.core.PeerId;
 import io.gq.core.time.Scheduler;
-import io.gq.raft.RatisGroup;
+import io.gq.raft.GroupReplica;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -31,9 +31,9 @@ public final class ControllerHost {
     private final List<PeerId> founders;
     private final ReplicaOpening opening;
     private final LeaderTable leaders;
-    private final Consumer<RatisGroup> onOpen;
+    private final Consumer<GroupReplica> onOpen;
     private final RetryingTask task;
-    private volatile @Nullable RatisGroup replica;
+    private volatile @Nullable GroupReplica replica;
 
     /** @param onOpen called each time the replica has been opened or rebuilt */
     public ControllerHost(
@@ -41,7 +41,7 @@ public final class ControllerHost {
             Founding.Membership membership,
             ReplicaOpening opening,
             LeaderTable leaders,
-            Consumer<RatisGroup> onOpen,
+            Consumer<GroupReplica> onOpen,
             Executor executor,
             Scheduler scheduler) {
         this.self = self;
@@ -78,7 +78,7 @@ public final class ControllerHost {
     }
 
     /** The replica, once it is open and a member. */
-    public Optional<RatisGroup> replica() {
+    public Optional<GroupReplica> replica() {
         return Optional.ofNullable(replica);
     }
 

@@ -29,7 +29,7 @@ import io.gq.partition.machine.PartitionView;
 import io.gq.partition.machine.config.PartitionConfig;
 import io.gq.partition.state.producer.ProducerState;
 import io.gq.partition.state.transaction.TransactionTable;
-import io.gq.raft.RatisGroup;
+import io.gq.raft.GroupReplica;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -46,7 +46,7 @@ public final class HostedPartition implements ScrubTarget, CompactionDuty.Target
 
     private final GroupId id;
     private final TopicPartition name;
-    private final RatisGroup group;
+    private final GroupReplica group;
     private final PartitionStateMachine machine;
     private final PartitionAppender appender;
     private final RetentionProposer retention;
@@ -67,7 +67,7 @@ public final class HostedPartition implements ScrubTarget, CompactionDuty.Target
     HostedPartition(
             GroupId id,
             TopicPartition name,
-            RatisGroup group,
+            GroupReplica group,
             PartitionStateMachine machine,
             PartitionAppender appender,
             RetentionProposer retention,
@@ -101,7 +101,7 @@ public final class HostedPartition implements ScrubTarget, CompactionDuty.Target
         return name;
     }
 
-    public RatisGroup group() {
+    public GroupReplica group() {
         return group;
     }
 
@@ -174,29 +174,27 @@ public final class HostedPartition implements ScrubTarget, CompactionDuty.Target
     }
 
     /** Takes a checkpoint if that lets trimmed segments be deleted. */
-    void checkpointAfterTrim(Duration timeout) {
+    CompletableFuture<?> checkpointAfterTrim(Duration timeout) {
         long logStart = machine.logStartOffset();
-        if (machine.segments().stream().anyMatch(s -> s.endOffset() <= logStart)) {
-            group.checkpoint(timeout).join();
-        }
+        return checkpointIf(machine.segments().stream().anyMatch(s -> s.endOffset() <= logStart), timeout);
     }
 
     /**
      * Takes a checkpoint where a crash would leave much to be applied anew: the Raft log asks for one by entries, of which each may hold thousands of
      * records.
      */
-    void checkpointBehindMuch(Duration timeout) {
-        if (machine.sinceCheckpoint() > APPLIED_ANEW_MAX) {
-            group.checkpoint(timeout).join();
-        }
+    CompletableFuture<?> checkpointBehindMuch(Duration timeout) {
+        return checkpointIf(machine.sinceCheckpoint() > APPLIED_ANEW_MAX, timeout);
+    }
+
+    private CompletableFuture<?> checkpointIf(boolean due, Duration timeout) {
+        return due ? group.checkpoint(timeout) : CompletableFuture.completedFuture(null);
     }
 
     /** Takes a checkpoint if {@link #export}, which runs during a backup's pause, would otherwise copy more changed rows. */
     public CompletableFuture<?> prepareExport(long copyBytesMax, Duration timeout) {
         machine.checkExportable();
-        return machine.changedRowBytes() > copyBytesMax
-                ? group.checkpoint(timeout)
-                : CompletableFuture.completedFuture(null);
+        return checkpointIf(machine.changedRowBytes() > copyBytesMax, timeout);
     }
 
     public PartitionExport export() {

@@ -4,8 +4,8 @@ import io.gq.broker.peer.LocalVoters;
 import io.gq.core.CoordinatorTopic;
 import io.gq.core.GroupId;
 import io.gq.core.NodeId;
-import io.gq.raft.RaftHost;
-import io.gq.raft.RatisGroup;
+import io.gq.raft.GroupHost;
+import io.gq.raft.GroupReplica;
 import io.gq.raft.VoterPosition;
 import java.util.HashMap;
 import java.util.List;
@@ -16,7 +16,7 @@ import java.util.OptionalLong;
 /** The replicas of all Raft servers of this node: partitions and the controller group. */
 public final class HostedVoters implements LocalVoters {
 
-    private final List<RaftHost> hosts;
+    private final List<GroupHost> hosts;
     private final HostedPartitions partitions;
 
     public HostedVoters(NodeHost host, HostedPartitions partitions) {
@@ -27,7 +27,7 @@ public final class HostedVoters implements LocalVoters {
     @Override
     public Map<GroupId, LeaderlessGroup> leaderless(NodeId dead) {
         Map<GroupId, LeaderlessGroup> leaderless = new HashMap<>();
-        for (RaftHost host : hosts) {
+        for (GroupHost host : hosts) {
             for (GroupId group : host.groups()) {
                 host.group(group).flatMap(g -> leaderless(g, dead)).ifPresent(state -> leaderless.put(group, state));
             }
@@ -62,7 +62,7 @@ public final class HostedVoters implements LocalVoters {
         return find(group).flatMap(g -> leaderless(g, dead));
     }
 
-    private static Optional<LeaderlessGroup> leaderless(RatisGroup group, NodeId dead) {
+    private static Optional<LeaderlessGroup> leaderless(GroupReplica group, NodeId dead) {
         if (group.leadership().leader().filter(leader -> !leader.equals(dead)).isPresent()) {
             return Optional.empty(); // most groups, and far cheaper to find out
         }
@@ -78,12 +78,12 @@ public final class HostedVoters implements LocalVoters {
 
     @Override
     public boolean stand(GroupId group) {
-        return find(group).map(RatisGroup::startElection).orElse(false);
+        return find(group).map(GroupReplica::startElection).orElse(false);
     }
 
     @Override
     public void putOff(GroupId group) {
-        find(group).ifPresent(RatisGroup::putOffElection);
+        find(group).ifPresent(GroupReplica::putOffElection);
     }
 
     @Override
@@ -96,7 +96,9 @@ public final class HostedVoters implements LocalVoters {
                 .orElse(true);
     }
 
-    private Optional<RatisGroup> find(GroupId group) {
-        return hosts.stream().flatMap(host -> host.group(group).stream()).findFirst();
+    private Optional<GroupReplica> find(GroupId group) {
+        return hosts.stream()
+                .<GroupReplica>flatMap(host -> host.group(group).stream())
+                .findFirst();
     }
 }

@@ -27,7 +27,7 @@ public final class KnownRoster {
         this.directory = directory;
         this.images = images;
         this.peers = peers;
-        this.known = RosterCache.load(directory.path());
+        this.known = RosterCache.load(directory.files(), directory.path());
         peers.removed(known.removed(), List.of());
     }
 
@@ -68,7 +68,7 @@ public final class KnownRoster {
                 image.version(), image.roster().possibleVoters(), image.roster().removed());
         if (!next.voters().equals(known.voters()) || !next.removed().equals(known.removed())) {
             known = next;
-            next.store(directory.path());
+            next.store(directory.files(), directory.path());
         }
         peers.removed(next.removed(), image.removedNodes());
     }

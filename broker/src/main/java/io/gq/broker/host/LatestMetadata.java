@@ -7,7 +7,7 @@ import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.Feature;
 import io.gq.core.time.Scheduler;
-import io.gq.raft.RatisGroup;
+import io.gq.raft.GroupReplica;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -31,7 +31,7 @@ public final class LatestMetadata {
     private static final long NOTHING_LOST = -1;
 
     private final ImageHolder images;
-    private final Supplier<Optional<RatisGroup>> replica;
+    private final Supplier<Optional<GroupReplica>> replica;
     private final LongFunction<CompletableFuture<?>> skipVersions;
     private final Duration timeout;
     private final Executor executor;
@@ -44,7 +44,7 @@ public final class LatestMetadata {
      */
     public LatestMetadata(
             ImageHolder images,
-            Supplier<Optional<RatisGroup>> replica,
+            Supplier<Optional<GroupReplica>> replica,
             LongFunction<CompletableFuture<?>> skipVersions,
             Duration timeout,
             Executor executor,
@@ -64,7 +64,7 @@ public final class LatestMetadata {
      */
     public CompletableFuture<ClusterImage> confirm(long seenVersion) {
         ClusterImage held = images.image();
-        RatisGroup group = replica.get().orElse(null);
+        GroupReplica group = replica.get().orElse(null);
         if (group == null) {
             return CompletableFuture.failedFuture(
                     new BrokerException(ErrorCode.NOT_READY, "This broker's replica of the controller is not open."));
@@ -81,7 +81,7 @@ public final class LatestMetadata {
     }
 
     /** A replica that opens behind the broker's image is either replaying or has lost changes; only the leader can tell which. */
-    public void opened(RatisGroup group) {
+    public void opened(GroupReplica group) {
         if (lostVersion.get() != NOTHING_LOST
                 || machine(group).image().version() < images.image().version()) {
             check.ask();
@@ -109,7 +109,7 @@ public final class LatestMetadata {
                 : skipVersions.apply(lost).thenRun(() -> lostVersion.compareAndSet(lost, NOTHING_LOST));
     }
 
-    private static ControllerStateMachine machine(RatisGroup group) {
+    private static ControllerStateMachine machine(GroupReplica group) {
         return (ControllerStateMachine) group.machine();
     }
 }

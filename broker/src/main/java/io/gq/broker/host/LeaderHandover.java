@@ -4,7 +4,8 @@ import io.gq.core.NodeId;
 import io.gq.core.PeerId;
 import io.gq.core.replication.Leadership;
 import io.gq.core.time.Scheduler;
-import io.gq.raft.RatisGroup;
+import io.gq.core.time.Waits;
+import io.gq.raft.GroupReplica;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -38,20 +39,23 @@ public final class LeaderHandover {
     private final Predicate<NodeId> takesOver;
     private final Scheduler scheduler;
     private final LongSupplier nanoClock;
+    private final Waits waits;
 
     /** @param takesOver whether a node is alive and not stopping itself, asked before each attempt */
-    public LeaderHandover(NodeId self, Predicate<NodeId> takesOver, Scheduler scheduler, LongSupplier nanoClock) {
+    public LeaderHandover(
+            NodeId self, Predicate<NodeId> takesOver, Scheduler scheduler, LongSupplier nanoClock, Waits waits) {
         this.self = self;
         this.takesOver = takesOver;
         this.scheduler = scheduler;
         this.nanoClock = nanoClock;
+        this.waits = waits;
     }
 
-    public void run(List<RatisGroup> led, Duration timeout) {
+    public void run(List<GroupReplica> led, Duration timeout) {
         long deadline = nanoClock.getAsLong() + timeout.toNanos();
-        List<RatisGroup> left = led;
+        List<GroupReplica> left = led;
         while (!left.isEmpty() && nanoClock.getAsLong() < deadline) {
-            Deque<RatisGroup> waiting = new ConcurrentLinkedDeque<>(left);
+            Deque<GroupReplica> waiting = new ConcurrentLinkedDeque<>(left);
             waiting.removeIf(group -> target(group).isEmpty());
             if (waiting.isEmpty()) {
                 break;
@@ -61,8 +65,8 @@ public final class LeaderHandover {
             for (int lane = 0; lane < count; lane++) {
                 lanes.add(moveOn(waiting, deadline));
             }
-            CompletableFuture.allOf(lanes.toArray(CompletableFuture[]::new)).join();
-            List<RatisGroup> stillLed = left.stream()
+            waits.join(CompletableFuture.allOf(lanes.toArray(CompletableFuture[]::new)));
+            List<GroupReplica> stillLed = left.stream()
                     .filter(g -> g.leadership().role() == Leadership.Role.LEADER)
                     .toList();
             if (stillLed.size() == left.size()) {
@@ -80,13 +84,13 @@ public final class LeaderHandover {
     private void rest() {
         CompletableFuture<Void> rested = new CompletableFuture<>();
         scheduler.after(REST, () -> rested.complete(null));
-        rested.join();
+        waits.join(rested);
     }
 
     /** Moves one group after the other until none waits or the time has passed; never fails. */
-    private CompletableFuture<Void> moveOn(Deque<RatisGroup> waiting, long deadline) {
+    private CompletableFuture<Void> moveOn(Deque<GroupReplica> waiting, long deadline) {
         long timeLeft = deadline - nanoClock.getAsLong();
-        RatisGroup group = timeLeft > 0 ? waiting.poll() : null;
+        GroupReplica group = timeLeft > 0 ? waiting.poll() : null;
         if (group == null) {
             return CompletableFuture.completedFuture(null);
         }
@@ -98,7 +102,7 @@ public final class LeaderHandover {
     }
 
     /** The most up-to-date other voter that takes over. */
-    private Optional<NodeId> target(RatisGroup group) {
+    private Optional<NodeId> target(GroupReplica group) {
         Map<PeerId, Long> lags = group.status().lags();
         return group.members().voters().stream()
                 .filter(peer -> !peer.node().equals(self) && takesOver.test(peer.node()))

@@ -5,7 +5,7 @@ import io.gq.controller.image.ClusterImage;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.NodeId;
-import io.gq.raft.RatisGroup;
+import io.gq.raft.GroupReplica;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -24,7 +24,7 @@ public final class LocalMember {
         return Optional.ofNullable(member);
     }
 
-    public Optional<RatisGroup> controllerReplica() {
+    public Optional<GroupReplica> controllerReplica() {
         return get().flatMap(joined -> joined.controller().replica());
     }
 

@@ -4,6 +4,7 @@ import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.config.Listener;
 import io.gq.broker.config.RaftSettings;
 import io.gq.broker.config.StorageConfig;
+import io.gq.broker.data.NodeDisk;
 import io.gq.broker.metadata.ImageHolder;
 import io.gq.broker.metadata.PeerTable;
 import io.gq.broker.peer.PeerSnapshots;
@@ -16,6 +17,7 @@ import io.gq.core.Features;
 import io.gq.core.GroupId;
 import io.gq.core.PeerId;
 import io.gq.core.io.StorageFiles;
+import io.gq.core.store.StateStore;
 import io.gq.core.time.Scheduler;
 import io.gq.partition.leader.append.AppenderConfig;
 import io.gq.partition.leader.delay.DelayedDispatcher;
@@ -27,16 +29,13 @@ import io.gq.partition.machine.ReplicaListener;
 import io.gq.partition.table.TableMemory;
 import io.gq.raft.AddressBook;
 import io.gq.raft.Distrust;
+import io.gq.raft.GroupHost;
 import io.gq.raft.GroupListener;
 import io.gq.raft.RaftConfig;
 import io.gq.raft.RaftEnvironment;
-import io.gq.raft.RaftHost;
 import io.gq.raft.RaftHostKind;
 import io.gq.raft.RaftNode;
 import io.gq.raft.RaftTls;
-import io.gq.raft.transport.IoThreads;
-import io.gq.store.RocksStateStore;
-import io.gq.store.RocksStateStoreConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -83,6 +82,11 @@ public final class NodeHost implements AutoCloseable {
     private static final String PARTITIONS = "partitions";
     private static final String REPLICATED = "raft_replicated";
 
+    /** Starts a Raft server without groups. */
+    public interface RaftStarter {
+        GroupHost start(RaftNode node, RaftConfig config, RaftEnvironment environment) throws IOException;
+    }
+
     /**
      * What a host takes from the process.
      *
@@ -91,6 +95,7 @@ public final class NodeHost implements AutoCloseable {
      * @param deliveries what delayed records are delivered by
      */
     public record Environment(
+            NodeDisk storage,
             StorageFiles files,
             InstantSource clock,
             LongSupplier nanoClock,
@@ -98,22 +103,22 @@ public final class NodeHost implements AutoCloseable {
             Executor events,
             Executor background,
             Executor disk,
-            IoThreads io,
+            RaftStarter rafts,
             Certificates certificates,
             TableMemory tableMemory,
             PartitionMetrics metrics,
             DelayedDispatcher.Outside deliveries) {}
 
-    private final RocksStateStore store;
-    private final RaftHost controllerRaft;
-    private final Map<Durability, RaftHost> partitionRafts;
+    private final StateStore store;
+    private final GroupHost controllerRaft;
+    private final Map<Durability, GroupHost> partitionRafts;
     private final ControllerMachines controllerMachines;
     private final Map<Durability, PartitionMachines> partitionMachines;
 
     private NodeHost(
-            RocksStateStore store,
-            RaftHost controllerRaft,
-            Map<Durability, RaftHost> partitionRafts,
+            StateStore store,
+            GroupHost controllerRaft,
+            Map<Durability, GroupHost> partitionRafts,
             ControllerMachines controllerMachines,
             Map<Durability, PartitionMachines> partitionMachines) {
         this.store = store;
@@ -148,8 +153,7 @@ public final class NodeHost implements AutoCloseable {
                 kind -> book.put(
                         kind, a.node(), a.endpoint().getHost(), a.endpoint().getPort())));
         CheckpointScheduler checkpoints = new CheckpointScheduler(env.tableMemory(), env.background());
-        RocksStateStore store =
-                RocksStateStore.open(dataDir.resolve("state"), tables(config.storage()), env.nanoClock());
+        StateStore store = env.storage().openStore(dataDir.resolve("state"), config.storage(), env.nanoClock());
         ControllerMachines controllerMachines =
                 new ControllerMachines(dataDir.resolve("controller/machine"), env.files(), images::publish);
         Map<Durability, PartitionMachines> partitionMachines = new EnumMap<>(Durability.class);
@@ -169,29 +173,29 @@ public final class NodeHost implements AutoCloseable {
                             env.deliveries(),
                             replicaEvents));
         }
-        List<RaftHost> started = new ArrayList<>();
+        List<GroupHost> started = new ArrayList<>();
         try {
-            RaftHost controllerRaft = raft(
+            GroupHost controllerRaft = raft(
                     RaftHostKind.CONTROLLER,
                     self,
                     dataDir,
                     "controller/raft",
-                    env.certificates(),
+                    env,
                     config.listener(Listener.CONTROLLER),
                     controllerRaft(config.raft()),
                     raftEnvironment(images, book, snapshots, controllerEvents, env));
             started.add(controllerRaft);
             RaftEnvironment partitions = raftEnvironment(images, book, snapshots, partitionEvents, env);
-            Map<Durability, RaftHost> partitionRafts = new EnumMap<>(Durability.class);
+            Map<Durability, GroupHost> partitionRafts = new EnumMap<>(Durability.class);
             for (Durability durability : Durability.values()) {
-                RaftHost raft = partitionRaft(durability, self, dataDir, config, env.certificates(), partitions);
+                GroupHost raft = partitionRaft(durability, self, dataDir, config, env, partitions);
                 started.add(raft);
                 partitionRafts.put(durability, raft);
             }
             return new NodeHost(store, controllerRaft, partitionRafts, controllerMachines, partitionMachines);
         } catch (RuntimeException | IOException e) {
-            started.forEach(RaftHost::close);
-            store.close();
+            started.forEach(GroupHost::close);
+            close(store);
             throw e;
         }
     }
@@ -203,12 +207,12 @@ public final class NodeHost implements AutoCloseable {
         };
     }
 
-    private static RaftHost partitionRaft(
+    private static GroupHost partitionRaft(
             Durability durability,
             PeerId self,
             Path dataDir,
             BrokerConfig config,
-            Certificates certificates,
+            Environment env,
             RaftEnvironment environment)
             throws IOException {
         RaftConfig raftConfig = partitionRaft(config.raft());
@@ -219,7 +223,7 @@ public final class NodeHost implements AutoCloseable {
                         self,
                         dataDir,
                         "raft",
-                        certificates,
+                        env,
                         config.listener(Listener.RAFT),
                         raftConfig,
                         environment);
@@ -229,30 +233,30 @@ public final class NodeHost implements AutoCloseable {
                         self,
                         dataDir,
                         REPLICATED,
-                        certificates,
+                        env,
                         config.listener(Listener.RAFT_REPLICATED),
                         raftConfig.withoutSyncedLog(),
                         environment);
         };
     }
 
-    public RaftHost controllerRaft() {
+    public GroupHost controllerRaft() {
         return controllerRaft;
     }
 
     /** The server of the partitions of a durability class. */
-    public RaftHost partitionRaft(Durability durability) {
+    public GroupHost partitionRaft(Durability durability) {
         return Objects.requireNonNull(partitionRafts.get(durability));
     }
 
     /** The servers of all classes. */
-    public Collection<RaftHost> partitionRafts() {
+    public Collection<GroupHost> partitionRafts() {
         return Collections.unmodifiableCollection(partitionRafts.values());
     }
 
     /** All Raft servers of the node, the controller's first. */
-    public List<RaftHost> rafts() {
-        List<RaftHost> all = new ArrayList<>();
+    public List<GroupHost> rafts() {
+        List<GroupHost> all = new ArrayList<>();
         all.add(controllerRaft);
         all.addAll(partitionRafts.values());
         return all;
@@ -261,7 +265,7 @@ public final class NodeHost implements AutoCloseable {
     /** Why the node serves no partition again before its process has ended; empty where it does. */
     public List<String> notLiveReasons() {
         return rafts().stream()
-                .filter(RaftHost::closedByItself)
+                .filter(GroupHost::closedByItself)
                 .map(raft -> "the " + raft.kind().label() + " Raft server stopped unexpectedly")
                 .toList();
     }
@@ -341,9 +345,17 @@ public final class NodeHost implements AutoCloseable {
     /** Closes every group and all servers, then the store. */
     @Override
     public void close() {
-        partitionRafts.values().forEach(RaftHost::close);
+        partitionRafts.values().forEach(GroupHost::close);
         controllerRaft.close();
-        store.close();
+        close(store);
+    }
+
+    private static void close(StateStore store) {
+        try {
+            store.close();
+        } catch (IOException e) {
+            LOG.warn("cannot close the state store cause={}", e.toString());
+        }
     }
 
     private static void raftKind(String listener, java.util.function.Consumer<RaftHostKind> found) {
@@ -356,27 +368,31 @@ public final class NodeHost implements AutoCloseable {
         }
     }
 
-    private static RaftHost raft(
+    private static GroupHost raft(
             RaftHostKind kind,
             PeerId self,
             Path dataDir,
             String directory,
-            Certificates certificates,
+            Environment env,
             Listener listener,
             RaftConfig raftConfig,
             RaftEnvironment environment)
             throws IOException {
-        return RaftHost.start(
-                new RaftNode(
-                        kind,
-                        self,
-                        dataDir.resolve(directory),
-                        dataDir.resolve(PARTITIONS),
-                        listener.bind().host(),
-                        listener.bind().port(),
-                        certificates.of(listener).map(files -> new RaftTls(files, certificates.peers()::include))),
-                raftConfig,
-                environment);
+        Certificates certificates = env.certificates();
+        return env.rafts()
+                .start(
+                        new RaftNode(
+                                kind,
+                                self,
+                                dataDir.resolve(directory),
+                                dataDir.resolve(PARTITIONS),
+                                listener.bind().host(),
+                                listener.bind().port(),
+                                certificates
+                                        .of(listener)
+                                        .map(files -> new RaftTls(files, certificates.peers()::include))),
+                        raftConfig,
+                        environment);
     }
 
     private static RaftEnvironment raftEnvironment(
@@ -395,8 +411,7 @@ public final class NodeHost implements AutoCloseable {
                 env.nanoClock(),
                 env.scheduler(),
                 env.events(),
-                env.background(),
-                env.io());
+                env.background());
     }
 
     private static RaftConfig partitionRaft(RaftSettings s) {
@@ -413,13 +428,6 @@ public final class NodeHost implements AutoCloseable {
                 .withElectionTimeout(s.controllerElectionTimeoutMin(), s.controllerElectionTimeoutMax())
                 .withTimeouts(s.requestTimeout(), s.catchUpTimeout())
                 .withLog(controller.segmentBytes(), s.controllerSnapshotEntries(), controller.laggingEntriesMax());
-    }
-
-    private static RocksStateStoreConfig tables(StorageConfig s) {
-        return new RocksStateStoreConfig(
-                s.storeBytes(),
-                s.writeCacheBytes(),
-                RocksStateStoreConfig.defaults().openFilesMax());
     }
 
     private static PartitionMachines.NodeSettings settings(BrokerConfig config) {

@@ -3,7 +3,7 @@ package io.gq.broker.host;
 import io.gq.broker.peer.Mesh;
 import io.gq.core.GroupId;
 import io.gq.core.time.Scheduler;
-import io.gq.raft.RaftHost;
+import io.gq.raft.GroupHost;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -50,9 +50,9 @@ public final class OwnDisk implements Mesh.OwnDisk {
     }
 
     /** The logs that wait for the disk. */
-    public static Map<GroupId, Long> waiting(List<RaftHost> hosts) {
+    public static Map<GroupId, Long> waiting(List<GroupHost> hosts) {
         Map<GroupId, Long> waiting = new HashMap<>();
-        hosts.stream().filter(RaftHost::synced).forEach(host -> waiting.putAll(host.waitingWrites()));
+        hosts.stream().filter(GroupHost::synced).forEach(host -> waiting.putAll(host.waitingWrites()));
         return waiting;
     }
 

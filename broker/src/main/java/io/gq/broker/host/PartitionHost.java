@@ -11,9 +11,9 @@ import io.gq.core.GroupId;
 import io.gq.core.NodeId;
 import io.gq.core.replication.Leadership;
 import io.gq.partition.machine.PartitionStateMachine;
+import io.gq.raft.GroupHost;
+import io.gq.raft.GroupReplica;
 import io.gq.raft.Presence;
-import io.gq.raft.RaftHost;
-import io.gq.raft.RatisGroup;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -31,7 +31,7 @@ public final class PartitionHost {
     private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(30);
 
     /** What the groups of one durability class are hosted by. */
-    public record Lane(RaftHost raft, PartitionMachines machines, ReplicaOpening opening) {}
+    public record Lane(GroupHost raft, PartitionMachines machines, ReplicaOpening opening) {}
 
     private final Map<Durability, Lane> lanes;
     private final ImageHolder images;
@@ -94,7 +94,7 @@ public final class PartitionHost {
 
     /** The old replica may be deleted as soon as the new one serves, so the copy must be on disk in either durability mode. */
     private static CompletableFuture<ReplicaOpening.Opened> synced(ReplicaOpening.Opened opened) {
-        RatisGroup group = opened.group();
+        GroupReplica group = opened.group();
         return group.readBarrier(SYNC_TIMEOUT)
                 .thenCompose(caughtUp -> group.checkpoint(SYNC_TIMEOUT))
                 .thenApply(index -> opened);
@@ -119,7 +119,7 @@ public final class PartitionHost {
         }
     }
 
-    private record NewReplica(RatisGroup group, LeaderTable leaders) implements FirstElections.Replica {
+    private record NewReplica(GroupReplica group, LeaderTable leaders) implements FirstElections.Replica {
         @Override
         public boolean leaderKnown() {
             Leadership leadership = group.leadership();

@@ -34,8 +34,8 @@ import io.gq.partition.machine.ReplicaListener;
 import io.gq.partition.machine.config.CompactionPolicy;
 import io.gq.partition.machine.config.PartitionConfig;
 import io.gq.partition.machine.config.TimestampType;
+import io.gq.raft.GroupReplica;
 import io.gq.raft.PayloadExamination;
-import io.gq.raft.RatisGroup;
 import io.gq.raft.StateMachineFactory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -148,7 +148,7 @@ public final class PartitionMachines implements StateMachineFactory, PayloadExam
     }
 
     /** A replica with what serves it; not yet serving. */
-    HostedPartition host(GroupImage assigned, RatisGroup group) {
+    HostedPartition host(GroupImage assigned, GroupReplica group) {
         PartitionStateMachine machine = (PartitionStateMachine) group.machine();
         CommitWaiters waiters = new CommitWaiters();
         machine.onHighWatermark(highWatermark -> waiters.wake());

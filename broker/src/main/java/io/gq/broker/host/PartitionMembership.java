@@ -14,7 +14,7 @@ import io.gq.partition.machine.PartitionStateMachine;
 import io.gq.partition.machine.command.LoggedAssignment;
 import io.gq.partition.machine.command.PartitionCommand;
 import io.gq.proto.v1.ReplicaStatus;
-import io.gq.raft.RatisGroup;
+import io.gq.raft.GroupReplica;
 import io.gq.raft.leader.CopyThrottle;
 import java.time.Duration;
 import java.util.List;
@@ -56,13 +56,13 @@ public final class PartitionMembership {
         this.executor = executor;
     }
 
-    public CompletableFuture<LogPosition> dismiss(RatisGroup group, NodeId node) {
+    public CompletableFuture<LogPosition> dismiss(GroupReplica group, NodeId node) {
         return record(group, assignment(group))
                 .thenComposeAsync(
                         done -> group.dismiss(node, () -> checkMember(group, node), CHANGE_TIMEOUT), executor);
     }
 
-    public CompletableFuture<Void> admit(RatisGroup group, PeerId peer, Duration timeout) {
+    public CompletableFuture<Void> admit(GroupReplica group, PeerId peer, Duration timeout) {
         Assignment assignment = assignment(group);
         CopyThrottle limit = assignment.replicas().contains(peer.node()) ? null : throttle;
         return record(group, assignment)
@@ -71,7 +71,7 @@ public final class PartitionMembership {
     }
 
     /** Works on the assignment's step, and completes with true if the controller may now finish it. */
-    public CompletableFuture<Boolean> advance(RatisGroup group, Assignment assignment) {
+    public CompletableFuture<Boolean> advance(GroupReplica group, Assignment assignment) {
         Assignment.Step step = assignment.step().orElseThrow();
         return record(group, assignment)
                 .thenComposeAsync(
@@ -87,13 +87,13 @@ public final class PartitionMembership {
                         executor);
     }
 
-    private CompletableFuture<Boolean> remove(RatisGroup group, Assignment assignment, NodeId node) {
+    private CompletableFuture<Boolean> remove(GroupReplica group, Assignment assignment, NodeId node) {
         return group.retire(node, assignment.afterStep(), () -> checkCurrent(group, assignment), CHANGE_TIMEOUT)
                 .thenApply(position -> true);
     }
 
     /** The next leader removes this replica. */
-    private CompletableFuture<Boolean> handOver(RatisGroup group, Assignment assignment) {
+    private CompletableFuture<Boolean> handOver(GroupReplica group, Assignment assignment) {
         List<NodeId> successors = Stream.concat(assignment.target().stream(), assignment.afterStep().stream())
                 .distinct()
                 .toList();
@@ -111,7 +111,7 @@ public final class PartitionMembership {
         });
     }
 
-    private CompletableFuture<Boolean> transfer(RatisGroup group, NodeId node) {
+    private CompletableFuture<Boolean> transfer(GroupReplica group, NodeId node) {
         return isCompleteVoter(group, node)
                 .thenCompose(complete -> complete
                         ? group.transferLeadership(node, TRANSFER_TIMEOUT).thenApply(done -> true)
@@ -119,7 +119,7 @@ public final class PartitionMembership {
                 .exceptionally(failure -> false);
     }
 
-    private CompletableFuture<Boolean> isCompleteVoter(RatisGroup group, NodeId node) {
+    private CompletableFuture<Boolean> isCompleteVoter(GroupReplica group, NodeId node) {
         if (!group.members().contains(node) || !alive.test(node)) {
             return CompletableFuture.completedFuture(false);
         }
@@ -130,7 +130,7 @@ public final class PartitionMembership {
                         && group.isCommittedVoter(PeerId.parse(status.getPeerId())));
     }
 
-    private static CompletableFuture<?> record(RatisGroup group, Assignment assignment) {
+    private static CompletableFuture<?> record(GroupReplica group, Assignment assignment) {
         PartitionStateMachine machine = machine(group);
         if (machine.assignment().epoch() >= assignment.epoch()) {
             return CompletableFuture.completedFuture(null);
@@ -139,7 +139,7 @@ public final class PartitionMembership {
                 .submit(timestampMs -> new PartitionCommand.Assign(timestampMs, toLog(assignment)), 0);
     }
 
-    private void checkMember(RatisGroup group, NodeId node) {
+    private void checkMember(GroupReplica group, NodeId node) {
         LoggedAssignment logged = machine(group).assignment();
         List<NodeId> members = logged.epoch() == 0 ? assignment(group).replicas() : logged.members();
         if (!members.contains(node)) {
@@ -152,7 +152,7 @@ public final class PartitionMembership {
         }
     }
 
-    private static void checkCurrent(RatisGroup group, Assignment assignment) {
+    private static void checkCurrent(GroupReplica group, Assignment assignment) {
         LoggedAssignment logged = machine(group).assignment();
         if (!logged.equals(toLog(assignment))) {
             throw new BrokerException(
@@ -162,7 +162,7 @@ public final class PartitionMembership {
         }
     }
 
-    private Assignment assignment(RatisGroup group) {
+    private Assignment assignment(GroupReplica group) {
         return images.image()
                 .group(group.id())
                 .orElseThrow(() -> new BrokerException(
@@ -175,7 +175,7 @@ public final class PartitionMembership {
         return new LoggedAssignment(assignment.epoch(), assignment.afterStep());
     }
 
-    private static PartitionStateMachine machine(RatisGroup group) {
+    private static PartitionStateMachine machine(GroupReplica group) {
         return (PartitionStateMachine) group.machine();
     }
 }

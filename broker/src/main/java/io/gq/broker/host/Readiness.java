@@ -11,7 +11,7 @@ import io.gq.core.GroupId;
 import io.gq.core.NodeId;
 import io.gq.core.TopicPartition;
 import io.gq.core.service.HealthReport;
-import io.gq.raft.RatisGroup;
+import io.gq.raft.GroupReplica;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -96,7 +96,7 @@ public final class Readiness {
             reasons.add("Waiting for the other controllers in order to form or join the cluster.");
             return HealthReport.of(reasons);
         }
-        RatisGroup controller = member.controller().replica().orElse(null);
+        GroupReplica controller = member.controller().replica().orElse(null);
         if (controller == null
                 || !recently.led(controller, controller.leadership().leader().isPresent())) {
             reasons.add("The controller has no leader.");

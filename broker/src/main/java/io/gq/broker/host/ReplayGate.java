@@ -2,7 +2,7 @@ package io.gq.broker.host;
 
 import io.gq.broker.metadata.ImageHolder;
 import io.gq.controller.image.ClusterImage;
-import io.gq.raft.RatisGroup;
+import io.gq.raft.GroupReplica;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 
@@ -32,7 +32,7 @@ public final class ReplayGate {
         }
     }
 
-    public void controllerOpened(RatisGroup replica) {
+    public void controllerOpened(GroupReplica replica) {
         var unused = replica.replayed()
                 .thenRunAsync(
                         () -> {

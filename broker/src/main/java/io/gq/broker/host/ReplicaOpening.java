@@ -8,9 +8,9 @@ import io.gq.core.PeerId;
 import io.gq.core.io.UnreadableFileException;
 import io.gq.core.replication.LogPosition;
 import io.gq.raft.Distrust;
+import io.gq.raft.GroupHost;
+import io.gq.raft.GroupReplica;
 import io.gq.raft.Presence;
-import io.gq.raft.RaftHost;
-import io.gq.raft.RatisGroup;
 import io.gq.raft.StateMachineFactory;
 import java.util.List;
 import java.util.Map;
@@ -45,12 +45,12 @@ public final class ReplicaOpening {
     static final int UNREADABLE_ATTEMPTS = 20;
 
     private final PeerId self;
-    private final RaftHost raft;
+    private final GroupHost raft;
     private final StateMachineFactory factory;
     private final ReplicaRejoin rejoin;
     private final Map<GroupId, Integer> unreadable = new ConcurrentHashMap<>();
 
-    public ReplicaOpening(PeerId self, RaftHost raft, StateMachineFactory factory, ReplicaRejoin rejoin) {
+    public ReplicaOpening(PeerId self, GroupHost raft, StateMachineFactory factory, ReplicaRejoin rejoin) {
         this.self = self;
         this.raft = raft;
         this.factory = factory;
@@ -62,7 +62,7 @@ public final class ReplicaOpening {
      *
      * @param created it was made just now, with its group
      */
-    record Opened(RatisGroup group, boolean created) {}
+    record Opened(GroupReplica group, boolean created) {}
 
     /**
      * Opens what is here on the calling thread; waits for others on none.
@@ -72,13 +72,13 @@ public final class ReplicaOpening {
      * @return completes when the replica is a member that has caught up
      */
     CompletableFuture<Opened> open(
-            GroupId group, List<PeerId> founders, Supplier<Optional<NodeId>> leader, Consumer<RatisGroup> joining) {
+            GroupId group, List<PeerId> founders, Supplier<Optional<NodeId>> leader, Consumer<GroupReplica> joining) {
         Presence presence = raft.presence(group);
         if (presence == Presence.NONE && founders.contains(self)) {
             return CompletableFuture.completedFuture(new Opened(raft.found(group, founders, factory), true));
         }
         if (presence == Presence.PRESENT) {
-            Optional<RatisGroup> open = openFiles(group, leader);
+            Optional<GroupReplica> open = openFiles(group, leader);
             if (open.isPresent()
                     && !open.get().isBehindDismissal()
                     && open.get().members().contains(self.node())) {
@@ -98,9 +98,9 @@ public final class ReplicaOpening {
     }
 
     /** Empty where it has to rejoin. */
-    private Optional<RatisGroup> openFiles(GroupId group, Supplier<Optional<NodeId>> leader) {
+    private Optional<GroupReplica> openFiles(GroupId group, Supplier<Optional<NodeId>> leader) {
         try {
-            RatisGroup open = raft.open(group, List.of(), factory);
+            GroupReplica open = raft.open(group, List.of(), factory);
             unreadable.remove(group);
             return Optional.of(open);
         } catch (BrokerException e) {
@@ -120,7 +120,7 @@ public final class ReplicaOpening {
     }
 
     /** The old member is out. */
-    private RatisGroup reopen(GroupId group, LogPosition dismissal) {
+    private GroupReplica reopen(GroupId group, LogPosition dismissal) {
         if (unreadable.getOrDefault(group, 0) >= UNREADABLE_ATTEMPTS) {
             raft.distrusted().add(group, Distrust.damaged("they cannot be read"));
             unreadable.remove(group);

@@ -2,6 +2,7 @@ package io.gq.broker.host;
 
 import io.gq.core.time.ClockAgreement;
 import io.gq.core.time.Scheduler;
+import io.gq.core.time.Waits;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -38,6 +39,7 @@ public final class RetentionTask {
     private final Scheduler scheduler;
     private final Executor executor;
     private final Duration interval;
+    private final Waits waits;
     private volatile boolean suspended;
     private Scheduler.Cancellable ticking = () -> {};
     private Scheduler.Cancellable flushing = () -> {};
@@ -59,7 +61,8 @@ public final class RetentionTask {
             Runnable flushTables,
             Scheduler scheduler,
             Executor executor,
-            Duration interval) {
+            Duration interval,
+            Waits waits) {
         this.hosted = hosted;
         this.cleanups = cleanups;
         this.agreed = agreed;
@@ -69,11 +72,12 @@ public final class RetentionTask {
         this.scheduler = scheduler;
         this.executor = executor;
         this.interval = interval;
+        this.waits = waits;
     }
 
     public void start() {
         ticking = every(interval, this::cleanUp);
-        checkpointing = every(CHECKPOINTS, all -> all.forEach(RetentionTask::checkpoint));
+        checkpointing = every(CHECKPOINTS, all -> all.forEach(this::checkpoint));
         flushing = scheduler.every(FLUSH_INTERVAL, () -> executor.execute(flushTables));
     }
 
@@ -100,9 +104,9 @@ public final class RetentionTask {
         });
     }
 
-    private static void checkpoint(HostedPartition partition) {
+    private void checkpoint(HostedPartition partition) {
         try {
-            partition.checkpointBehindMuch(CHECKPOINT_TIMEOUT);
+            waits.join(partition.checkpointBehindMuch(CHECKPOINT_TIMEOUT));
         } catch (RuntimeException e) {
             LOG.info(
                     "no checkpoint taken, the next round tries again partition={} cause={}",
@@ -123,7 +127,7 @@ public final class RetentionTask {
                     .mapToLong(HostedPartition::storedMetadataVersion)
                     .max()
                     .orElse(0);
-            confirmMetadata.apply(storedVersion).join();
+            waits.join(confirmMetadata.apply(storedVersion));
             if (suspended) {
                 LOG.info("retention and compaction resumed");
             }
@@ -148,7 +152,7 @@ public final class RetentionTask {
                     cleanups.wake(partition.id());
                 });
             }
-            partition.checkpointAfterTrim(CHECKPOINT_TIMEOUT);
+            waits.join(partition.checkpointAfterTrim(CHECKPOINT_TIMEOUT));
         } catch (RuntimeException e) {
             LOG.warn("retention failed partition={} cause={}", partition.name(), e.toString());
         }

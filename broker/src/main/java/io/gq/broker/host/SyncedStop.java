@@ -6,14 +6,12 @@ import io.gq.core.BrokerException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Finds out at the start whether the disk may have forgotten what was not synced, and sees to it that a stop leaves no doubt. */
 public final class SyncedStop {
-
-    /** For tests, which cannot restart the machine. */
-    private static final Path BOOT_ID = Path.of(System.getProperty("gq.boot_id_file", BootRecord.BOOT_ID.toString()));
 
     private static final Logger LOG = LoggerFactory.getLogger(SyncedStop.class);
 
@@ -27,8 +25,8 @@ public final class SyncedStop {
     }
 
     /** Before any group is opened: replicas that may have forgotten something are marked for good, then the new run is recorded. */
-    public static SyncedStop begin(DataDirectory data, NodeHost host) {
-        BootRecord record = new BootRecord(data.path(), BootRecord.bootId(BOOT_ID));
+    public static SyncedStop begin(DataDirectory data, Optional<String> bootId, NodeHost host) {
+        BootRecord record = new BootRecord(data.files(), data.path(), bootId);
         if (record.mayHaveForgotten()) {
             host.distrustUnsynced();
         }

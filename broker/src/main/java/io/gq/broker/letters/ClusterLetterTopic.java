@@ -20,6 +20,7 @@ import io.gq.core.NodeId;
 import io.gq.core.TopicId;
 import io.gq.core.service.Principal;
 import io.gq.core.service.TopicService;
+import io.gq.core.time.Waits;
 import io.gq.proto.v1.AppendBatchResponse;
 import io.gq.proto.v1.GroupOffset;
 import io.gq.proto.v1.LetterBatch;
@@ -49,14 +50,17 @@ public final class ClusterLetterTopic implements LetterTopic {
             ControllerProposals proposals,
             MetadataChanges changes,
             TopicService topics,
-            Duration timeout) {}
+            Duration timeout,
+            Waits waits) {}
 
     private final Cluster cluster;
     private final QueueImage queue;
+    private final Blocking blocking;
 
     public ClusterLetterTopic(Cluster cluster, QueueImage queue) {
         this.cluster = cluster;
         this.queue = queue;
+        this.blocking = new Blocking(cluster.waits());
     }
 
     /** The settings with which a missing dead-letter topic is created. */
@@ -76,7 +80,7 @@ public final class ClusterLetterTopic implements LetterTopic {
     @Override
     public Info findOrCreate() {
         if (find().isEmpty()) {
-            Blocking.await(cluster.topics().create(Principal.ANONYMOUS, newTopic(name()), cluster.timeout()));
+            blocking.await(cluster.topics().create(Principal.ANONYMOUS, newTopic(name()), cluster.timeout()));
             LOG.warn("created a missing dead-letter topic queue={} topic={}", queue.name(), name());
         }
         return find().orElseThrow(() -> unavailable(name()));
@@ -90,7 +94,7 @@ public final class ClusterLetterTopic implements LetterTopic {
         }
         // The topic may be newer than this image. An alter that changes nothing returns the controller's current one.
         Proposal barrier = cluster.proposals().alterQueue(image, queue, queue.policy());
-        return Blocking.await(cluster.changes().propose(barrier)).topic(topic).isEmpty();
+        return blocking.await(cluster.changes().propose(barrier)).topic(topic).isEmpty();
     }
 
     @Override
@@ -98,14 +102,14 @@ public final class ClusterLetterTopic implements LetterTopic {
         GroupId group = group(topic, partition);
         NodeId leader = leader(group, name());
         if (cluster.images().has(Feature.STORED_TABLES)) {
-            return Blocking.await(cluster.peers().appendLetters(leader, group, letters))
+            return blocking.await(cluster.peers().appendLetters(leader, group, letters))
                     .getResultsList();
         }
         List<CompletableFuture<AppendBatchResponse>> calls = letters.stream()
                 .limit(LEVEL2_CALLS_MAX)
                 .map(letter -> appendAtLevel2(leader, group, letter))
                 .toList();
-        return calls.stream().map(Blocking::await).toList();
+        return calls.stream().map(blocking::await).toList();
     }
 
     private CompletableFuture<AppendBatchResponse> appendAtLevel2(NodeId leader, GroupId group, LetterBatch letter) {
@@ -118,7 +122,7 @@ public final class ClusterLetterTopic implements LetterTopic {
     @Override
     public ReadLettersResponse read(TopicId topic, int partition, List<Long> offsets) {
         GroupId group = group(topic, partition);
-        return Blocking.await(cluster.peers().readLetters(leader(group, name()), group, offsets));
+        return blocking.await(cluster.peers().readLetters(leader(group, name()), group, offsets));
     }
 
     @Override
@@ -134,7 +138,7 @@ public final class ClusterLetterTopic implements LetterTopic {
         int shard = CoordinatorTopic.shardOf(CoordinatorTopic.REDRIVE_PREFIX + queue.name(), shards.size());
         NodeId coordinator = leader(shards.get(shard).group(), CoordinatorTopic.NAME);
         try {
-            return Blocking.await(cluster.peers().readRedriveNotes(coordinator, queue.name()))
+            return blocking.await(cluster.peers().readRedriveNotes(coordinator, queue.name()))
                     .getOffsetsList();
         } catch (BrokerException e) {
             if (e.code() == ErrorCode.UNKNOWN_GROUP) {

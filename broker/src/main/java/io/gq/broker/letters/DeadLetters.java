@@ -6,6 +6,7 @@ import io.gq.core.Feature;
 import io.gq.core.Features;
 import io.gq.core.queue.LetterScan;
 import io.gq.core.queue.QueueDepth;
+import io.gq.core.time.Waits;
 import io.gq.partition.leader.queue.LetterLedger;
 import io.gq.partition.leader.queue.QueueLeader;
 import io.gq.partition.machine.PartitionView;
@@ -36,12 +37,18 @@ public final class DeadLetters {
      * @param onCopied receives the number of letters written
      */
     public record Environment(
-            Features features, LongSupplier nanoTime, Executor background, Executor scans, LongConsumer onCopied) {}
+            Features features,
+            LongSupplier nanoTime,
+            Executor background,
+            Executor scans,
+            Waits waits,
+            LongConsumer onCopied) {}
 
     private final Environment env;
     private final LetterSource source;
     private final QueueLeader leader;
     private final LetterTopic topic;
+    private final Blocking blocking;
     private final LetterCopier copier;
     private final LetterRecovery recovery;
     private final Task copying;
@@ -56,13 +63,14 @@ public final class DeadLetters {
         this.source = source;
         this.leader = leader;
         this.topic = topic;
+        blocking = new Blocking(env.waits());
         LetterLedger ledger = leader.letters();
-        copier = new LetterCopier(source, log, ledger, topic, env.onCopied());
+        copier = new LetterCopier(source, log, ledger, topic, env.onCopied(), blocking);
         copying = new Task("copying", copier::step, Duration.ZERO);
-        adoption = new Task("adoption", new LetterAdoption(source, ledger, topic)::step, Duration.ZERO);
-        LetterExpiry expirer = new LetterExpiry(ledger, topic, env.features());
+        adoption = new Task("adoption", new LetterAdoption(source, ledger, topic, blocking)::step, Duration.ZERO);
+        LetterExpiry expirer = new LetterExpiry(ledger, topic, env.features(), blocking);
         expiry = new Task("expiry", expirer::step, EXPIRY_INTERVAL);
-        recovery = new LetterRecovery(source, log, ledger, topic, expirer);
+        recovery = new LetterRecovery(source, log, ledger, topic, expirer, blocking);
         recovering = new Task("recovery", recovery::step, Duration.ZERO);
         sweeping = new Task("sweep", recovery::sweep, SWEEP_INTERVAL);
     }
@@ -102,7 +110,7 @@ public final class DeadLetters {
                 LOG.debug("scanning without the uncopied dead letters queue={}", source.queue(), e);
             }
         }
-        return new ScanStep(source, leader.letters(), topic, scan).run();
+        return new ScanStep(source, leader.letters(), topic, scan, blocking).run();
     }
 
     /** A scan that starts after a restore must not miss the restored letters. */

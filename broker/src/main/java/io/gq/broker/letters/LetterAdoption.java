@@ -17,14 +17,16 @@ final class LetterAdoption {
     private final LetterSource source;
     private final LetterLedger ledger;
     private final LetterTopic topic;
+    private final Blocking blocking;
     private int partition;
     private long offset;
     private long endOffset = -1;
 
-    LetterAdoption(LetterSource source, LetterLedger ledger, LetterTopic topic) {
+    LetterAdoption(LetterSource source, LetterLedger ledger, LetterTopic topic, Blocking blocking) {
         this.source = source;
         this.ledger = ledger;
         this.topic = topic;
+        this.blocking = blocking;
     }
 
     /** Scans one page, and returns whether there is more. */
@@ -32,7 +34,7 @@ final class LetterAdoption {
         LetterTopic.Info info = topic.find().orElse(null);
         // Letters went to the source's number modulo the partition count of that time, so never to a higher partition.
         if (info == null || partition >= info.partitions() || partition > source.partition()) {
-            Blocking.await(ledger.adopted());
+            blocking.await(ledger.adopted());
             return false;
         }
         if (endOffset < 0) {
@@ -66,7 +68,7 @@ final class LetterAdoption {
             }
         }
         if (!found.isEmpty()) {
-            Blocking.await(ledger.adopt(found));
+            blocking.await(ledger.adopt(found));
         }
         return batches.size();
     }

@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -30,20 +29,28 @@ final class LetterCopier {
     private final LetterLedger ledger;
     private final LetterTopic topic;
     private final LongConsumer onCopied;
+    private final Blocking blocking;
 
-    /** Fair, so that a scan gets its turn during a long pass. */
-    private final ReentrantLock lock = new ReentrantLock(true);
+    /** A scan gets its turn during a long pass. */
+    private final Turns turns;
 
     private long nextOffset;
     private @Nullable BrokerException passFailure;
 
     LetterCopier(
-            LetterSource source, PartitionView log, LetterLedger ledger, LetterTopic topic, LongConsumer onCopied) {
+            LetterSource source,
+            PartitionView log,
+            LetterLedger ledger,
+            LetterTopic topic,
+            LongConsumer onCopied,
+            Blocking blocking) {
         this.source = source;
         this.log = log;
         this.ledger = ledger;
         this.topic = topic;
         this.onCopied = onCopied;
+        this.blocking = blocking;
+        this.turns = new Turns(blocking.waits());
     }
 
     /**
@@ -52,31 +59,30 @@ final class LetterCopier {
      * @throws BrokerException if either partition is unavailable, or at the end of a pass in which a letter failed
      */
     boolean step() {
-        lock.lock();
-        try {
-            // A queue that reads uncommitted records can reject one whose transaction may still abort.
-            long stableEnd = log.lastStableOffset();
-            List<DeadLetter> page = ledger.uncopied(nextOffset, QueueService.PAGE_MAX).stream()
-                    .takeWhile(dead -> dead.offset() < stableEnd)
-                    .toList();
-            if (!page.isEmpty()) {
-                Blocking.await(ledger.resumed());
-                nextOffset = copy(page);
-                if (page.size() == QueueService.PAGE_MAX
-                        || nextOffset <= page.get(page.size() - 1).offset()) {
-                    return true;
-                }
+        return turns.run(this::copyPage);
+    }
+
+    private boolean copyPage() {
+        // A queue that reads uncommitted records can reject one whose transaction may still abort.
+        long stableEnd = log.lastStableOffset();
+        List<DeadLetter> page = ledger.uncopied(nextOffset, QueueService.PAGE_MAX).stream()
+                .takeWhile(dead -> dead.offset() < stableEnd)
+                .toList();
+        if (!page.isEmpty()) {
+            blocking.await(ledger.resumed());
+            nextOffset = copy(page);
+            if (page.size() == QueueService.PAGE_MAX
+                    || nextOffset <= page.get(page.size() - 1).offset()) {
+                return true;
             }
-            nextOffset = 0;
-            BrokerException failure = passFailure;
-            passFailure = null;
-            if (failure != null) {
-                throw failure;
-            }
-            return false;
-        } finally {
-            lock.unlock();
         }
+        nextOffset = 0;
+        BrokerException failure = passFailure;
+        passFailure = null;
+        if (failure != null) {
+            throw failure;
+        }
+        return false;
     }
 
     /** Builds the letters of one call, and returns the offset at which to continue. Offsets without a record count as copied. */
@@ -113,7 +119,7 @@ final class LetterCopier {
         long next = DecodeGate.call(() -> encode(page, offsets, letters, copied));
         int attempted = letters.isEmpty() ? 0 : append(offsets, letters, copied);
         if (!copied.isEmpty()) {
-            Blocking.await(ledger.copied(copied));
+            blocking.await(ledger.copied(copied));
             onCopied.accept(copied.values().stream().filter(Optional::isPresent).count());
         } else if (attempted > 1 && passFailure != null && passFailure.code().retriable()) {
             throw passFailure; // the target rejects everything, so the rest of the pass would fail too

@@ -8,7 +8,7 @@ import io.gq.partition.leader.queue.LetterLedger;
 import java.util.List;
 
 /** Removes letters from the ledger once retention has removed their content, and detaches those of a topic that does not exist. */
-record LetterExpiry(LetterLedger ledger, LetterTopic topic, Features features) {
+record LetterExpiry(LetterLedger ledger, LetterTopic topic, Features features, Blocking blocking) {
 
     /** Expires one page, and returns whether there may be more. */
     boolean step() {
@@ -16,13 +16,13 @@ record LetterExpiry(LetterLedger ledger, LetterTopic topic, Features features) {
         while (!page.isEmpty()) {
             List<LetterId> letters = LetterCursor.firstPartition(page);
             if (topic.deleted(page.get(0).topic())) {
-                Blocking.await(
+                blocking.await(
                         features.has(Feature.DETACHED_LETTERS) ? ledger.detach(letters) : ledger.expired(letters));
                 return true;
             }
             List<LetterId> gone = gone(letters);
             if (!gone.isEmpty()) {
-                Blocking.await(ledger.expired(gone));
+                blocking.await(ledger.expired(gone));
                 return true;
             }
             page = ledger.list(LetterCursor.endOfPartition(page.get(0)), QueueService.PAGE_MAX);

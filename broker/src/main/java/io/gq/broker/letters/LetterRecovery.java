@@ -33,6 +33,8 @@ final class LetterRecovery {
     private final LetterLedger ledger;
     private final LetterTopic topic;
     private final LetterExpiry expiry;
+    private final Blocking blocking;
+    private final Turns turns;
 
     private volatile @Nullable TopicId finished;
     private @Nullable TopicId started;
@@ -40,12 +42,19 @@ final class LetterRecovery {
     private @Nullable LetterId sweptTo;
 
     LetterRecovery(
-            LetterSource source, PartitionView log, LetterLedger ledger, LetterTopic topic, LetterExpiry expiry) {
+            LetterSource source,
+            PartitionView log,
+            LetterLedger ledger,
+            LetterTopic topic,
+            LetterExpiry expiry,
+            Blocking blocking) {
         this.source = source;
         this.log = log;
         this.ledger = ledger;
         this.topic = topic;
         this.expiry = expiry;
+        this.blocking = blocking;
+        this.turns = new Turns(blocking.waits());
     }
 
     /** Whether a restored topic may have letters that the queue does not list yet. Does not block. */
@@ -58,7 +67,11 @@ final class LetterRecovery {
     }
 
     /** Examines one page, and returns whether there is more. */
-    synchronized boolean step() {
+    boolean step() {
+        return turns.run(this::examinePage);
+    }
+
+    private boolean examinePage() {
         LetterTopic.Info restored = unexamined().orElse(null);
         if (restored == null) {
             return false;
@@ -111,7 +124,7 @@ final class LetterRecovery {
                 matching.add(candidate.detached());
             }
         });
-        Blocking.await(ledger.attach(matching, restored));
+        blocking.await(ledger.attach(matching, restored));
         return ids.get(batches.size() - 1);
     }
 
@@ -126,9 +139,13 @@ final class LetterRecovery {
     }
 
     /** Forgets the old detached letters of one page, and returns whether there is more. */
-    synchronized boolean sweep() {
+    boolean sweep() {
+        return turns.run(this::sweepPage);
+    }
+
+    private boolean sweepPage() {
         List<DetachedLetter> page = ledger.detached(sweptTo, QueueService.PAGE_MAX);
-        Blocking.await(ledger.forgetOlderThan(DETACHED_MAX, page));
+        blocking.await(ledger.forgetOlderThan(DETACHED_MAX, page));
         sweptTo = page.isEmpty() ? null : page.get(page.size() - 1).id();
         return !page.isEmpty();
     }

@@ -40,6 +40,7 @@ final class ScanStep {
     private final LetterLedger ledger;
     private final LetterTopic topic;
     private final LetterScan scan;
+    private final Blocking blocking;
     private final String cause;
 
     private final List<LetterId> matches = new ArrayList<>();
@@ -51,11 +52,12 @@ final class ScanStep {
     private long heldBytes;
     private long decodedBytes;
 
-    ScanStep(LetterSource source, LetterLedger ledger, LetterTopic topic, LetterScan scan) {
+    ScanStep(LetterSource source, LetterLedger ledger, LetterTopic topic, LetterScan scan, Blocking blocking) {
         this.source = source;
         this.ledger = ledger;
         this.topic = topic;
         this.scan = scan;
+        this.blocking = blocking;
         this.cause = scan.cause().toLowerCase(Locale.ROOT);
     }
 
@@ -63,13 +65,13 @@ final class ScanStep {
         LetterCursor cursor = scan.cursor().hasRemaining() ? LetterCursor.decode(scan.cursor()) : start();
         ByteBuffer next = cursor == null ? COMPLETE : advance(cursor);
         if (!gone.isEmpty()) {
-            Blocking.await(ledger.expired(gone));
+            blocking.await(ledger.expired(gone));
         }
         int resolved = 0;
         if (!redriven.isEmpty()) {
-            resolved = Blocking.await(ledger.redrive(redriven));
+            resolved = blocking.await(ledger.redrive(redriven));
         } else if (scan.action() == LetterScan.Action.DISCARD && !matches.isEmpty()) {
-            resolved = Blocking.await(ledger.discard(matches));
+            resolved = blocking.await(ledger.discard(matches));
         }
         return new LetterScan.Page(matches.size(), resolved, shown, jobIds, failures, next);
     }

@@ -8,6 +8,7 @@ import io.gq.controller.ControllerProposals;
 import io.gq.controller.Proposal;
 import io.gq.controller.balance.ClusterPlan;
 import io.gq.controller.image.Assignment;
+import io.gq.controller.image.Assignment.Move;
 import io.gq.controller.image.ClusterImage;
 import io.gq.controller.image.ClusterImage.GroupImage;
 import io.gq.controller.image.PartitionImage;
@@ -19,12 +20,14 @@ import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.GroupId;
 import io.gq.core.NodeId;
+import io.gq.core.service.HalfMessageService.Target;
 import io.gq.core.service.MoveService;
 import io.gq.core.service.Principal;
+import io.gq.partition.state.queue.Delivery.State;
 import io.gq.proto.v1.ControllerCommand;
 import io.gq.proto.v1.ReplicaStatus;
 import io.gq.proto.v1.SetReplicaTargets;
-import io.gq.raft.RatisGroup;
+import io.gq.raft.GroupReplica;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -46,7 +49,7 @@ final class ControllerMoveService implements MoveService {
     private final ControllerProposals proposals;
     private final ControllerClient controller;
     private final ImageHolder images;
-    private final Supplier<Optional<RatisGroup>> controllerReplica;
+    private final Supplier<Optional<GroupReplica>> controllerReplica;
     private final MoveScheduler order;
     private final ReplicaClient replicas;
     private final Executor executor;
@@ -55,7 +58,7 @@ final class ControllerMoveService implements MoveService {
             ControllerProposals proposals,
             ControllerClient controller,
             ImageHolder images,
-            Supplier<Optional<RatisGroup>> controllerReplica,
+            Supplier<Optional<GroupReplica>> controllerReplica,
             MoveScheduler order,
             ReplicaClient replicas,
             Executor executor) {

@@ -4,6 +4,8 @@ import io.gq.broker.audit.AuditFile;
 import io.gq.broker.audit.AuditLog;
 import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.config.LiveConfig;
+import io.gq.broker.data.LocalDisk;
+import io.gq.broker.data.NodeDisk;
 import io.gq.broker.metrics.BrokerMetrics;
 import io.gq.broker.tls.Certificates;
 import io.gq.core.BrokerException;
@@ -20,7 +22,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * What the parts of a node take from outside: its settings, clocks, randomness and threads, and where they count.
+ * What the parts of a node take from outside: its settings, clocks, randomness, threads, disk and network, and its metrics.
  *
  * @param config the settings at startup; read those that can change from {@code live}
  * @param nanoClock monotonic, nanoseconds
@@ -34,7 +36,9 @@ public record BrokerRuntime(
         long startedNs,
         SecureRandom random,
         Supplier<UUID> ids,
-        RuntimeThreads threads,
+        NodeThreads threads,
+        NodeDisk disk,
+        NodeNetwork network,
         Scheduler scheduler,
         BrokerMetrics metrics,
         Certificates certificates,
@@ -48,6 +52,7 @@ public record BrokerRuntime(
                 config.server().executorThreads(),
                 config.storage().flusherThreads());
         LiveConfig live = new LiveConfig(config);
+        Certificates certificates = new Certificates(live, InstantSource.system());
         return new BrokerRuntime(
                 config,
                 live,
@@ -57,9 +62,11 @@ public record BrokerRuntime(
                 new SecureRandom(),
                 UUID::randomUUID,
                 threads,
+                new LocalDisk(),
+                new TcpNetwork(config, certificates, threads),
                 threads.scheduler(),
                 BrokerMetrics.create(config),
-                new Certificates(live, InstantSource.system()),
+                certificates,
                 new AuditLog(config.nodeId(), auditFile(config), InstantSource.system(), threads.audit()));
     }
 
@@ -93,6 +100,8 @@ public record BrokerRuntime(
                 random,
                 ids,
                 threads,
+                disk,
+                network,
                 scheduler,
                 metrics,
                 certificates,

@@ -14,7 +14,7 @@ import io.gq.broker.service.TenantStorage;
 import io.gq.controller.image.ClusterImage;
 import io.gq.core.NodeId;
 import io.gq.core.backup.PauseGate;
-import io.gq.raft.RatisGroup;
+import io.gq.raft.GroupReplica;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -121,7 +121,7 @@ public final class NodeState {
                         other, silence().toNanos(), runtime.nanoClock().getAsLong());
     }
 
-    private List<RatisGroup> openReplicas() {
+    private List<GroupReplica> openReplicas() {
         return Stream.concat(
                         member.controllerReplica().stream(),
                         hosted.all().stream().map(HostedPartition::group))

@@ -1,9 +1,11 @@
 package io.gq.broker.node;
 
 import io.gq.core.time.Scheduler;
+import io.gq.core.time.Waits;
 import io.gq.raft.transport.IoThreads;
 import java.time.Duration;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -17,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Every thread of a node that is ours is made here, named for what it does. */
-public final class RuntimeThreads implements AutoCloseable {
+public final class RuntimeThreads implements NodeThreads {
 
     private static final Logger LOG = LoggerFactory.getLogger(RuntimeThreads.class);
     private static final long CLOSE_WAIT_S = 5;
@@ -130,101 +132,112 @@ public final class RuntimeThreads implements AutoCloseable {
         };
     }
 
-    /** Runs the liveness mesh, one task at a time. */
+    @Override
     public ExecutorService mesh() {
         return mesh;
     }
 
-    /** Decides on elections, one task at a time. */
+    @Override
     public ExecutorService elections() {
         return elections;
     }
 
-    /** Runs image listeners, one at a time. */
+    @Override
     public ExecutorService metadata() {
         return metadata;
     }
 
-    /** Opens, closes and repairs partitions, a few at a time; a task may wait on disks. */
+    @Override
     public ExecutorService hosting() {
         return hosting;
     }
 
-    /** Deletes partitions. Each has to wait up to a second for the threads of its Raft group: new partitions must not wait for that. */
+    @Override
     public ExecutorService deleting() {
         return deleting;
     }
 
-    /** Reads for long polls that a commit has woken. */
+    @Override
     public ExecutorService reads() {
         return reads;
     }
 
-    /** Runs the handlers of the REST API, which may read the disk but wait for nothing else. */
+    @Override
     public ExecutorService api() {
         return api;
     }
 
-    /** Copies and expires dead letters; a task waits for disks and other brokers. */
+    @Override
     public ExecutorService letters() {
         return letters;
     }
 
-    /** Reads and sorts the records that routes copy; a task may wait on disks. */
+    @Override
     public ExecutorService routes() {
         return routes;
     }
 
-    /** Lists, redrives and discards dead letters, and runs the dry runs of routes, without queueing behind {@link #letters}. */
+    @Override
     public ExecutorService letterScans() {
         return letterScans;
     }
 
-    /** Calls between brokers and other short work that may wait; grows with need. */
+    @Override
     public ExecutorService calls() {
         return calls;
     }
 
-    /** Starts elections, which wait for the disk. */
+    @Override
     public ExecutorService candidates() {
         return candidates;
     }
 
-    /** Runs calls from the network; what may wait moves on from here. */
+    @Override
     public ExecutorService serving() {
         return serving;
     }
 
-    /** Deletes and syncs files where nobody waits for it. */
+    @Override
     public ExecutorService disk() {
         return disk;
     }
 
-    /** Reads whole partitions again, one at a time. */
+    @Override
     public ExecutorService scrubbing() {
         return scrubbing;
     }
 
-    /** Hashes passwords one at a time, and rejects tasks when too many wait. */
+    @Override
     public ExecutorService passwords() {
         return passwords;
     }
 
-    /** Writes the audit log, one task at a time. */
+    @Override
     public ExecutorService audit() {
         return audit;
     }
 
     /** Moves what Raft servers say to each other. */
-    public IoThreads raftIo() {
+    IoThreads raftIo() {
         return raftIo;
     }
 
+    @Override
+    public Executor rounds() {
+        return raftIo::inRound;
+    }
+
+    @Override
+    public Waits waits() {
+        return Waits.REAL;
+    }
+
+    @Override
     public Scheduler scheduler() {
         return scheduler(timer);
     }
 
-    /** Its tasks run on the mesh's thread. */
+    @Override
     public Scheduler meshScheduler() {
         return scheduler(mesh);
     }

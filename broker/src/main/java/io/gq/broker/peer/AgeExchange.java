@@ -5,6 +5,7 @@ import io.gq.core.BrokerException;
 import io.gq.core.NodeId;
 import io.gq.core.PeerId;
 import io.gq.core.time.Scheduler;
+import io.gq.core.time.Waits;
 import io.gq.proto.v1.Ages;
 import io.gq.proto.v1.Endpoint;
 import io.gq.proto.v1.PeerGrpc;
@@ -15,7 +16,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -35,7 +35,7 @@ public final class AgeExchange {
     private static final Logger LOG = LoggerFactory.getLogger(AgeExchange.class);
     private static final long TIMEOUT_MS = 1_000;
     private static final Duration GROWTH = Duration.ofSeconds(5);
-    private static final long LEADER_POLL_MS = 500;
+    private static final Duration LEADER_POLL = Duration.ofMillis(500);
     private static final int POLLS_PER_REPORT = 60;
 
     private final PeerId self;
@@ -45,6 +45,7 @@ public final class AgeExchange {
     private final Supplier<Optional<NodeId>> controllerLeader;
     private final Scheduler scheduler;
     private final Executor executor;
+    private final Waits waits;
     private final AtomicBoolean left = new AtomicBoolean();
     private final AtomicBoolean writing = new AtomicBoolean();
     private volatile boolean answered;
@@ -64,7 +65,8 @@ public final class AgeExchange {
             PeerClients clients,
             Supplier<Optional<NodeId>> controllerLeader,
             Scheduler scheduler,
-            Executor executor) {
+            Executor executor,
+            Waits waits) {
         this.self = self;
         this.ages = ages;
         this.brokers = brokers;
@@ -72,6 +74,7 @@ public final class AgeExchange {
         this.controllerLeader = controllerLeader;
         this.scheduler = scheduler;
         this.executor = executor;
+        this.waits = waits;
     }
 
     /** Asks everybody else at once; completes, within a second, when all have answered who do. Brokers of versions that tell no ages do not. */
@@ -109,7 +112,7 @@ public final class AgeExchange {
             }
             CompletableFuture<Void> unused = ask();
             try {
-                othersLed.get(LEADER_POLL_MS, TimeUnit.MILLISECONDS);
+                waits.get(othersLed, LEADER_POLL);
             } catch (TimeoutException e) {
                 LOG.trace("no leader elsewhere yet");
             } catch (ExecutionException e) {

@@ -7,6 +7,7 @@ import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.Feature;
 import io.gq.core.PeerId;
+import io.gq.core.time.Waits;
 import io.gq.proto.v1.BrokerListeners;
 import io.gq.proto.v1.Endpoint;
 import io.gq.proto.v1.PeerGrpc;
@@ -26,12 +27,14 @@ public final class ClusterSearch {
     private final PeerId self;
     private final List<Endpoint> seeds;
     private final PeerClients clients;
+    private final Waits waits;
     private volatile String lastFailure = "none";
 
-    public ClusterSearch(PeerId self, List<Endpoint> seeds, PeerClients clients) {
+    public ClusterSearch(PeerId self, List<Endpoint> seeds, PeerClients clients, Waits waits) {
         this.self = self;
         this.seeds = List.copyOf(seeds);
         this.clients = clients;
+        this.waits = waits;
     }
 
     boolean isConfigured() {
@@ -105,7 +108,7 @@ public final class ClusterSearch {
                         }))
                 .toList();
         return calls.stream()
-                .map(CompletableFuture::join)
+                .map(waits::join)
                 .filter(response -> !response.getClusterId().isEmpty()
                         && !response.getIncarnation().equals(self.incarnation()))
                 .toList();

@@ -85,7 +85,8 @@ public final class ForwardingClient implements Peers, AutoCloseable {
                 .setArgument(ByteString.copyFrom(argument))
                 .build();
         Connections connections = acquire();
-        CallOptions options = PeerClients.within(timeout.toMillis()).withMaxInboundMessageSize(RESPONSE_BYTES_MAX);
+        CallOptions options =
+                connections.clients().within(timeout.toMillis()).withMaxInboundMessageSize(RESPONSE_BYTES_MAX);
         CompletableFuture<ForwardResponse> sent =
                 connections.clients().call(node, ForwardingGrpc.getForwardMethod(), request, options);
         return sent.handle((response, failure) -> {

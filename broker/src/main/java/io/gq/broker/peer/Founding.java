@@ -6,6 +6,7 @@ import io.gq.core.ErrorCode;
 import io.gq.core.Feature;
 import io.gq.core.NodeId;
 import io.gq.core.PeerId;
+import io.gq.core.time.Waits;
 import io.gq.proto.v1.BrokerListeners;
 import io.gq.proto.v1.Endpoint;
 import io.gq.proto.v1.FoundRequest;
@@ -14,6 +15,7 @@ import io.gq.proto.v1.PeerGrpc;
 import io.gq.proto.v1.ProbeRequest;
 import io.gq.proto.v1.ProbeResponse;
 import io.gq.proto.v1.Voter;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,8 +23,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
@@ -42,7 +44,7 @@ public final class Founding {
 
     private static final Logger LOG = LoggerFactory.getLogger(Founding.class);
     private static final long PROBE_TIMEOUT_MS = 1_000;
-    private static final long POLL_MS = 150;
+    private static final Duration POLL = Duration.ofMillis(150);
     private static final int POLLS_PER_REPORT = 40;
 
     /** Where the membership is kept; {@code persist} returns once it is durable. */
@@ -69,6 +71,7 @@ public final class Founding {
     private final Supplier<UUID> ids;
     private final Store store;
     private final IntSupplier level;
+    private final Waits waits;
     private final CompletableFuture<Membership> membership = new CompletableFuture<>();
 
     /**
@@ -87,7 +90,8 @@ public final class Founding {
             Supplier<UUID> ids,
             Store store,
             IntSupplier level,
-            Optional<Membership> known) {
+            Optional<Membership> known,
+            Waits waits) {
         this.self = self;
         this.controllers = Map.copyOf(controllers);
         this.search = search;
@@ -97,6 +101,7 @@ public final class Founding {
         this.ids = ids;
         this.store = store;
         this.level = level;
+        this.waits = waits;
         known.ifPresent(membership::complete);
     }
 
@@ -188,7 +193,7 @@ public final class Founding {
     }
 
     /** Learns the other nodes' addresses from the configured controllers; one round, failures are left out. */
-    public Map<NodeId, FoundingRule.Answer> probeControllers() throws InterruptedException {
+    public Map<NodeId, FoundingRule.Answer> probeControllers() {
         ProbeRequest.Builder request =
                 ProbeRequest.newBuilder().setNodeId(self.node().value()).setIncarnation(self.incarnation());
         membership().ifPresent(m -> request.setClusterId(m.clusterId()));
@@ -205,7 +210,7 @@ public final class Founding {
         Map<NodeId, FoundingRule.Answer> answers = new HashMap<>();
         for (Map.Entry<NodeId, CompletableFuture<ProbeResponse>> ask : asked.entrySet()) {
             try {
-                ProbeResponse response = ask.getValue().get();
+                ProbeResponse response = waits.join(ask.getValue());
                 NodeId node = new NodeId(response.getNodeId());
                 if (!node.equals(ask.getKey())) {
                     LOG.warn(
@@ -220,7 +225,7 @@ public final class Founding {
                 }
                 learn(response);
                 answers.put(node, answer(node, response));
-            } catch (ExecutionException e) {
+            } catch (CompletionException e) {
                 LOG.debug("no answer from controller node={} cause={}", ask.getKey(), String.valueOf(e.getCause()));
             }
         }
@@ -282,7 +287,7 @@ public final class Founding {
         }
     }
 
-    private void tellOthers(Membership now) throws InterruptedException {
+    private void tellOthers(Membership now) {
         if (!now.founders().contains(self)) {
             return;
         }
@@ -300,11 +305,11 @@ public final class Founding {
             try {
                 CompletableFuture<FoundResponse> answer =
                         clients.call(endpoint, PeerGrpc.getFoundMethod(), request, PROBE_TIMEOUT_MS);
-                FoundResponse response = answer.get();
+                FoundResponse response = waits.join(answer);
                 if (!response.getAccepted()) {
                     LOG.warn("request to form the cluster rejected node={} reason={}", founder, response.getReason());
                 }
-            } catch (ExecutionException e) {
+            } catch (CompletionException e) {
                 // It will learn the cluster id from its own probes.
                 LOG.debug("founding not delivered node={}", founder, e.getCause());
             }
@@ -313,7 +318,7 @@ public final class Founding {
 
     private void pause() throws InterruptedException {
         try {
-            membership.get(POLL_MS, TimeUnit.MILLISECONDS);
+            waits.get(membership, POLL);
         } catch (TimeoutException e) {
             LOG.trace("not founded yet");
         } catch (ExecutionException e) {

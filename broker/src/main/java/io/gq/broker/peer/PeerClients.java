@@ -4,47 +4,37 @@ import io.gq.broker.metadata.PeerTable;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.NodeId;
-import io.gq.core.record.BatchLimit;
 import io.gq.proto.v1.Endpoint;
 import io.gq.proto.v1.PeerGrpc;
 import io.grpc.CallOptions;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
-import io.grpc.netty.NettyChannelBuilder;
-import io.netty.handler.ssl.SslContext;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /** One connection to each other broker, made when it is first needed and again when its address changes. Thread-safe. */
 public final class PeerClients implements AutoCloseable {
 
-    /** A page of dead letters may end with the largest batch. */
-    private static final int FRAME_BYTES_MAX = BatchLimit.LARGE.storedBytesMax() + (4 << 20);
     /** So many beats go to a dead broker in a failover that each of them trying to connect would cost more than the rest of it. */
     private static final long TRY_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final PeerTable peers;
     private final LongSupplier nanoClock;
-    private final Executor executor;
-    private final Optional<SslContext> tls;
+    private final Connector connector;
     private final PeerRejections rejections;
     private final ConcurrentHashMap<Endpoint, ManagedChannel> channels = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<Endpoint, Long> triedAtNanos = new ConcurrentHashMap<>();
     private final List<PeerClients> siblings = new CopyOnWriteArrayList<>();
 
-    /** @param tls shows this node's certificate; empty where the brokers' gRPC is plaintext */
-    public PeerClients(PeerTable peers, LongSupplier nanoClock, Executor executor, Optional<SslContext> tls) {
+    public PeerClients(PeerTable peers, LongSupplier nanoClock, Connector connector) {
         this.peers = peers;
         this.nanoClock = nanoClock;
-        this.executor = executor;
-        this.tls = tls;
+        this.connector = connector;
         this.rejections = new PeerRejections(nanoClock);
     }
 
@@ -54,7 +44,7 @@ public final class PeerClients implements AutoCloseable {
 
     /** Returns clients with connections of their own, for calls so numerous that they could delay heartbeats. They close with these. */
     public PeerClients separate() {
-        PeerClients sibling = new PeerClients(peers, nanoClock, executor, tls);
+        PeerClients sibling = new PeerClients(peers, nanoClock, connector);
         siblings.add(sibling);
         return sibling;
     }
@@ -77,12 +67,12 @@ public final class PeerClients implements AutoCloseable {
         return UnaryAnswer.of(channel(endpoint).newCall(method, within(timeoutMs)), request);
     }
 
-    static CallOptions within(long timeoutMs) {
-        return CallOptions.DEFAULT.withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS);
+    CallOptions within(long timeoutMs) {
+        return CallOptions.DEFAULT.withDeadline(connector.deadline(timeoutMs));
     }
 
     public PeerGrpc.PeerBlockingStub blocking(NodeId node, long timeoutMs) {
-        return PeerGrpc.newBlockingStub(channel(endpoint(node))).withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS);
+        return PeerGrpc.newBlockingStub(channel(endpoint(node))).withDeadline(connector.deadline(timeoutMs));
     }
 
     /** What is asked of the broker from now on goes over a new connection. */
@@ -106,7 +96,7 @@ public final class PeerClients implements AutoCloseable {
 
     /** A broker that was away is tried anew soon: a growing pause between tries would hide from it for seconds that it is back. */
     private ManagedChannel channel(Endpoint endpoint) {
-        ManagedChannel channel = channels.computeIfAbsent(endpoint, this::connect);
+        ManagedChannel channel = channels.computeIfAbsent(endpoint, connector::connect);
         if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE && mayTry(endpoint)) {
             channel.resetConnectBackoff();
         }
@@ -121,15 +111,5 @@ public final class PeerClients implements AutoCloseable {
         }
         triedAtNanos.put(endpoint, now);
         return true;
-    }
-
-    private ManagedChannel connect(Endpoint endpoint) {
-        NettyChannelBuilder builder = NettyChannelBuilder.forAddress(endpoint.getHost(), endpoint.getPort())
-                .executor(executor)
-                .maxInboundMessageSize(FRAME_BYTES_MAX)
-                .keepAliveTime(10, TimeUnit.SECONDS)
-                .keepAliveTimeout(5, TimeUnit.SECONDS);
-        tls.ifPresentOrElse(builder::sslContext, builder::usePlaintext);
-        return builder.build();
     }
 }

@@ -6,7 +6,7 @@ import io.gq.broker.limits.SharedLimits;
 import io.gq.broker.node.BrokerRuntime;
 import io.gq.broker.node.FeatureContext;
 import io.gq.broker.node.NodeState;
-import io.gq.broker.node.RuntimeThreads;
+import io.gq.broker.node.NodeThreads;
 import io.gq.broker.node.Wired;
 import io.gq.broker.peer.QueuePeer;
 import io.gq.broker.peer.QueuePeerClient;
@@ -35,8 +35,9 @@ public final class NodeQueues {
                 node.proposals(),
                 node.changes(),
                 topics,
-                node.requestTimeout());
-        RuntimeThreads threads = runtime.threads();
+                node.requestTimeout(),
+                runtime.threads().waits());
+        NodeThreads threads = runtime.threads();
         QueueMetrics metrics = new QueueMeters(runtime.metrics());
         queues = new LedQueues(
                 new LedQueues.Environment(
@@ -55,6 +56,7 @@ public final class NodeQueues {
                                 runtime.nanoClock(),
                                 threads.letters(),
                                 threads.letterScans(),
+                                threads.waits(),
                                 metrics::deadLettered),
                         queue -> new ClusterLetterTopic(cluster, queue),
                         new SharedLimits.Environment(

@@ -8,8 +8,8 @@ import io.gq.core.PeerId;
 import io.gq.core.replication.LogPosition;
 import io.gq.proto.v1.ReplicaStatus;
 import io.gq.raft.Distrust;
-import io.gq.raft.DistrustedGroups;
 import io.gq.raft.DistrustedHolding;
+import io.gq.raft.GroupTrust;
 import io.gq.raft.PayloadExamination;
 import java.util.List;
 import java.util.Optional;
@@ -24,7 +24,7 @@ public final class DistrustedReplicas {
      * @param payloads looks at what they keep beside their Raft logs
      * @param reopen asks for a replica to be opened, in a while
      */
-    public record Lane(DistrustedGroups groups, PayloadExamination payloads, Consumer<GroupId> reopen) {}
+    public record Lane(GroupTrust groups, PayloadExamination payloads, Consumer<GroupId> reopen) {}
 
     private final PeerId self;
     private final List<Lane> lanes;

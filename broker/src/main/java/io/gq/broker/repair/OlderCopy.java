@@ -7,11 +7,11 @@ import io.gq.broker.peer.AgeExchange;
 import io.gq.broker.peer.PeerClients;
 import io.gq.core.NodeId;
 import io.gq.core.time.Scheduler;
+import io.gq.core.time.Waits;
 import io.gq.proto.v1.Endpoint;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -22,9 +22,10 @@ public final class OlderCopy {
     private final DataDirectory directory;
     private final RandomGenerator random;
     private final Executor executor;
+    private final Waits waits;
     private final StorageAges ages;
     private final AgeExchange exchange;
-    private final CountDownLatch end = new CountDownLatch(1);
+    private final CompletableFuture<Void> end = new CompletableFuture<>();
     private CompletableFuture<Void> asked = CompletableFuture.completedFuture(null);
 
     /**
@@ -38,13 +39,15 @@ public final class OlderCopy {
             PeerClients clients,
             Supplier<Optional<NodeId>> controllerLeader,
             Scheduler scheduler,
-            Executor executor) {
+            Executor executor,
+            Waits waits) {
         this.directory = directory;
         this.random = random;
         this.executor = executor;
-        this.ages = new StorageAges(directory.path(), directory.peer());
+        this.waits = waits;
+        this.ages = new StorageAges(directory.files(), directory.path(), directory.peer());
         this.exchange =
-                new AgeExchange(directory.peer(), ages, brokers, clients, controllerLeader, scheduler, executor);
+                new AgeExchange(directory.peer(), ages, brokers, clients, controllerLeader, scheduler, executor, waits);
     }
 
     /** Answers others from the start on. */
@@ -70,36 +73,35 @@ public final class OlderCopy {
      * @return whether groups may be opened
      */
     public boolean mayOpen(NodeHost host) throws InterruptedException {
-        asked.join();
+        waits.join(asked);
         if (ages.outdated()) {
             exchange.awaitLeader();
             host.distrustAll();
             directory.renew(random);
-            end.countDown();
+            end.complete(null);
             return false;
         }
         exchange.start(() -> {
             leave(host);
-            end.countDown();
+            end.complete(null);
         });
         return true;
     }
 
     /** No group votes or answers any more when this returns. */
     private void leave(NodeHost host) {
-        CompletableFuture.allOf(host.rafts().stream()
-                        .map(raft -> CompletableFuture.runAsync(raft::close, executor))
-                        .toArray(CompletableFuture[]::new))
-                .join();
+        waits.join(CompletableFuture.allOf(host.rafts().stream()
+                .map(raft -> CompletableFuture.runAsync(raft::close, executor))
+                .toArray(CompletableFuture[]::new)));
     }
 
     /** Returns when the node is to be closed, or {@link #stop} was called. */
-    public void awaitEnd() throws InterruptedException {
-        end.await();
+    public void awaitEnd() {
+        waits.join(end);
     }
 
     public void stop() {
         exchange.stop();
-        end.countDown();
+        end.complete(null);
     }
 }

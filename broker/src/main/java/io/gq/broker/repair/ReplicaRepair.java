@@ -9,8 +9,9 @@ import io.gq.core.NodeId;
 import io.gq.core.PeerId;
 import io.gq.core.replication.Leadership;
 import io.gq.core.time.Scheduler;
+import io.gq.core.time.Waits;
 import io.gq.proto.v1.ReplicaStatus;
-import io.gq.raft.RatisGroup;
+import io.gq.raft.GroupReplica;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -63,6 +64,7 @@ public final class ReplicaRepair {
     private final Scheduler scheduler;
     private final Executor executor;
     private final LongSupplier nanoClock;
+    private final Waits waits;
     private final Set<GroupId> underWay = ConcurrentHashMap.newKeySet();
 
     /**
@@ -77,7 +79,8 @@ public final class ReplicaRepair {
             NodeHost host,
             Scheduler scheduler,
             Executor executor,
-            LongSupplier nanoClock) {
+            LongSupplier nanoClock,
+            Waits waits) {
         this.self = self;
         this.hosted = hosted;
         this.alive = alive;
@@ -86,6 +89,7 @@ public final class ReplicaRepair {
         this.scheduler = scheduler;
         this.executor = executor;
         this.nanoClock = nanoClock;
+        this.waits = waits;
     }
 
     /** Returns at once; harmless to repeat. */
@@ -135,7 +139,7 @@ public final class ReplicaRepair {
             host.damaged(damaged.id(), what);
             return true;
         }
-        RatisGroup group = damaged.group();
+        GroupReplica group = damaged.group();
         if (leads(group)) {
             giveUpLead(group);
         }
@@ -151,7 +155,7 @@ public final class ReplicaRepair {
                     what);
             return false;
         }
-        if (replicas.describe(leader.get(), damaged.id(), false).join().getDamaged()) {
+        if (waits.join(replicas.describe(leader.get(), damaged.id(), false)).getDamaged()) {
             LOG.warn(
                     "damaged replica cannot be rebuilt until an intact"
                             + " replica is the leader partition={} leader={}",
@@ -159,21 +163,21 @@ public final class ReplicaRepair {
                     leader.get());
             return false;
         }
-        replicas.dismiss(leader.get(), damaged.id(), self, DISMISS_TIMEOUT).join();
+        waits.join(replicas.dismiss(leader.get(), damaged.id(), self, DISMISS_TIMEOUT));
         host.damaged(damaged.id(), what);
         return true;
     }
 
     /** Others are rebuilt from the leader: let it be a whole one. */
-    private void giveUpLead(RatisGroup group) {
+    private void giveUpLead(GroupReplica group) {
         Set<NodeId> whole = wholeOthers(group);
-        new LeaderHandover(self, whole::contains, scheduler, nanoClock).run(List.of(group), HAND_OVER);
+        new LeaderHandover(self, whole::contains, scheduler, nanoClock, waits).run(List.of(group), HAND_OVER);
         if (leads(group) && !whole.isEmpty()) {
-            group.stepDown(STEP_DOWN).join();
+            waits.join(group.stepDown(STEP_DOWN));
         }
     }
 
-    private Set<NodeId> wholeOthers(RatisGroup group) {
+    private Set<NodeId> wholeOthers(GroupReplica group) {
         Map<PeerId, Long> lags = group.status().lags();
         Map<NodeId, CompletableFuture<ReplicaStatus>> asked = new HashMap<>();
         for (PeerId voter : group.members().voters()) {
@@ -185,7 +189,7 @@ public final class ReplicaRepair {
         Set<NodeId> whole = new HashSet<>();
         asked.forEach((node, answer) -> {
             try {
-                ReplicaStatus status = answer.join();
+                ReplicaStatus status = waits.join(answer);
                 if (!status.getDamaged() && status.getRole().equals(Leadership.Role.FOLLOWER.name())) {
                     whole.add(node);
                 }
@@ -196,7 +200,7 @@ public final class ReplicaRepair {
         return whole;
     }
 
-    private static boolean leads(RatisGroup group) {
+    private static boolean leads(GroupReplica group) {
         return group.leadership().role() == Leadership.Role.LEADER;
     }
 }

@@ -6,6 +6,7 @@ import io.gq.core.ErrorCode;
 import io.gq.core.GroupId;
 import io.gq.core.NodeId;
 import io.gq.core.time.Scheduler;
+import io.gq.core.time.Waits;
 import io.gq.partition.log.LogScrub;
 import io.gq.partition.log.LogVerdict;
 import io.gq.partition.machine.TableVerification;
@@ -29,16 +30,19 @@ public final class ReplicaVerifier {
     private final BiConsumer<GroupId, String> rebuild;
     private final Scheduler scheduler;
     private final Executor executor;
+    private final Waits waits;
 
     /**
      * @param rebuild told of a damaged replica, and of what is wrong
      * @param executor reads one replica at a time
      */
-    public ReplicaVerifier(NodeId self, BiConsumer<GroupId, String> rebuild, Scheduler scheduler, Executor executor) {
+    public ReplicaVerifier(
+            NodeId self, BiConsumer<GroupId, String> rebuild, Scheduler scheduler, Executor executor, Waits waits) {
         this.self = self;
         this.rebuild = rebuild;
         this.scheduler = scheduler;
         this.executor = executor;
+        this.waits = waits;
     }
 
     public CompletableFuture<Void> markTables(HostedPartition partition, MarkTablesRequest request) {
@@ -60,7 +64,7 @@ public final class ReplicaVerifier {
                 executor);
     }
 
-    private static ReplicaVerification.Builder verifyTables(HostedPartition partition, VerifyReplicaRequest request) {
+    private ReplicaVerification.Builder verifyTables(HostedPartition partition, VerifyReplicaRequest request) {
         ReplicaVerification.Builder result = ReplicaVerification.newBuilder();
         if (request.getTableToken() == 0) {
             return result;
@@ -69,7 +73,7 @@ public final class ReplicaVerifier {
             TableVerification.Digest digest = partition
                     .view()
                     .tableVerification()
-                    .digest(request.getTableToken(), Duration.ofMillis(request.getMarkerWaitMs()));
+                    .digest(request.getTableToken(), Duration.ofMillis(request.getMarkerWaitMs()), waits);
             return result.setTableDigest(digest.sha256()).setTableIndex(digest.index());
         } catch (BrokerException e) {
             return result.setError("cannot read the tables: " + e.getMessage());

@@ -8,7 +8,7 @@ import io.gq.core.ErrorCode;
 import io.gq.core.NodeId;
 import io.gq.core.replication.Leadership;
 import io.gq.proto.v1.ChangeRoster;
-import io.gq.raft.RatisGroup;
+import io.gq.raft.GroupReplica;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -25,17 +25,17 @@ final class LeaderTerm {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderTerm.class);
 
     private final ScalingDuty.Environment env;
-    private final RatisGroup group;
+    private final GroupReplica group;
     private final long term;
     private final Map<NodeId, Long> downSinceNanos = new HashMap<>();
 
-    LeaderTerm(ScalingDuty.Environment env, RatisGroup group, long term) {
+    LeaderTerm(ScalingDuty.Environment env, GroupReplica group, long term) {
         this.env = env;
         this.group = group;
         this.term = term;
     }
 
-    RatisGroup group() {
+    GroupReplica group() {
         return group;
     }
 

@@ -9,7 +9,7 @@ import io.gq.controller.ControllerProposals;
 import io.gq.controller.image.ClusterImage;
 import io.gq.core.Feature;
 import io.gq.core.time.Scheduler;
-import io.gq.raft.RatisGroup;
+import io.gq.raft.GroupReplica;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -32,7 +32,7 @@ final class ScalingDuty {
     /** @param executor runs the planner */
     public record Environment(
             Supplier<BrokerConfig> config,
-            Supplier<Optional<RatisGroup>> replica,
+            Supplier<Optional<GroupReplica>> replica,
             ImageHolder images,
             KnownRoster roster,
             ControllerProposals proposals,
@@ -56,7 +56,7 @@ final class ScalingDuty {
     }
 
     private synchronized void checkLeadership() {
-        RatisGroup group = env.replica().get().orElse(null);
+        GroupReplica group = env.replica().get().orElse(null);
         if (group == null || !env.images().has(Feature.SCALING) || (leading != null && leading.isCurrent())) {
             return;
         }

@@ -8,7 +8,7 @@ import io.gq.controller.membership.VoterStep;
 import io.gq.core.NodeId;
 import io.gq.core.PeerId;
 import io.gq.raft.GroupMembers;
-import io.gq.raft.RatisGroup;
+import io.gq.raft.GroupReplica;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +30,7 @@ final class VoterReconciler {
 
     private final ScalingDuty.Environment env;
     private final LeaderTerm term;
-    private final RatisGroup group;
+    private final GroupReplica group;
 
     VoterReconciler(ScalingDuty.Environment env, LeaderTerm term) {
         this.env = env;

@@ -26,9 +26,9 @@ import io.gq.proto.v1.MarkTablesRequest;
 import io.gq.proto.v1.ReplicaStatus;
 import io.gq.proto.v1.ReplicaVerification;
 import io.gq.proto.v1.VerifyReplicaRequest;
+import io.gq.raft.GroupHost;
+import io.gq.raft.GroupReplica;
 import io.gq.raft.GroupStatus;
-import io.gq.raft.RaftHost;
-import io.gq.raft.RatisGroup;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -45,7 +45,7 @@ public final class NodeReplicas implements Replicas {
 
     private final PeerId self;
     private final ControllerHost controller;
-    private final List<RaftHost> rafts;
+    private final List<GroupHost> rafts;
     private final HostedPartitions hosted;
     private final CatchUp catchUp;
     private final KnownRoster roster;
@@ -61,7 +61,7 @@ public final class NodeReplicas implements Replicas {
     public NodeReplicas(
             PeerId self,
             ControllerHost controller,
-            List<RaftHost> rafts,
+            List<GroupHost> rafts,
             HostedPartitions hosted,
             CatchUp catchUp,
             KnownRoster roster,
@@ -83,7 +83,7 @@ public final class NodeReplicas implements Replicas {
 
     @Override
     public CompletableFuture<LogPosition> dismiss(GroupId group, NodeId node) {
-        RatisGroup replica = leading(group);
+        GroupReplica replica = leading(group);
         return group.equals(controller.group())
                 ? replica.dismiss(node, CONFIGURATION_TIMEOUT)
                 : partitions.dismiss(replica, node);
@@ -91,7 +91,7 @@ public final class NodeReplicas implements Replicas {
 
     @Override
     public CompletableFuture<Void> admit(GroupId group, PeerId member, Duration timeout) {
-        RatisGroup replica = leading(group);
+        GroupReplica replica = leading(group);
         if (!group.equals(controller.group())) {
             return partitions.admit(replica, member, timeout);
         }
@@ -101,7 +101,7 @@ public final class NodeReplicas implements Replicas {
 
     @Override
     public CompletableFuture<Void> handOver(GroupId group, NodeId to, Duration timeout) {
-        RatisGroup replica = leading(group);
+        GroupReplica replica = leading(group);
         replica.interruptMove();
         return replica.transferLeadership(to, timeout);
     }
@@ -131,7 +131,7 @@ public final class NodeReplicas implements Replicas {
     }
 
     private ReplicaStatus describeTrusted(GroupId group, boolean withDigest) {
-        RatisGroup replica = replica(group);
+        GroupReplica replica = replica(group);
         GroupStatus status = replica.status();
         Optional<HostedPartition> partition = hosted.find(group);
         ReplicaStatus.Builder answer = ReplicaStatus.newBuilder()
@@ -188,8 +188,8 @@ public final class NodeReplicas implements Replicas {
         return partition;
     }
 
-    private RatisGroup leading(GroupId group) {
-        RatisGroup replica = replica(group);
+    private GroupReplica leading(GroupId group) {
+        GroupReplica replica = replica(group);
         Leadership leadership = replica.leadership();
         if (leadership.role() != Leadership.Role.LEADER || !leadership.ready()) {
             throw new NotLeaderException(
@@ -200,9 +200,10 @@ public final class NodeReplicas implements Replicas {
         return replica;
     }
 
-    private RatisGroup replica(GroupId group) {
-        Optional<RatisGroup> found =
-                rafts.stream().flatMap(raft -> raft.group(group).stream()).findFirst();
+    private GroupReplica replica(GroupId group) {
+        Optional<GroupReplica> found = rafts.stream()
+                .<GroupReplica>flatMap(raft -> raft.group(group).stream())
+                .findFirst();
         return found.orElseThrow(() ->
                 new BrokerException(ErrorCode.NOT_READY, "group " + group + " is not open on node " + self.node()));
     }

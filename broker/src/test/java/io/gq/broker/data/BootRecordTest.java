@@ -2,6 +2,7 @@ package io.gq.broker.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gq.core.io.NioStorageFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -77,6 +78,6 @@ final class BootRecordTest {
     }
 
     private BootRecord record(Optional<String> bootId) {
-        return new BootRecord(directory, bootId);
+        return new BootRecord(new NioStorageFiles(), directory, bootId);
     }
 }

@@ -40,28 +40,28 @@ class DataDirectoryTest {
     void shouldFormatAnEmptyDirectoryOnceAndKeepItsIncarnation() throws IOException {
         Path dir = temp.resolve("deep/er");
         PeerId first;
-        try (DataDirectory data = DataDirectory.open(dir, NODE, random)) {
+        try (DataDirectory data = DataDirectory.open(new LocalDisk(), dir, NODE, random)) {
             first = data.peer();
             assertThat(first.node()).isEqualTo(NODE);
             assertThat(data.clusterId()).isEmpty();
         }
-        try (DataDirectory data = DataDirectory.open(dir, NODE, random)) {
+        try (DataDirectory data = DataDirectory.open(new LocalDisk(), dir, NODE, random)) {
             assertThat(data.peer()).isEqualTo(first);
         }
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(dir)))
                 .isEqualTo("rwx------");
-        try (DataDirectory other = DataDirectory.open(temp.resolve("other"), NODE, random)) {
+        try (DataDirectory other = DataDirectory.open(new LocalDisk(), temp.resolve("other"), NODE, random)) {
             assertThat(other.peer()).isNotEqualTo(first);
         }
     }
 
     @Test
     void shouldRememberTheClusterWhenFounded() {
-        try (DataDirectory data = DataDirectory.open(temp, NODE, random)) {
+        try (DataDirectory data = DataDirectory.open(new LocalDisk(), temp, NODE, random)) {
             data.found(CLUSTER, FOUNDERS, 1);
             data.found(CLUSTER, List.of(), 1);
         }
-        try (DataDirectory data = DataDirectory.open(temp, NODE, random)) {
+        try (DataDirectory data = DataDirectory.open(new LocalDisk(), temp, NODE, random)) {
             assertThat(data.clusterId()).contains(CLUSTER);
             assertThat(data.founders()).isEqualTo(FOUNDERS);
             assertRefused(ErrorCode.CLUSTER_MISMATCH, CLUSTER, () -> data.found("another", FOUNDERS, 1));
@@ -73,23 +73,27 @@ class DataDirectoryTest {
 
     @Test
     void shouldRefuseASecondUserOfTheDirectory() {
-        try (DataDirectory data = DataDirectory.open(temp, NODE, random)) {
+        try (DataDirectory data = DataDirectory.open(new LocalDisk(), temp, NODE, random)) {
             assertRefused(
-                    ErrorCode.DATA_DIR_IN_USE, data.path().toString(), () -> DataDirectory.open(temp, NODE, random));
+                    ErrorCode.DATA_DIR_IN_USE,
+                    data.path().toString(),
+                    () -> DataDirectory.open(new LocalDisk(), temp, NODE, random));
         }
-        DataDirectory.open(temp, NODE, random).close();
+        DataDirectory.open(new LocalDisk(), temp, NODE, random).close();
     }
 
     @Test
     void shouldKeepTheLockWhenASecondUserOfThisProcessIsRefused() throws IOException {
         Path locks = Path.of("/proc/locks");
         assumeThat(locks).isReadable();
-        try (DataDirectory data = DataDirectory.open(temp, NODE, random)) {
+        try (DataDirectory data = DataDirectory.open(new LocalDisk(), temp, NODE, random)) {
             String held = ":" + Files.getAttribute(temp.resolve("gq.lock"), "unix:ino") + " ";
             assertThat(locks).content().contains(held);
 
             assertRefused(
-                    ErrorCode.DATA_DIR_IN_USE, data.path().toString(), () -> DataDirectory.open(temp, NODE, random));
+                    ErrorCode.DATA_DIR_IN_USE,
+                    data.path().toString(),
+                    () -> DataDirectory.open(new LocalDisk(), temp, NODE, random));
             assertRefused(ErrorCode.DATA_DIR_IN_USE, data.path().toString(), () -> StoppedDirectory.lock(temp));
 
             assertThat(locks).content().contains(held);
@@ -98,19 +102,22 @@ class DataDirectoryTest {
 
     @Test
     void shouldRefuseTheDirectoryOfAnotherNode() {
-        DataDirectory.open(temp, NODE, random).close();
+        DataDirectory.open(new LocalDisk(), temp, NODE, random).close();
 
         assertRefused(
                 ErrorCode.DATA_DIR_MISMATCH,
                 "node 2, but node_id is 3",
-                () -> DataDirectory.open(temp, new NodeId(3), random));
+                () -> DataDirectory.open(new LocalDisk(), temp, new NodeId(3), random));
     }
 
     @Test
     void shouldRefuseADirectoryWithFilesThatAreNotItsOwn() throws IOException {
         Files.writeString(temp.resolve("thesis.txt"), "do not lose");
 
-        assertRefused(ErrorCode.DATA_DIR_MISMATCH, "thesis.txt", () -> DataDirectory.open(temp, NODE, random));
+        assertRefused(
+                ErrorCode.DATA_DIR_MISMATCH,
+                "thesis.txt",
+                () -> DataDirectory.open(new LocalDisk(), temp, NODE, random));
         assertThat(temp.resolve("thesis.txt")).hasContent("do not lose");
         assertThat(temp).isDirectoryNotContaining("glob:**gq*");
     }
@@ -122,34 +129,37 @@ class DataDirectoryTest {
         assertRefused(
                 ErrorCode.STORAGE_ERROR,
                 "cannot write to",
-                () -> DataDirectory.open(file.resolve("below"), NODE, random));
+                () -> DataDirectory.open(new LocalDisk(), file.resolve("below"), NODE, random));
     }
 
     @ParameterizedTest
     @CsvSource({"node_id=2,node_id=3", "gq-data,xx-data", "founders=,f=", "crc32c=,crc32c=0"})
     void shouldRefuseADamagedMetaFile(String whole, String damaged) throws IOException {
-        DataDirectory.open(temp, NODE, random).close();
+        DataDirectory.open(new LocalDisk(), temp, NODE, random).close();
         Path meta = temp.resolve(MetaFile.NAME);
         Files.writeString(meta, Files.readString(meta).replace(whole, damaged));
 
-        assertRefused(ErrorCode.STORAGE_ERROR, "damaged", () -> DataDirectory.open(temp, NODE, random));
+        assertRefused(
+                ErrorCode.STORAGE_ERROR, "damaged", () -> DataDirectory.open(new LocalDisk(), temp, NODE, random));
     }
 
     @Test
     void shouldRefuseAMetaFileOfALaterVersion() throws IOException {
-        DataDirectory.open(temp, NODE, random).close();
+        DataDirectory.open(new LocalDisk(), temp, NODE, random).close();
         Path meta = temp.resolve(MetaFile.NAME);
         Files.writeString(meta, Files.readString(meta).replace("directory 1\n", "directory 3\n"));
 
         assertRefused(
-                ErrorCode.UNSUPPORTED_VERSION, ": 3 (expected: 1 or 2", () -> DataDirectory.open(temp, NODE, random));
+                ErrorCode.UNSUPPORTED_VERSION,
+                ": 3 (expected: 1 or 2",
+                () -> DataDirectory.open(new LocalDisk(), temp, NODE, random));
     }
 
     /** The first release opens version 1 alone. */
     @Test
     void shouldStayAsItWasUntilTheFeatureLevelIsRaised() throws IOException {
         Path meta = temp.resolve(MetaFile.NAME);
-        try (DataDirectory data = DataDirectory.open(temp, NODE, random)) {
+        try (DataDirectory data = DataDirectory.open(new LocalDisk(), temp, NODE, random)) {
             data.found(CLUSTER, FOUNDERS, 1);
             assertThat(Files.readAllLines(meta))
                     .startsWith("gq-data-directory 1")
@@ -163,7 +173,7 @@ class DataDirectoryTest {
             int unknown = Feature.LEVEL_KNOWN + 1;
             assertRefused(ErrorCode.UNSUPPORTED_VERSION, "cluster: " + unknown, () -> data.raiseFeatureLevel(unknown));
         }
-        try (DataDirectory data = DataDirectory.open(temp, NODE, random)) {
+        try (DataDirectory data = DataDirectory.open(new LocalDisk(), temp, NODE, random)) {
             assertThat(data.featureLevel()).isEqualTo(2);
             assertThat(data.clusterId()).contains(CLUSTER);
             assertThat(data.founders()).isEqualTo(FOUNDERS);
@@ -172,7 +182,7 @@ class DataDirectoryTest {
 
     @Test
     void shouldRefuseADirectoryOfAHigherFeatureLevelBeforeItOpensAnything() throws IOException {
-        try (DataDirectory data = DataDirectory.open(temp, NODE, random)) {
+        try (DataDirectory data = DataDirectory.open(new LocalDisk(), temp, NODE, random)) {
             data.raiseFeatureLevel(2);
         }
         Path meta = temp.resolve(MetaFile.NAME);
@@ -180,7 +190,8 @@ class DataDirectoryTest {
         String body = later.substring(0, later.indexOf("crc32c="));
         Files.writeString(meta, body + "crc32c=" + DurableFiles.crc(body) + "\n");
 
-        assertRefused(ErrorCode.UNSUPPORTED_VERSION, ": 9", () -> DataDirectory.open(temp, NODE, random));
+        assertRefused(
+                ErrorCode.UNSUPPORTED_VERSION, ": 9", () -> DataDirectory.open(new LocalDisk(), temp, NODE, random));
         assertThat(meta).hasContent(body + "crc32c=" + DurableFiles.crc(body) + "\n");
     }
 
@@ -188,7 +199,7 @@ class DataDirectoryTest {
     void shouldFormatAgainWhenAFirstFormatWasCutShort() throws IOException {
         Files.writeString(temp.resolve(MetaFile.NAME + ".tmp"), "gq-data");
 
-        DataDirectory.open(temp, NODE, random).close();
+        DataDirectory.open(new LocalDisk(), temp, NODE, random).close();
         assertThat(temp.resolve(MetaFile.NAME)).exists();
     }
 
@@ -196,7 +207,7 @@ class DataDirectoryTest {
     void shouldRememberAddressesAndGoOnWithoutThemWhenDamaged() throws IOException {
         Map<NodeId, Map<String, HostPort>> nodes = Map.of(
                 new NodeId(1), Map.of("grpc", HostPort.parse("[::1]:9092"), "raft", HostPort.parse("host-1:8001")));
-        try (DataDirectory data = DataDirectory.open(temp, NODE, random)) {
+        try (DataDirectory data = DataDirectory.open(new LocalDisk(), temp, NODE, random)) {
             assertThat(data.addresses().load()).isEmpty();
             data.addresses().store(nodes);
             assertThat(data.addresses().load()).isEqualTo(nodes);

@@ -62,7 +62,7 @@ class DiskGuardTest {
 
     @Test
     void shouldSeeARealDirectoryAsWritable(@TempDir Path dir) throws IOException {
-        DiskGuard.Disk real = DiskGuard.Disk.of(dir);
+        DiskGuard.Disk real = new LocalDisk().space(dir);
         real.probe();
         assertThat(real.freeBytes()).isPositive();
         assertThat(dir).isEmptyDirectory();

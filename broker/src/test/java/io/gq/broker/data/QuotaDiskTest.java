@@ -16,7 +16,7 @@ class QuotaDiskTest {
     @Test
     void shouldHaveWhatIsLeftOfTheQuotaButNoMoreThanTheDisk() throws IOException {
         AtomicLong stored = new AtomicLong(300);
-        DiskGuard.Disk disk = DiskGuard.Disk.of(dir);
+        DiskGuard.Disk disk = new LocalDisk().space(dir);
         DiskGuard.Disk small = QuotaDisk.of(disk, () -> 1000, stored::get);
 
         assertThat(small.freeBytes()).isEqualTo(700);

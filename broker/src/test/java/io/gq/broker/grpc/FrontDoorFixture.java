@@ -103,8 +103,7 @@ public final class FrontDoorFixture implements AutoCloseable {
         door = new GrpcFrontDoor(
                 System::nanoTime,
                 live,
-                new Certificates(live, InstantSource.system()),
-                io,
+                new NettyServers(config.server(), new Certificates(live, InstantSource.system()), io)::builder,
                 executor,
                 new Logins(
                         new Logins.Environment(

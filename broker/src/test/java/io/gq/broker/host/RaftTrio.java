@@ -119,8 +119,8 @@ final class RaftTrio implements MemberChanges, AutoCloseable {
                         System::nanoTime,
                         new Timer(),
                         background,
-                        background,
-                        io));
+                        background),
+                io);
         hosts.put(node, host);
         addresses.put(RaftHostKind.PARTITIONS, node, "127.0.0.1", host.port());
     }

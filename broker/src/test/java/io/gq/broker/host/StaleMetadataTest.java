@@ -22,6 +22,7 @@ import io.gq.core.io.NioStorageFiles;
 import io.gq.core.record.Compression;
 import io.gq.core.record.RecordBatchBuilder;
 import io.gq.core.time.ClockAgreement;
+import io.gq.core.time.Waits;
 import io.gq.raft.RaftConfig;
 import io.gq.raft.RatisGroup;
 import io.gq.testing.ManualClock;
@@ -274,7 +275,8 @@ class StaleMetadataTest {
                         () -> {},
                         scheduler,
                         Runnable::run,
-                        Duration.ofSeconds(10))
+                        Duration.ofSeconds(10),
+                        Waits.REAL)
                 .start();
         return partition;
     }

@@ -27,6 +27,7 @@ import io.gq.core.record.RecordBatch;
 import io.gq.core.record.RecordBatchBuilder;
 import io.gq.core.record.RecordBatches;
 import io.gq.core.record.RecordHeader;
+import io.gq.core.time.Waits;
 import io.gq.partition.leader.LeaderContext;
 import io.gq.partition.leader.log.RetentionProposer;
 import io.gq.partition.leader.queue.DeadLetter;
@@ -330,7 +331,12 @@ class DeadLettersTest {
         leader = source.queue(0, QueuePolicy.DEFAULT);
         letters = new DeadLetters(
                 new DeadLetters.Environment(
-                        () -> level, () -> clock.millis() * 1_000_000, Runnable::run, Runnable::run, copied -> {}),
+                        () -> level,
+                        () -> clock.millis() * 1_000_000,
+                        Runnable::run,
+                        Runnable::run,
+                        Waits.REAL,
+                        copied -> {}),
                 SOURCE,
                 source.machine,
                 leader,

@@ -6,6 +6,8 @@ import io.gq.broker.data.StorageAges;
 import io.gq.broker.metadata.PeerTable;
 import io.gq.core.NodeId;
 import io.gq.core.PeerId;
+import io.gq.core.io.NioStorageFiles;
+import io.gq.core.time.Waits;
 import io.gq.proto.v1.Ages;
 import io.gq.testing.ManualScheduler;
 import java.nio.file.Path;
@@ -68,12 +70,14 @@ class AgeExchangeTest {
     private AgeExchange exchange() {
         return new AgeExchange(
                 SELF,
-                new StorageAges(dir, SELF),
+                new StorageAges(new NioStorageFiles(), dir, SELF),
                 Map::of,
-                new PeerClients(new PeerTable(), System::nanoTime, Runnable::run, Optional.empty()),
+                new PeerClients(
+                        new PeerTable(), System::nanoTime, NettyConnector.forCalls(Runnable::run, Optional.empty())),
                 () -> Optional.of(new NodeId(1)),
                 scheduler,
-                Runnable::run);
+                Runnable::run,
+                Waits.REAL);
     }
 
     private static Ages seen(long age) {

@@ -43,7 +43,7 @@ class HeartbeatsTest {
                     BrokerLoad.getDefaultInstance(),
                     false),
             Set::of,
-            new PeerClients(peers, () -> 0, Runnable::run, Optional.empty()),
+            new PeerClients(peers, () -> 0, NettyConnector.forCalls(Runnable::run, Optional.empty())),
             peers,
             leaders,
             leaderless::put,

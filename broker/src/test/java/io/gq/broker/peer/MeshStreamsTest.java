@@ -194,7 +194,8 @@ class MeshStreamsTest {
 
         Node(int n, String cluster) throws IOException {
             PeerId self = new PeerId(new NodeId(n), String.format("%016x", n));
-            channels = new MeshChannels(thread, Optional.empty(), Executors.defaultThreadFactory());
+            channels = new MeshChannels(
+                    NettyConnector.forMesh(thread, Optional.empty(), Executors.defaultThreadFactory()));
             Set<NodeId> others = new HashSet<>(members);
             others.remove(self.node());
             mesh = new Mesh(

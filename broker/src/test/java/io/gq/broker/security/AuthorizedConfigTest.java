@@ -8,6 +8,7 @@ import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.config.LiveConfig;
 import io.gq.broker.metadata.PeerTable;
 import io.gq.broker.peer.ConfigClient;
+import io.gq.broker.peer.NettyConnector;
 import io.gq.broker.peer.PeerClients;
 import io.gq.core.NodeId;
 import io.gq.core.security.Operation;
@@ -49,7 +50,8 @@ class AuthorizedConfigTest {
 
     private ConfigService allowing(Operation allowed) {
         ConfigClient noPeers = new ConfigClient(
-                () -> "cluster", new PeerClients(new PeerTable(), () -> 0, Runnable::run, Optional.empty()));
+                () -> "cluster",
+                new PeerClients(new PeerTable(), () -> 0, NettyConnector.forCalls(Runnable::run, Optional.empty())));
         return new AuthorizedConfig(
                 (principal, operation, resource) -> operation == allowed,
                 new ClusterConfigService(live, noPeers, () -> Set.of(new NodeId(1)), Runnable::run));

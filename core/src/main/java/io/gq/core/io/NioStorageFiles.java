@@ -38,6 +38,11 @@ public final class NioStorageFiles implements StorageFiles {
     }
 
     @Override
+    public byte[] readAll(Path path) throws IOException {
+        return Files.readAllBytes(path);
+    }
+
+    @Override
     public boolean exists(Path path) {
         return Files.exists(path);
     }

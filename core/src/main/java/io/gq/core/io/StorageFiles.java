@@ -1,6 +1,7 @@
 package io.gq.core.io;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,6 +21,19 @@ public interface StorageFiles {
             throw new NoSuchFileException(path.toString());
         }
         return open(path);
+    }
+
+    /**
+     * Reads a small file.
+     *
+     * @throws NoSuchFileException if it does not exist
+     */
+    default byte[] readAll(Path path) throws IOException {
+        try (StorageFile file = openUncached(path)) {
+            ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(file.size()));
+            file.read(bytes, 0);
+            return bytes.array();
+        }
     }
 
     boolean exists(Path path);

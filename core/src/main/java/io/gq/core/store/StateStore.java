@@ -55,6 +55,11 @@ public interface StateStore extends RangeReader, AutoCloseable {
     /** Deletes every key of the group, durably when it returns. */
     void deleteGroup(GroupId group) throws IOException;
 
+    /** The native memory that the store uses. */
+    default long memoryBytes() {
+        return 0;
+    }
+
     @Override
     void close() throws IOException;
 

@@ -3,6 +3,7 @@ package io.gq.partition.machine;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.replication.Entry;
+import io.gq.core.time.Waits;
 import io.gq.partition.machine.command.PartitionCommand;
 import io.gq.partition.state.producer.ProducerState;
 import io.gq.partition.state.producer.StoredProducers;
@@ -14,7 +15,6 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
@@ -82,9 +82,9 @@ public final class TableVerification {
     }
 
     /** Reads all rows as of the token's marker, or as of now if the marker is not applied within the wait. Holds no lock while it reads. */
-    public Digest digest(long token, Duration wait) throws InterruptedException {
+    public Digest digest(long token, Duration wait, Waits waits) throws InterruptedException {
         try {
-            Frozen frozen = await(token, wait);
+            Frozen frozen = await(token, wait, waits);
             try (FrozenRows rows = frozen.rows()) {
                 return new Digest(
                         frozen.index(), rows.sha256(StoredProducers.encode(new TreeMap<>(frozen.producers()))));
@@ -94,10 +94,10 @@ public final class TableVerification {
         }
     }
 
-    private Frozen await(long token, Duration wait) throws InterruptedException {
+    private Frozen await(long token, Duration wait, Waits waits) throws InterruptedException {
         CompletableFuture<Frozen> marked = expected.get(token);
         try {
-            return marked == null ? freeze() : marked.get(wait.toNanos(), TimeUnit.NANOSECONDS);
+            return marked == null ? freeze() : waits.get(marked, wait);
         } catch (TimeoutException | ExecutionException | CancellationException e) {
             return freeze();
         }

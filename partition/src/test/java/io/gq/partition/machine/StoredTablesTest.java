@@ -8,6 +8,7 @@ import io.gq.core.record.Compression;
 import io.gq.core.record.RecordBatchBuilder;
 import io.gq.core.replication.LogPosition;
 import io.gq.core.replication.SnapshotReader;
+import io.gq.core.time.Waits;
 import io.gq.partition.leader.append.AppenderConfig;
 import io.gq.partition.leader.append.PartitionAppender;
 import io.gq.partition.machine.command.CommandCodec;
@@ -224,7 +225,7 @@ class StoredTablesTest {
         DirectGroup group = replica(prompt);
         append(group, 5);
         TableVerification verification = group.machine.tableVerification();
-        TableVerification.Digest before = verification.digest(1, Duration.ZERO);
+        TableVerification.Digest before = verification.digest(1, Duration.ZERO, Waits.REAL);
         for (long token : List.of(2L, 3L)) {
             verification.expect(token);
             var unused = group.propose(CommandCodec.encode(verification.marker(token)), null);
@@ -232,9 +233,9 @@ class StoredTablesTest {
         }
         append(group, 100);
 
-        assertThat(verification.digest(2, Duration.ZERO))
+        assertThat(verification.digest(2, Duration.ZERO, Waits.REAL))
                 .isEqualTo(new TableVerification.Digest(before.index() + 1, before.sha256()));
-        assertThat(verification.digest(4, Duration.ZERO).sha256()).isNotEqualTo(before.sha256());
+        assertThat(verification.digest(4, Duration.ZERO, Waits.REAL).sha256()).isNotEqualTo(before.sha256());
         assertThat(group.store.openViews()).isOne();
         group.machine.close();
         assertThat(group.store.openViews()).isZero();

@@ -6,6 +6,7 @@ import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.PeerId;
+import io.gq.core.io.NioStorageFiles;
 import io.gq.fuzz.Bounded;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -63,9 +64,9 @@ public final class DataFilesFuzzTest {
         Files.write(file, data);
         Bounded.check((4 << 20) + 256L * data.length, () -> {
             try {
-                MetaFile meta = MetaFile.read(file);
-                meta.write(file);
-                assertThat(MetaFile.read(file)).isEqualTo(meta);
+                MetaFile meta = MetaFile.read(new NioStorageFiles(), file);
+                meta.write(new NioStorageFiles(), file);
+                assertThat(MetaFile.read(new NioStorageFiles(), file)).isEqualTo(meta);
             } catch (BrokerException expected) {
                 assertThat(expected.code()).isIn(ErrorCode.STORAGE_ERROR, ErrorCode.UNSUPPORTED_VERSION);
             }
@@ -88,10 +89,11 @@ public final class DataFilesFuzzTest {
     private void checkAges(byte[] data) throws Exception {
         Files.write(directory.resolve(StorageAges.NAME), data);
         Bounded.check((4 << 20) + 256L * data.length, () -> {
-            StorageAges ages = new StorageAges(directory, SELF);
+            StorageAges ages = new StorageAges(new NioStorageFiles(), directory, SELF);
             ages.learn(Map.of());
             ages.grow();
-            assertThat(new StorageAges(directory, SELF).told()).isEqualTo(ages.told());
+            assertThat(new StorageAges(new NioStorageFiles(), directory, SELF).told())
+                    .isEqualTo(ages.told());
         });
     }
 
@@ -100,7 +102,7 @@ public final class DataFilesFuzzTest {
     void boot(byte[] data) throws Exception {
         Files.write(directory.resolve(BootRecord.NAME), data);
         Bounded.check((4 << 20) + 256L * data.length, () -> {
-            BootRecord record = new BootRecord(directory, Optional.of("x"));
+            BootRecord record = new BootRecord(new NioStorageFiles(), directory, Optional.of("x"));
             if (!record.mayHaveForgotten()) {
                 assertThat(new String(data, StandardCharsets.UTF_8))
                         .startsWith("gq-boot 1\n")

@@ -1,4 +1,4 @@
-package io.gq.broker;
+package io.gq.broker.node;
 
 import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.config.Listener;

@@ -1,0 +1,42 @@
+package io.gq.broker.node;
+
+import io.gq.broker.config.Listener;
+import io.gq.broker.peer.Connector;
+import io.gq.core.service.FrontDoor;
+import io.gq.kafka.api.KafkaEnvironment;
+import io.gq.kafka.net.KafkaListener;
+import io.gq.raft.GroupHost;
+import io.gq.raft.RaftConfig;
+import io.gq.raft.RaftEnvironment;
+import io.gq.raft.RaftNode;
+import io.grpc.ServerBuilder;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+
+/** A broker's listeners and its connections to other brokers, including Raft's. Thread-safe. */
+public interface NodeNetwork {
+
+    /** @throws io.gq.core.BrokerException ADDRESS_IN_USE or INVALID_CONFIG for the first listener that cannot be opened */
+    void requireFreePorts();
+
+    /** @param callbacks runs the callbacks of calls */
+    Connector peers(Executor callbacks);
+
+    /** For the liveness mesh, whose callbacks run on {@link NodeThreads#mesh}. */
+    Connector mesh();
+
+    /** A builder that has the listener's address, TLS and connection limits, but no services. */
+    ServerBuilder<?> grpcServer(Listener listener);
+
+    /** @param registered whether the broker has registered with the controller */
+    FrontDoor kafkaDoor(KafkaEnvironment environment, List<KafkaListener> listeners, BooleanSupplier registered);
+
+    /**
+     * Starts a Raft server without groups.
+     *
+     * @throws io.gq.core.BrokerException ADDRESS_IN_USE if its port is taken, INVALID_CONFIG if its certificates cannot be used
+     */
+    GroupHost startRaft(RaftNode node, RaftConfig config, RaftEnvironment environment) throws IOException;
+}

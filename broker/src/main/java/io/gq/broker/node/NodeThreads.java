@@ -1,0 +1,75 @@
+package io.gq.broker.node;
+
+import io.gq.core.time.Scheduler;
+import io.gq.core.time.Waits;
+import java.util.concurrent.Executor;
+
+/** The executors of a broker, one for each kind of work. */
+public interface NodeThreads extends AutoCloseable {
+
+    /** Runs the liveness mesh, one task at a time. */
+    Executor mesh();
+
+    /** Decides on elections, one task at a time. */
+    Executor elections();
+
+    /** Runs image listeners, one at a time. */
+    Executor metadata();
+
+    /** Opens, closes and repairs partitions, a few at a time; a task may wait on disks. */
+    Executor hosting();
+
+    /** Deletes partitions. Each has to wait up to a second for the threads of its Raft group: new partitions must not wait for that. */
+    Executor deleting();
+
+    /** Reads for long polls that a commit has woken. */
+    Executor reads();
+
+    /** Runs the handlers of the REST API, which may read the disk but wait for nothing else. */
+    Executor api();
+
+    /** Copies and expires dead letters; a task waits for disks and other brokers. */
+    Executor letters();
+
+    /** Reads and sorts the records that routes copy; a task may wait on disks. */
+    Executor routes();
+
+    /** Lists, redrives and discards dead letters, and runs the dry runs of routes, without queueing behind {@link #letters}. */
+    Executor letterScans();
+
+    /** Calls between brokers and other short work that may wait; grows with need. */
+    Executor calls();
+
+    /** Starts elections, which wait for the disk. */
+    Executor candidates();
+
+    /** Runs calls from the network; what may wait moves on from here. */
+    Executor serving();
+
+    /** Deletes and syncs files where nobody waits for it. */
+    Executor disk();
+
+    /** Reads whole partitions again, one at a time. */
+    Executor scrubbing();
+
+    /** Hashes passwords one at a time, and rejects tasks when too many wait. */
+    Executor passwords();
+
+    /** Writes the audit log, one task at a time. */
+    Executor audit();
+
+    Scheduler scheduler();
+
+    /** Its tasks run on the mesh's thread. */
+    Scheduler meshScheduler();
+
+    /** Runs a short step in the calling event loop's current round, or soon if the caller is no event loop. */
+    Executor rounds();
+
+    /** How their tasks block. */
+    Waits waits();
+
+    /** Rejects new tasks, and waits a few seconds for those that are running. */
+    @Override
+    void close();
+}
