@@ -1,0 +1,19 @@
+package io.gq.simulation.workload;
+
+import io.gq.simulation.workload.produce.ProduceWorkload;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Function;
+
+/** The workloads of the features that clients use. */
+public final class Workloads {
+
+    private Workloads() {}
+
+    /** The workloads by short name, in a fixed order. The map is a new one, to which the caller may add. */
+    public static Map<String, Function<Stage, Workload>> all() {
+        Map<String, Function<Stage, Workload>> all = new LinkedHashMap<>();
+        all.put("produce", ProduceWorkload::new);
+        return all;
+    }
+}

@@ -1,0 +1,34 @@
+package io.gq.simulation.workload.client;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import java.util.random.RandomGenerator;
+
+/** Random choices. */
+public final class Draw {
+
+    private Draw() {}
+
+    /** @param choices in an order that is the same in every run, which rules out {@code Set.of} and {@code Map.of} */
+    public static <T> T oneOf(RandomGenerator random, List<T> choices) {
+        return choices.get(random.nextInt(choices.size()));
+    }
+
+    public static boolean oneIn(RandomGenerator random, int chances) {
+        return random.nextInt(chances) == 0;
+    }
+
+    /** Both bounds are inclusive. */
+    public static int between(RandomGenerator random, int min, int max) {
+        return random.nextInt(min, max + 1);
+    }
+
+    public static Duration millis(RandomGenerator random, long min, long max) {
+        return Duration.ofMillis(random.nextLong(min, max + 1));
+    }
+
+    public static String uuid(RandomGenerator random) {
+        return new UUID(random.nextLong(), random.nextLong()).toString();
+    }
+}
