@@ -1,5 +1,6 @@
 package io.gq.simulation.workload;
 
+import io.gq.simulation.workload.groups.GroupWorkload;
 import io.gq.simulation.workload.produce.ProduceWorkload;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -14,6 +15,7 @@ public final class Workloads {
     public static Map<String, Function<Stage, Workload>> all() {
         Map<String, Function<Stage, Workload>> all = new LinkedHashMap<>();
         all.put("produce", ProduceWorkload::new);
+        all.put("groups", GroupWorkload::new);
         return all;
     }
 }
