@@ -2,6 +2,7 @@ package io.gq.simulation.workload;
 
 import io.gq.simulation.workload.groups.GroupWorkload;
 import io.gq.simulation.workload.produce.ProduceWorkload;
+import io.gq.simulation.workload.transactions.TransactionWorkload;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Function;
@@ -16,6 +17,7 @@ public final class Workloads {
         Map<String, Function<Stage, Workload>> all = new LinkedHashMap<>();
         all.put("produce", ProduceWorkload::new);
         all.put("groups", GroupWorkload::new);
+        all.put("transactions", TransactionWorkload::new);
         return all;
     }
 }
