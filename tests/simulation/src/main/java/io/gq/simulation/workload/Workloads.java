@@ -2,6 +2,8 @@ package io.gq.simulation.workload;
 
 import io.gq.simulation.workload.groups.GroupWorkload;
 import io.gq.simulation.workload.produce.ProduceWorkload;
+import io.gq.simulation.workload.queues.JobWorkload;
+import io.gq.simulation.workload.queues.QueueWorkload;
 import io.gq.simulation.workload.transactions.TransactionWorkload;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -18,6 +20,8 @@ public final class Workloads {
         all.put("produce", ProduceWorkload::new);
         all.put("groups", GroupWorkload::new);
         all.put("transactions", TransactionWorkload::new);
+        all.put("queues", QueueWorkload::new);
+        all.put("jobs", JobWorkload::new);
         return all;
     }
 }
