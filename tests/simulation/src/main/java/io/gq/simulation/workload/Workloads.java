@@ -1,5 +1,7 @@
 package io.gq.simulation.workload;
 
+import io.gq.simulation.workload.delays.DelayWorkload;
+import io.gq.simulation.workload.delays.ScheduleWorkload;
 import io.gq.simulation.workload.groups.GroupWorkload;
 import io.gq.simulation.workload.produce.ProduceWorkload;
 import io.gq.simulation.workload.queues.JobWorkload;
@@ -22,6 +24,8 @@ public final class Workloads {
         all.put("transactions", TransactionWorkload::new);
         all.put("queues", QueueWorkload::new);
         all.put("jobs", JobWorkload::new);
+        all.put("delays", DelayWorkload::new);
+        all.put("schedules", ScheduleWorkload::new);
         return all;
     }
 }

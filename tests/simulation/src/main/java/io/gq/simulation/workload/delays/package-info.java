@@ -1,0 +1,5 @@
+/** Delayed records and schedules. */
+@NullMarked
+package io.gq.simulation.workload.delays;
+
+import org.jspecify.annotations.NullMarked;
