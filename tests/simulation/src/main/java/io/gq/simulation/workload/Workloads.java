@@ -1,5 +1,6 @@
 package io.gq.simulation.workload;
 
+import io.gq.simulation.workload.compaction.CompactionWorkload;
 import io.gq.simulation.workload.delays.DelayWorkload;
 import io.gq.simulation.workload.delays.ScheduleWorkload;
 import io.gq.simulation.workload.groups.GroupWorkload;
@@ -26,6 +27,7 @@ public final class Workloads {
         all.put("jobs", JobWorkload::new);
         all.put("delays", DelayWorkload::new);
         all.put("schedules", ScheduleWorkload::new);
+        all.put("compaction", CompactionWorkload::new);
         return all;
     }
 }
