@@ -4,9 +4,11 @@ import io.gq.simulation.workload.compaction.CompactionWorkload;
 import io.gq.simulation.workload.delays.DelayWorkload;
 import io.gq.simulation.workload.delays.ScheduleWorkload;
 import io.gq.simulation.workload.groups.GroupWorkload;
+import io.gq.simulation.workload.half.HalfMessageWorkload;
 import io.gq.simulation.workload.produce.ProduceWorkload;
 import io.gq.simulation.workload.queues.JobWorkload;
 import io.gq.simulation.workload.queues.QueueWorkload;
+import io.gq.simulation.workload.routes.RouteWorkload;
 import io.gq.simulation.workload.transactions.TransactionWorkload;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -28,6 +30,8 @@ public final class Workloads {
         all.put("delays", DelayWorkload::new);
         all.put("schedules", ScheduleWorkload::new);
         all.put("compaction", CompactionWorkload::new);
+        all.put("routes", RouteWorkload::new);
+        all.put("half", HalfMessageWorkload::new);
         return all;
     }
 }

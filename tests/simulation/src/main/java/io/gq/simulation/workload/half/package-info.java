@@ -1,0 +1,5 @@
+/** Half messages. */
+@NullMarked
+package io.gq.simulation.workload.half;
+
+import org.jspecify.annotations.NullMarked;

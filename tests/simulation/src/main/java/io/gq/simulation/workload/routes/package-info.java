@@ -1,0 +1,5 @@
+/** Content routing. */
+@NullMarked
+package io.gq.simulation.workload.routes;
+
+import org.jspecify.annotations.NullMarked;
