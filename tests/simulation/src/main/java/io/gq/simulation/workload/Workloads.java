@@ -1,10 +1,12 @@
 package io.gq.simulation.workload;
 
+import io.gq.simulation.workload.backups.BackupWorkload;
 import io.gq.simulation.workload.compaction.CompactionWorkload;
 import io.gq.simulation.workload.delays.DelayWorkload;
 import io.gq.simulation.workload.delays.ScheduleWorkload;
 import io.gq.simulation.workload.groups.GroupWorkload;
 import io.gq.simulation.workload.half.HalfMessageWorkload;
+import io.gq.simulation.workload.loads.LoadWorkload;
 import io.gq.simulation.workload.produce.ProduceWorkload;
 import io.gq.simulation.workload.queues.JobWorkload;
 import io.gq.simulation.workload.queues.QueueWorkload;
@@ -32,6 +34,8 @@ public final class Workloads {
         all.put("compaction", CompactionWorkload::new);
         all.put("routes", RouteWorkload::new);
         all.put("half", HalfMessageWorkload::new);
+        all.put("loads", LoadWorkload::new);
+        all.put("backups", BackupWorkload::new);
         return all;
     }
 }

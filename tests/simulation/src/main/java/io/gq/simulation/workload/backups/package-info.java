@@ -1,0 +1,5 @@
+/** Restore points. */
+@NullMarked
+package io.gq.simulation.workload.backups;
+
+import org.jspecify.annotations.NullMarked;
