@@ -1,5 +1,10 @@
 package io.gq.simulation.workload;
 
+import io.gq.simulation.workload.admin.TopicChurnWorkload;
+import io.gq.simulation.workload.admin.RetentionWorkload;
+import io.gq.simulation.workload.admin.MoveWorkload;
+import io.gq.simulation.workload.admin.DrainWorkload;
+import io.gq.simulation.workload.admin.AccessWorkload;
 import io.gq.simulation.workload.backups.BackupWorkload;
 import io.gq.simulation.workload.compaction.CompactionWorkload;
 import io.gq.simulation.workload.delays.DelayWorkload;
@@ -16,12 +21,15 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Function;
 
-/** The workloads of the features that clients use. */
+/** The workloads of clients and operators. */
 public final class Workloads {
 
-    private Workloads() {}
+    /** The workload that runs only on a cluster with enforced security. */
+public static final String NEEDS_SECURITY = "access";
 
-    /** The workloads by short name, in a fixed order. The map is a new one, to which the caller may add. */
+private Workloads() {}
+
+    /** The workloads by short name, in a fixed order.  */
     public static Map<String, Function<Stage, Workload>> all() {
         Map<String, Function<Stage, Workload>> all = new LinkedHashMap<>();
         all.put("produce", ProduceWorkload::new);
@@ -36,6 +44,11 @@ public final class Workloads {
         all.put("half", HalfMessageWorkload::new);
         all.put("loads", LoadWorkload::new);
         all.put("backups", BackupWorkload::new);
-        return all;
+        all.put("topics", TopicChurnWorkload::new);
+all.put("retention", RetentionWorkload::new);
+all.put(NEEDS_SECURITY, AccessWorkload::new);
+all.put("moves", MoveWorkload::new);
+all.put("drains", DrainWorkload::new);
+return all;
     }
 }

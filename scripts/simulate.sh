@@ -1,0 +1,20 @@
+#!/usr/bin/env bash
+# Runs a cluster of real brokers in one process, deterministically. See docs/simulation.md, or --help.
+set -euo pipefail
+. "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
+
+built=$GQ_ROOT/tests/simulation/target
+mark=$built/built
+changed() { find "$GQ_ROOT"/*/src/main "$GQ_ROOT"/tests/simulation/src/main -type f -newer "$mark" 2> /dev/null | head -n 1; }
+if [ ! -d "$built/lib" ] || [ ! -e "$mark" ] || [ -n "$(changed)" ]; then
+  command -v mvn > /dev/null || fail "Maven is needed to build tests/simulation, but mvn is not on the PATH"
+  say "building tests/simulation ..."
+  # shellcheck disable=SC2086  # meant to be split
+  (cd "$GQ_ROOT" && mvn -q -B -DskipTests -Djacoco.skip ${GQ_MVN_OPTS:-} -pl tests/simulation -am package) >&2 || { say "the build failed"; exit 4; }
+  touch "$mark"
+fi
+
+# Constant identity hash codes make the order of hash tables repeatable; see RepeatableJvm.
+# shellcheck disable=SC2086  # meant to be split
+exec "${JAVA_HOME:+$JAVA_HOME/bin/}java" -XX:+UnlockExperimentalVMOptions -XX:hashCode=2 -XX:+UseSerialGC -Xms1g -Xmx2g ${GQ_JAVA_OPTS:-} \
+  -cp "$built/classes:$built/lib/*" io.gq.simulation.SimulateCommand "$@"

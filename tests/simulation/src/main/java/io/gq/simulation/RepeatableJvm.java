@@ -1,0 +1,41 @@
+package io.gq.simulation;
+
+import java.util.List;
+import java.lang.reflect.Field;
+
+/**
+ * Removes the two sources of chance that the JVM adds to any program: identity hash codes, and the salt by which {@code Set.of} and
+ * {@code Map.copyOf} vary their order from one start to the next. Both decide in which order a broker visits its collections.
+ */
+final class RepeatableJvm {
+
+    /** With these options, every identity hash code is 1. */
+    static final List<String> OPTIONS = List.of("-XX:+UnlockExperimentalVMOptions", "-XX:hashCode=2");
+
+    private RepeatableJvm() {}
+
+    /** Must run first in {@code main}, before the JIT compiler takes the salt for a constant. */
+    static void require() {
+        if (System.identityHashCode(new Object()) != System.identityHashCode(new Object())) {
+            throw new IllegalStateException("Start the JVM with " + String.join(" ", OPTIONS) + ", as scripts/simulate.sh does.");
+        }
+        try {
+            Class<?> collections = Class.forName("java.util.ImmutableCollections");
+            overwrite(collections.getDeclaredField("SALT32L"), "putLong", long.class, 0L);
+            overwrite(collections.getDeclaredField("REVERSE"), "putBoolean", boolean.class, false);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("This JDK's immutable collections cannot be given a fixed order.", e);
+        }
+    }
+
+    /** By reflection, because the compiler warns about any direct use of Unsafe. */
+    private static void overwrite(Field constant, String put, Class<?> type, Object value) throws ReflectiveOperationException {
+        Class<?> api = Class.forName("sun.misc.Unsafe");
+        Field instance = api.getDeclaredField("theUnsafe");
+        instance.setAccessible(true);
+        Object unsafe = instance.get(null);
+        Object base = api.getMethod("staticFieldBase", Field.class).invoke(unsafe, constant);
+        Object offset = api.getMethod("staticFieldOffset", Field.class).invoke(unsafe, constant);
+        api.getMethod(put, Object.class, long.class, type).invoke(unsafe, base, offset, value);
+    }
+}

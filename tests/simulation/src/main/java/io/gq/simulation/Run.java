@@ -1,0 +1,143 @@
+package io.gq.simulation;
+
+import io.gq.simulation.workload.Workloads;
+import io.gq.simulation.workload.admin.ClusterAudit;
+import io.gq.proto.v1.UserInfo;
+import io.gq.proto.v1.SetSecurityModeRequest;
+import io.gq.proto.v1.SecurityGrpc;
+import io.gq.proto.v1.CreateUserRequest;
+import io.gq.simulation.workload.client.Router;
+import io.gq.simulation.world.World;
+import io.gq.simulation.workload.Workload;
+import io.gq.simulation.world.SimulatedProcess;
+import java.io.PrintStream;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import io.gq.simulation.cluster.Nemesis;
+import java.util.Map;
+import java.util.List;
+import java.util.LinkedHashMap;
+import java.time.Duration;
+import io.gq.simulation.cluster.ClusterCertificates;
+import java.util.concurrent.CompletableFuture;
+import io.gq.simulation.cluster.Cluster;
+import io.gq.simulation.workload.Client;
+import java.util.ArrayList;
+import io.grpc.StatusRuntimeException;
+import io.grpc.health.v1.HealthCheckRequest;
+import io.grpc.health.v1.HealthCheckResponse;
+import io.grpc.health.v1.HealthGrpc;
+
+/** One seed's run: the cluster forms, the workloads run under faults, the faults end, and the workloads check what they observed. */
+final class Run {
+
+    /** After the faults, for each of recovery, the end of the actors and the checks. */
+    private static final Duration PROGRESS_MAX = Duration.ofMinutes(10);
+
+    private static final Duration FAULT_GAP_MEAN = Duration.ofSeconds(6);
+    private static final Duration POLL = Duration.ofMillis(500);
+
+    record Result(Plan plan, Optional<Throwable> failure, long digest, Duration simulated, long events, Map<String, Long> reached) {}
+
+    private final Plan plan;
+    private final SimulatedProcess process;
+    private final Cluster cluster;
+    private final SimulatedStage stage;
+    private final Client observer;
+    private boolean faulty = true;
+
+    private Run(Plan plan, SimulatedProcess process, ClusterCertificates certificates) {
+        this.plan = plan;
+        this.process = process;
+        this.cluster = new Cluster(process.world(), plan.brokers(), plan.secured() ? Optional.of(certificates) : Optional.empty());
+        this.stage = new SimulatedStage(process, cluster);
+        this.observer = stage.client();
+    }
+
+    /** @param trace receives a line for each event */
+    static Result of(Plan plan, ClusterCertificates certificates, @Nullable PrintStream trace) {
+        World world = new World(plan.seed(), trace);
+        BrokerLogs logs = new BrokerLogs(world);
+        try (logs) {
+            Optional<Throwable> failure = world.run(process -> new Run(plan, process, certificates).perform());
+            return new Result(plan, failure, world.trace().digest(), Duration.ofNanos(world.nowNanos()), world.events(), world.trace().reached());
+        }
+    }
+
+    private void perform() {
+        stage.note("plan: " + plan);
+        cluster.start();
+        awaitReady();
+if (plan.secured()) { enforceSecurity(); }
+Map<String, Workload> workloads = new LinkedHashMap<>();
+        plan.workloads().forEach(name -> workloads.put(name, Workloads.all().get(name).apply(stage)));
+        workloads.forEach((name, workload) -> stage.spawn(name, workload::prepare));
+        stage.awaitActors(PROGRESS_MAX);
+
+        workloads.values().forEach(Workload::start);
+        injectFaults();
+        stage.note("the faults are over");
+        stage.stop();
+        awaitReady();
+        stage.awaitActors(PROGRESS_MAX);
+
+        workloads.forEach((name, workload) -> stage.spawn(name, workload::verify));
+        stage.awaitActors(PROGRESS_MAX);
+stage.spawn("audit", new ClusterAudit(stage));
+stage.awaitActors(PROGRESS_MAX);
+awaitReady(); }
+
+    private void enforceSecurity() {
+Router router = Router.patient(stage);
+UserInfo.Builder admin = UserInfo.newBuilder().setName(ClusterCertificates.ADMIN).setSuperuser(true).setCertificateLogin(true);
+router.call(1, SecurityGrpc.getCreateUserMethod(), CreateUserRequest.newBuilder().setUser(admin).setPassword("required for the first superuser").build());
+router.call(1, SecurityGrpc.getSetModeMethod(), SetSecurityModeRequest.newBuilder().setMode("enforced").build());
+}
+
+private void injectFaults() {
+        Nemesis nemesis = new Nemesis(process, cluster);
+        List<CompletableFuture<Void>> nemeses = new ArrayList<>();
+        for (int i = 0; i < plan.nemeses() && !plan.faults().isEmpty(); i++) {
+            CompletableFuture<Void> ended = new CompletableFuture<>();
+            nemeses.add(ended);
+            process.execute(() -> {
+                while (faulty) {
+                    process.pause(Duration.ofNanos(stage.random().nextLong(2 * FAULT_GAP_MEAN.toNanos())));
+                    nemesis.inject(plan.faults().get(stage.random().nextInt(plan.faults().size())));
+                }
+                ended.complete(null);
+            });
+        }
+        process.pause(plan.length().dividedBy(2));
+        if (plan.idles()) {
+            Duration idle = Duration.ofSeconds(stage.random().nextInt(20, 90));
+            stage.note("the clients are idle for " + idle.toSeconds() + " s");
+            stage.idle(idle);
+            process.pause(idle);
+        }
+        process.pause(plan.length().dividedBy(2));
+        faulty = false;
+        nemeses.forEach(process::join);
+    }
+
+    private void awaitReady() {
+        long deadline = stage.nanoTime() + PROGRESS_MAX.toNanos();
+        for (int node : cluster.nodes()) {
+            while (!isReady(node)) {
+                if (stage.nanoTime() > deadline) {
+                    throw new AssertionError("No progress: broker " + node + " is not ready after " + PROGRESS_MAX.toSeconds() + " s without faults.");
+                }
+                process.pause(POLL);
+            }
+        }
+    }
+
+    private boolean isReady(int node) {
+        try {
+            HealthCheckResponse health = observer.call(node, HealthGrpc.getCheckMethod(), HealthCheckRequest.getDefaultInstance(), POLL);
+            return health.getStatus() == HealthCheckResponse.ServingStatus.SERVING;
+        } catch (StatusRuntimeException e) {
+            return false;
+        }
+    }
+}

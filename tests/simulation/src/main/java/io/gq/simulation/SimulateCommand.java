@@ -1,0 +1,164 @@
+package io.gq.simulation;
+
+import io.gq.simulation.workload.Workloads;
+import java.util.regex.Pattern;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import java.util.regex.Matcher;
+import java.util.stream.LongStream;
+import java.util.Locale;
+import java.util.List;
+import java.io.IOException;
+import io.gq.simulation.cluster.Fault;
+import java.time.Duration;
+import io.gq.simulation.cluster.ClusterCertificates;
+import java.util.concurrent.Callable;
+import java.util.ArrayList;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.Model.CommandSpec;
+import java.nio.file.Files;
+import java.util.stream.Stream;
+
+/** The command line of the simulation. */
+@Command(
+        name = "simulate.sh",
+        sortOptions = false,
+        usageHelpWidth = 120,
+        description = "Runs three to five brokers in one process, on simulated clocks, disks and networks, under faults. The same seed and options give the same history.",
+        exitCodeListHeading = "Exit codes:%n",
+        exitCodeList = {"0:Every seed passed.", "1:A seed failed.", "2:Usage error.", "4:The build or the tool failed."},
+        exitCodeOnExecutionException = 4)
+public final class SimulateCommand implements Callable<Integer> {
+
+    private static final Pattern RANGE = Pattern.compile("(\\d{1,18})(?:-(\\d{1,18}))?");
+
+    @Option(names = {"--seed", "--seeds"}, paramLabel = "N|A-B", split = ",", required = true, description = "The seeds to run; a range includes both ends.")
+    private List<String> seeds = List.of();
+
+    @Option(names = "--trace", description = "Print faults, the brokers' logs and the clients' operations, with their simulated time.")
+    private boolean trace;
+
+    @Option(names = "--only", paramLabel = "WORKLOAD", split = ",", completionCandidates = WorkloadNames.class, description = "Run these workloads in place of the seed's: ${COMPLETION-CANDIDATES}.")
+    private @Nullable List<String> only;
+
+    @Option(names = "--faults", paramLabel = "FAULT", split = ",", completionCandidates = FaultNames.class, description = "Inject these faults in place of the seed's: ${COMPLETION-CANDIDATES}.")
+    private @Nullable List<String> faults;
+
+    @Option(names = "--minutes", paramLabel = "M", description = "Start no further seed after this much real time.")
+    private double minutes = Double.POSITIVE_INFINITY;
+
+    @Option(names = "--fail-fast", description = "Stop at the first seed that fails.")
+    private boolean failFast;
+
+    @Option(names = "--states", description = "List the states that the seeds reached, the rarest first.")
+    private boolean states;
+
+    @Option(names = {"-h", "--help"}, usageHelp = true, description = "Show this help.")
+    private boolean help;
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    public static void main(String[] arguments) {
+        RepeatableJvm.require();
+        System.exit(new CommandLine(new SimulateCommand()).execute(arguments));
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        checkNames("--only", only, new WorkloadNames());
+        checkNames("--faults", faults, new FaultNames());
+        List<LongStream> ranges = seeds.stream().map(this::range).toList();
+        Path directory = Files.createTempDirectory("gq-simulation");
+        try {
+            return run(ranges, new ClusterCertificates(directory)) ? 0 : 1;
+        } finally {
+            try (Stream<Path> files = Files.list(directory)) {
+                for (Path file : files.toList()) {
+                    Files.delete(file);
+                }
+            }
+            Files.delete(directory);
+        }
+    }
+
+    private boolean run(List<LongStream> ranges, ClusterCertificates certificates) {
+        long beginNanos = System.nanoTime();
+        Summary summary = new Summary();
+        for (LongStream range : ranges) {
+            range.takeWhile(seed -> System.nanoTime() - beginNanos < minutes * 60e9 && (summary.passed() || !failFast))
+                    .forEach(seed -> summary.add(run(plan(seed), certificates)));
+        }
+        if (states) {
+            summary.printStates(System.out);
+        }
+        summary.print(System.out, Duration.ofNanos(System.nanoTime() - beginNanos));
+        return summary.passed();
+    }
+
+    private Run.Result run(Plan plan, ClusterCertificates certificates) {
+        Run.Result result = Run.of(plan, certificates, trace ? System.out : null);
+        System.out.printf(
+                Locale.ROOT,
+                "seed %d %s at %.1f s, %d events, history %016x: %s%n",
+                plan.seed(),
+                result.failure().isEmpty() ? "passed" : "FAILED",
+                result.simulated().toMillis() / 1e3,
+                result.events(),
+                result.digest(),
+                plan);
+        result.failure().ifPresent(failure -> {
+            failure.printStackTrace(System.out);
+            System.out.println("Replay it with: scripts/simulate.sh --seed " + plan.seed() + option("--only", only) + option("--faults", faults) + " --trace");
+        });
+        return result;
+    }
+
+    private Plan plan(long seed) {
+        Plan plan = only == null ? Plan.of(seed) : Plan.of(seed).withWorkloads(only.stream().distinct().toList());
+        List<String> names = faults;
+        return names == null ? plan : plan.withFaults(Stream.of(Fault.values()).filter(fault -> names.contains(fault.toString())).toList());
+    }
+
+    private LongStream range(String text) {
+        Matcher range = RANGE.matcher(text);
+        if (range.matches()) {
+            long first = Long.parseLong(range.group(1));
+            long last = range.group(2) == null ? first : Long.parseLong(range.group(2));
+            if (first <= last) {
+                return LongStream.rangeClosed(first, last);
+            }
+        }
+        throw new ParameterException(spec.commandLine(), "--seed: " + text + " (expected: a number, or an ascending range such as 1-100)");
+    }
+
+    private void checkNames(String option, @Nullable List<String> given, List<String> known) {
+        for (String name : given == null ? List.<String>of() : given) {
+            if (!known.contains(name)) {
+                throw new ParameterException(spec.commandLine(), option + ": " + name + " (expected: one of " + known + ")");
+            }
+        }
+    }
+
+    private static String option(String name, @Nullable List<String> values) {
+        return values == null ? "" : " " + name + " " + String.join(",", values);
+    }
+
+    @SuppressWarnings("serial")
+    static final class WorkloadNames extends ArrayList<String> {
+        WorkloadNames() {
+            super(Workloads.all().keySet());
+        }
+    }
+
+    @SuppressWarnings("serial")
+    static final class FaultNames extends ArrayList<String> {
+        FaultNames() {
+            super(Stream.concat(Stream.of(Fault.values()).map(Fault::toString), Stream.of("none")).toList());
+        }
+    }
+}

@@ -1,0 +1,116 @@
+package io.gq.simulation;
+
+import io.gq.simulation.world.World;
+import io.gq.simulation.workload.Stage;
+import io.gq.simulation.world.SimulatedProcess;
+import java.util.random.RandomGenerator;
+import java.util.Map;
+import java.util.List;
+import java.util.LinkedHashMap;
+import java.util.HashMap;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import io.gq.simulation.cluster.Cluster;
+import io.gq.simulation.workload.Client;
+
+/** Runs the actors of the workloads in one process, which no fault touches. */
+final class SimulatedStage implements Stage {
+
+    private final World world;
+    private final SimulatedProcess process;
+    private final Cluster cluster;
+    private final Map<Thread, String> names = new HashMap<>();
+    private final Map<CompletableFuture<Void>, String> actors = new LinkedHashMap<>();
+    private long idleUntilNanos;
+    private boolean running = true;
+
+    SimulatedStage(SimulatedProcess process, Cluster cluster) {
+        this.world = process.world();
+        this.process = process;
+        this.cluster = cluster;
+    }
+
+    /** Lets {@link #think} block for this long. */
+    void idle(Duration duration) {
+        idleUntilNanos = world.nowNanos() + duration.toNanos();
+    }
+
+    void stop() {
+        running = false;
+    }
+
+    /** @throws AssertionError if an actor has not ended in time */
+    void awaitActors(Duration timeout) {
+        long deadline = world.nowNanos() + timeout.toNanos();
+        while (!actors.isEmpty() && world.nowNanos() < deadline) {
+            process.await(actors.keySet().iterator().next(), Duration.ofNanos(deadline - world.nowNanos()));
+        }
+        if (!actors.isEmpty()) {
+            throw new AssertionError("No progress: " + actors.values() + " did not end within " + timeout.toSeconds() + " s without faults.");
+        }
+    }
+
+    @Override
+    public void spawn(String name, Runnable actor) {
+        CompletableFuture<Void> ended = new CompletableFuture<>();
+        actors.put(ended, name);
+        process.execute(() -> {
+            names.put(Thread.currentThread(), name);
+            actor.run();
+            names.remove(Thread.currentThread());
+            actors.remove(ended);
+            ended.complete(null);
+        });
+    }
+
+    @Override
+    public RandomGenerator random() {
+        return world.random();
+    }
+
+    @Override
+    public List<Integer> brokers() {
+        return cluster.nodes();
+    }
+
+    @Override
+    public Client client() {
+        return new SimulatedClient(cluster.newCaller(process));
+    }
+
+    @Override
+    public boolean running() {
+        return running;
+    }
+
+    @Override
+    public void pause(Duration duration) {
+        process.pause(duration);
+    }
+
+    @Override
+    public void think(Duration mean) {
+        long nanos = (long) (world.random().nextExponential() * mean.toNanos());
+        pause(Duration.ofNanos(Math.max(0, idleUntilNanos - world.nowNanos()) + nanos));
+    }
+
+    @Override
+    public long nanoTime() {
+        return world.nowNanos();
+    }
+
+    @Override
+    public long wallMs() {
+        return world.wallMs();
+    }
+
+    @Override
+    public void note(String event) {
+        world.trace().note(names.getOrDefault(Thread.currentThread(), "run"), event);
+    }
+
+    @Override
+    public void reached(String state) {
+        world.trace().reached(state);
+    }
+}

@@ -1,0 +1,49 @@
+package io.gq.simulation;
+
+import java.util.TreeMap;
+import java.io.PrintStream;
+import java.util.Map;
+import java.util.Locale;
+import java.util.List;
+import java.time.Duration;
+import java.util.ArrayList;
+
+/** Adds up the runs of one invocation. */
+final class Summary {
+
+    private final Map<String, Integer> seedsByState = new TreeMap<>();
+    private final List<Long> failed = new ArrayList<>();
+    private Duration simulated = Duration.ZERO;
+    private int runs;
+
+    void add(Run.Result result) {
+        runs++;
+        simulated = simulated.plus(result.simulated());
+        result.failure().ifPresent(failure -> failed.add(result.plan().seed()));
+        result.reached().keySet().forEach(state -> seedsByState.merge(state, 1, Integer::sum));
+    }
+
+    boolean passed() {
+        return failed.isEmpty();
+    }
+
+    /** The rarest states come first. */
+    void printStates(PrintStream out) {
+        out.println("seeds  reached this state");
+        seedsByState.entrySet().stream()
+                .sorted(Map.Entry.comparingByValue())
+                .forEach(state -> out.printf(Locale.ROOT, "%5d  %s%n", state.getValue(), state.getKey()));
+    }
+
+    void print(PrintStream out, Duration real) {
+        out.printf(
+                Locale.ROOT,
+                "%d seeds, %d failed%s; %d simulated s in %.1f s, %.0f per second%n",
+                runs,
+                failed.size(),
+                failed.isEmpty() ? "" : " " + failed,
+                simulated.toSeconds(),
+                real.toMillis() / 1e3,
+                (double) simulated.toNanos() / real.toNanos());
+    }
+}

@@ -1,0 +1,63 @@
+package io.gq.simulation.cluster;
+
+import java.security.cert.X509Certificate;
+import io.gq.simulation.world.World;
+import io.gq.simulation.world.SimulatedProcess;
+import io.gq.simulation.raft.RaftWorld;
+import java.util.Optional;
+import io.gq.simulation.network.Network;
+import java.util.List;
+import io.gq.simulation.network.Host;
+import io.gq.simulation.network.Caller;
+import java.util.ArrayList;
+import io.grpc.ManagedChannel;
+import io.gq.proto.v1.Endpoint;
+
+/** The machines of a run. The first three found the cluster and vote in its controller. */
+public final class Cluster {
+
+    private final World world;
+    private final Network network;
+    private final List<Machine> machines = new ArrayList<>();
+    private final Optional<X509Certificate> admin;
+
+    /** @param certificates present if security is enforced */
+    public Cluster(World world, int brokers, Optional<ClusterCertificates> certificates) {
+        this.world = world;
+        this.network = new Network(world);
+        this.admin = certificates.map(ClusterCertificates::admin);
+        ClusterSettings settings = new ClusterSettings(world.random(), certificates.map(ClusterCertificates::settings).orElse(List.of()));
+        world.trace().print("run", () -> "settings: " + settings);
+        RaftWorld raft = new RaftWorld();
+        Optional<X509Certificate> certificate = certificates.map(ClusterCertificates::broker);
+        for (int node = 1; node <= brokers; node++) {
+            machines.add(new Machine(world, raft, network.host(ClusterSettings.address(node)), settings.of(node), certificate));
+        }
+    }
+
+    public void start() {
+        machines.forEach(machine -> world.timeline().after(world.latencyNanos(2_000_000_000L), machine::start));
+    }
+
+    public List<Integer> nodes() {
+        return machines.stream().map(machine -> machine.node().value()).toList();
+    }
+
+    /** A client on a host of its own, which the superuser's certificate identifies. */
+    public Caller newCaller(SimulatedProcess process) {
+        int number = network.hosts().size();
+        return new Caller(process, network.host("127.1." + number / 256 + "." + number % 256), Runnable::run, admin);
+    }
+
+    public static ManagedChannel connect(Caller caller, int node) {
+        return caller.connect(Endpoint.newBuilder().setHost(ClusterSettings.address(node)).setPort(ClusterSettings.PORT).build());
+    }
+
+    List<Machine> machines() {
+        return machines;
+    }
+
+    List<Host> clientHosts() {
+        return network.hosts().stream().skip(machines.size()).toList();
+    }
+}

@@ -1,0 +1,67 @@
+package io.gq.simulation.cluster;
+
+import java.security.cert.X509Certificate;
+import io.gq.testing.TestCertificates;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import java.util.List;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.util.ArrayList;
+import java.security.cert.CertificateFactory;
+import java.nio.file.Files;
+
+/** The certificates of a secured cluster. They are real files, which the brokers' settings name, and affect no history. */
+public final class ClusterCertificates {
+
+    /** The user that the clients' certificate names. */
+public static final String ADMIN = "admin";
+
+private static final String BROKER = "broker";
+    
+
+    private final Path directory;
+    private @Nullable TestCertificates certificates;
+
+    /** The files are created in the directory on first use, which takes about a second. */
+    public ClusterCertificates(Path directory) {
+        this.directory = directory;
+    }
+
+    X509Certificate broker() {
+        return certificates().files(BROKER).current().certificate();
+    }
+
+    
+    X509Certificate admin() {
+        return certificates().files(ADMIN).current().certificate();
+    }
+
+    List<String> settings() {
+        List<String> settings = new ArrayList<>(List.of(
+                 "peer_identities=" + BROKER));
+        for (String listener : List.of("grpc", "raft", "raft_replicated", "controller")) {
+            String prefix = "listeners." + listener;
+            settings.add(prefix + ".protocol=tls");
+            settings.add(prefix + ".tls.cert_file=" + certificates().certFile(BROKER));
+            settings.add(prefix + ".tls.key_file=" + certificates().keyFile(BROKER));
+            settings.add(prefix + ".tls.ca_file=" + certificates().caFile());
+        }
+        settings.add("listeners.grpc.tls.client_auth=optional");
+        return settings;
+    }
+
+    
+
+    private TestCertificates certificates() {
+        if (certificates == null) {
+            try {
+                
+                certificates = TestCertificates.make(directory, BROKER, ADMIN);
+            } catch (IOException | InterruptedException | GeneralSecurityException e) {
+                throw new IllegalStateException("Cannot create certificates in " + directory + ".", e);
+            }
+        }
+        return certificates;
+    }
+}

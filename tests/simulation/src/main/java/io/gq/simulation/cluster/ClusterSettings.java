@@ -1,0 +1,68 @@
+package io.gq.simulation.cluster;
+
+import java.util.TreeMap;
+import java.util.random.RandomGenerator;
+import java.util.Optional;
+import java.util.Map;
+import java.util.List;
+import java.util.stream.IntStream;
+import io.gq.broker.config.ConfigLoader;
+import java.util.stream.Collectors;
+import io.gq.broker.config.BrokerFlags;
+import io.gq.broker.config.BrokerConfig;
+import java.util.ArrayList;
+
+/** The brokers' settings for one seed. Small limits make rare work common: checkpoints, snapshots, new segments and backpressure. */
+final class ClusterSettings {
+
+    static final int PORT = 9092;
+
+    private static final int VOTERS = 3;
+
+    private final List<String> shared = new ArrayList<>(List.of(
+            "data_dir=/data",
+            "insecure=true",
+            "http.enabled=false",
+            "storage.replicas_max=1000",
+            "storage.table_memory_bytes=64MB",
+            "compaction.key_map_bytes=1MB"));
+
+    ClusterSettings(RandomGenerator random, List<String> security) {
+        Map<String, List<String>> choices = new TreeMap<>();
+        choices.put("raft.controller_snapshot_entries", List.of("100", "400", "2000"));
+        choices.put("raft.snapshot_entries", List.of("100", "400", "20000"));
+        choices.put("raft.log_entries_kept", List.of("5", "50", "20000"));
+        choices.put("raft.pending_entries_max", List.of("10", "1024", "1024"));
+        choices.put("storage.cleanup_interval", List.of("1s", "5s", "20s"));
+        choices.put("storage.preallocate_bytes", List.of("4KB", "64KB"));
+        choices.put("append.inline_bytes_max", List.of("256", "4KB"));
+        choices.put("append.entries_in_flight_max", List.of("1", "8"));
+        choices.put("topics.segment_age", List.of("10s", "7d"));
+        choices.put("groups.shards", List.of("1", "2", "4"));
+        choices.put("producers.id_block", List.of("2", "1000"));
+        choices.put("scrub.interval", List.of("30s", "7d"));
+        choices.put("balance.delay", List.of("1s", "10s"));
+        choices.put("moves.concurrent_max", List.of("1", "4"));
+        choices.forEach((key, values) -> shared.add(key + "=" + values.get(random.nextInt(values.size()))));
+        shared.add(IntStream.rangeClosed(1, VOTERS)
+                .mapToObj(node -> node + "@" + address(node) + ":" + PORT)
+                .collect(Collectors.joining(",", "controllers=", "")));
+        shared.addAll(security);
+    }
+
+    static String address(int node) {
+        return "127.0.1." + node;
+    }
+
+    BrokerConfig of(int node) {
+        List<String> settings = new ArrayList<>(shared);
+        settings.add("node_id=" + node);
+        settings.add("listeners.grpc.bind=" + address(node) + ":" + PORT);
+        return ConfigLoader.load(new BrokerFlags(Optional.empty(), Optional.empty(), Optional.empty(), settings), Map.of()).config();
+    }
+
+    @Override
+    public String toString() {
+        return String.join(" ", shared);
+    }
+}

@@ -1,0 +1,182 @@
+package io.gq.simulation.cluster;
+
+import java.security.cert.X509Certificate;
+import io.gq.simulation.world.World;
+import java.nio.charset.StandardCharsets;
+import io.gq.simulation.world.SimulatedProcess;
+import java.util.random.RandomGenerator;
+import io.gq.simulation.raft.RaftWorld;
+import java.util.Optional;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import io.gq.broker.node.NodeThreads;
+import io.gq.core.NodeId;
+import io.gq.broker.config.LiveConfig;
+import java.time.InstantSource;
+import java.time.Instant;
+import io.gq.simulation.network.Host;
+import io.gq.core.ErrorCode;
+import java.time.Duration;
+import io.gq.broker.node.BrokerRuntime;
+import io.gq.broker.metrics.BrokerMetrics;
+import io.gq.core.BrokerException;
+import io.gq.broker.config.BrokerConfig;
+import io.gq.broker.audit.AuditLog;
+import io.gq.broker.Broker;
+import io.gq.broker.tls.Certificates;
+
+/** A broker's machine. Like a service manager, it starts the broker again whenever that has exited, unless a fault keeps it down. */
+final class Machine {
+
+    private static final Duration RESTART_DELAY = Duration.ofSeconds(1);
+
+    private final World world;
+    private final RaftWorld raft;
+    private final Host host;
+    private final BrokerConfig config;
+    private final Optional<X509Certificate> certificate;
+    private SimulatedDisk disk;
+    private @Nullable SimulatedProcess process;
+    private @Nullable Broker broker;
+    private long clockOffsetMs;
+    private int holds;
+
+    Machine(World world, RaftWorld raft, Host host, BrokerConfig config, Optional<X509Certificate> certificate) {
+        this.world = world;
+        this.raft = raft;
+        this.host = host;
+        this.config = config;
+        this.certificate = certificate;
+        this.disk = new SimulatedDisk(world, this::powerOff);
+    }
+
+    NodeId node() {
+        return config.nodeId();
+    }
+
+    Host host() {
+        return host;
+    }
+
+    SimulatedDisk disk() {
+        return disk;
+    }
+
+    Optional<SimulatedProcess> process() {
+        return Optional.ofNullable(process).filter(SimulatedProcess::alive);
+    }
+
+    
+
+    void shiftClock(long ms) {
+        clockOffsetMs += ms;
+    }
+
+    /** Keeps the broker from being started until {@link #release}. */
+    void hold() {
+        holds++;
+    }
+
+    void release() {
+        holds--;
+        start();
+    }
+
+    void kill() {
+        process().ifPresent(SimulatedProcess::kill);
+    }
+
+    /** Asks the broker to stop, as SIGTERM does. */
+    void stop() {
+        Broker running = broker;
+        process().ifPresent(stopping -> stopping.execute(() -> {
+            if (running != null) {
+                running.close();
+            }
+            stopping.kill();
+        }));
+    }
+
+    void powerOff() {
+        host.powered(false);
+        kill();
+    }
+
+    void replaceDisk() { kill();
+        disk = new SimulatedDisk(world, this::powerOff);
+        raft.erase(node());
+    }
+
+    void start() {
+        if (holds > 0 || process().isPresent()) {
+            return;
+        }
+        if (!host.powered()) {
+            disk.reboot();
+            host.powered(true);
+        }
+        SimulatedProcess started = world.start(toString());
+        process = started;
+        broker = null;
+        started.onExit(() -> world.timeline().after(RESTART_DELAY.toNanos(), this::start));
+        started.execute(() -> run(started));
+    }
+
+    private void run(SimulatedProcess own) {
+        BrokerRuntime runtime = runtime(own);
+        own.onExit(runtime.metrics()::close);
+        Broker starting = new Broker(runtime);
+        own.invariant(new MetadataMovesForward(starting.state().images()));
+        disk.files().setTimeMs(runtime.clock().millis());
+        own.every(Duration.ofSeconds(1), () -> disk.files().setTimeMs(runtime.clock().millis()));
+        try {
+            starting.start();
+            broker = starting;
+            starting.awaitEnd();
+            if (!starting.state().stopping()) {
+                throw new AssertionError("The broker takes its data directory for an older copy.");
+            }
+        } catch (BrokerException e) {
+            if (e.code() != ErrorCode.STORAGE_ERROR) {
+                throw e;
+            }
+            world.trace().note(own.name(), "cannot start: " + e.getMessage());
+            world.trace().reached("broker: the disk failed during startup");
+            own.kill();
+        } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private BrokerRuntime runtime(SimulatedProcess own) {
+        RandomGenerator random = world.random();
+        long nanoOrigin = random.nextLong(Long.MAX_VALUE / 4);
+        InstantSource clock = () -> Instant.ofEpochMilli(world.wallMs() + clockOffsetMs);
+        LiveConfig live = new LiveConfig(config);
+        NodeThreads threads = new SimulatedThreads(own);
+        return new BrokerRuntime(
+                config,
+                live,
+                clock,
+                () -> nanoOrigin + world.nowNanos(),
+                nanoOrigin + world.nowNanos(),
+                new SeededSecureRandom(random),
+                () -> new UUID(random.nextLong(), random.nextLong()),
+                threads,
+                disk,
+                new SimulatedNodeNetwork(raft, new RaftWorld.Site(own, host, disk), threads.mesh(), certificate),
+                own,
+                BrokerMetrics.create(config),
+                new Certificates(live, clock),
+                new AuditLog(node(), this::audit, clock, threads.audit()));
+    }
+
+    private void audit(byte[] lines) {
+        world.trace().print(toString(), () -> "audit " + new String(lines, StandardCharsets.UTF_8).strip());
+    }
+
+    @Override
+    public String toString() {
+        return "broker " + node();
+    }
+}

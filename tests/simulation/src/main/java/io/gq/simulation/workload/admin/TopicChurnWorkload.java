@@ -1,0 +1,76 @@
+package io.gq.simulation.workload.admin;
+
+import static io.gq.simulation.workload.client.Checks.require;
+
+import io.gq.simulation.workload.Workload;
+import io.gq.simulation.workload.Stage;
+import java.util.List;
+import java.time.Duration;
+import java.util.ArrayList;
+import io.gq.simulation.workload.client.Router;
+import io.gq.simulation.workload.client.Topic;
+import io.gq.simulation.workload.client.Log;
+import io.gq.simulation.workload.client.Producer;
+import io.gq.simulation.workload.client.Checks;
+import io.gq.simulation.workload.client.Draw;
+import io.gq.simulation.workload.client.CallFailure;
+import io.gq.simulation.workload.client.NewRecord;
+import io.gq.simulation.workload.client.Produced;
+import io.gq.simulation.workload.client.StoredRecord;
+import io.gq.simulation.workload.client.Batch;
+import io.gq.simulation.workload.client.LogReader;
+import io.gq.proto.v1.TopicInfo;
+import io.gq.proto.v1.PartitionInfo;
+import io.gq.proto.v1.ReplicaVerification;
+import io.gq.proto.v1.AclBinding;
+import io.gq.proto.v1.MoveProgress;
+import io.grpc.StatusRuntimeException;
+
+/**
+ * Creates, alters and deletes topics and their queues, and uses their names again. A broker must show the changes that it has acknowledged,
+ * and a new topic must hold nothing of a deleted one.
+ */
+public final class TopicChurnWorkload implements Workload {
+
+    private static final int ACTORS = 2;
+
+    private final Stage stage;
+    private final List<ChurnedTopic> topics = new ArrayList<>();
+
+    public TopicChurnWorkload(Stage stage) {
+        this.stage = stage;
+    }
+
+    @Override
+    public void prepare() {}
+
+    @Override
+    public void start() {
+        Duration pace = Draw.millis(stage.random(), 300, 3_000);
+        for (int i = 0; i < ACTORS; i++) {
+            stage.spawn("topics", () -> {
+                Operator operator = new Operator(stage);
+                ChurnedTopic topic = next(operator);
+                while (stage.running()) {
+                    topic.change();
+                    topic = topic.certain() ? topic : next(operator);
+                    stage.think(pace);
+                }
+            });
+        }
+    }
+
+    private ChurnedTopic next(Operator operator) {
+        ChurnedTopic topic = new ChurnedTopic(stage, operator, "churn-" + topics.size());
+        topics.add(topic);
+        return topic;
+    }
+
+    @Override
+    public void verify() {
+        Router router = Router.patient(stage);
+        for (ChurnedTopic topic : topics) {
+            topic.verifyAndDelete(router);
+        }
+    }
+}

@@ -1,0 +1,133 @@
+package io.gq.simulation.world;
+
+import io.gq.testing.ManualClock;
+import java.io.PrintStream;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/** One run's time, randomness and processes. Nothing in the simulation is thread-safe, because only one thread runs at a time. */
+public final class World {
+
+    private static final long START_MS = ManualClock.START.toEpochMilli();
+
+    /** Far more than a healthy run needs; a loop without backoff would otherwise take hours of real time. */
+    private static final long EVENTS_MAX = 30_000_000;
+
+    private final Timeline timeline = new Timeline();
+    private final Carriers carriers = new Carriers(this::step);
+    private final Set<SimulatedProcess> processes = new LinkedHashSet<>();
+    private final Deque<Thread> unwinding = new ArrayDeque<>();
+    private final RandomGenerator random;
+    private final Trace trace;
+    private @Nullable SimulatedProcess current;
+    private @Nullable Throwable failure;
+    private boolean ending;
+
+    /** @param out receives a line for each event */
+    public World(long seed, @Nullable PrintStream out) {
+        this.random = new SplittableRandom(seed);
+        this.trace = new Trace(timeline, out);
+    }
+
+    /** Runs until the script returns or something fails, and returns the first failure. */
+    public Optional<Throwable> run(Consumer<SimulatedProcess> script) {
+        SimulatedProcess director = start("run");
+        director.execute(() -> {
+            script.accept(director);
+            ending = true;
+        });
+        carriers.run();
+        return Optional.ofNullable(failure);
+    }
+
+    public SimulatedProcess start(String name) {
+        SimulatedProcess process = new SimulatedProcess(this, name);
+        processes.add(process);
+        process.onExit(() -> processes.remove(process));
+        return process;
+    }
+
+    /** Ends the run after the current event. */
+    public void fail(Throwable cause) {
+        if (!ending) {
+            trace.print(current().map(SimulatedProcess::name).orElse("run"), () -> "FAILED: " + cause);
+            failure = cause;
+            ending = true;
+        }
+    }
+
+    public RandomGenerator random() {
+        return random;
+    }
+
+    /** Mostly far below the bound and sometimes near it, as real latencies are. */
+    public long latencyNanos(long bound) {
+        return 1 + (random.nextLong(bound) >> random.nextInt(6));
+    }
+
+    public Timeline timeline() {
+        return timeline;
+    }
+
+    public Trace trace() {
+        return trace;
+    }
+
+    public long nowNanos() {
+        return timeline.nowNanos();
+    }
+
+    /** The true wall time. */
+    public long wallMs() {
+        return START_MS + nowNanos() / 1_000_000;
+    }
+
+    public long events() {
+        return carriers.steps();
+    }
+
+    /** The process whose task is running. */
+    public Optional<SimulatedProcess> current() {
+        return Optional.ofNullable(current);
+    }
+
+    void current(@Nullable SimulatedProcess process) {
+        current = process;
+    }
+
+    Carriers carriers() {
+        return carriers;
+    }
+
+    /** Resumes the blocked task of a killed process, so that its thread is freed. */
+    void unwind(Thread blocked) {
+        unwinding.add(blocked);
+    }
+
+    private boolean step() {
+        current = null;
+        try {
+            if (!unwinding.isEmpty()) {
+                carriers.resume(unwinding.remove());
+            } else if (ending) {
+                List.copyOf(processes).forEach(SimulatedProcess::kill);
+                return !unwinding.isEmpty();
+            } else if (events() > EVENTS_MAX) {
+                throw new AssertionError("The run exceeded " + EVENTS_MAX + " events.");
+            } else {
+                timeline.step();
+            }
+        } catch (RuntimeException | Error e) {
+            fail(e);
+        }
+        return true;
+    }
+}
