@@ -1,5 +1,6 @@
 package io.gq.simulation;
 
+import io.gq.simulation.workload.admin.Superuser;
 import io.gq.simulation.workload.Workloads;
 import io.gq.simulation.workload.admin.ClusterAudit;
 import io.gq.proto.v1.UserInfo;
@@ -68,7 +69,7 @@ final class Run {
         stage.note("plan: " + plan);
         cluster.start();
         awaitReady();
-if (plan.secured()) { enforceSecurity(); }
+if (plan.secured()) { Superuser.allowCertificate(stage); }
 Map<String, Workload> workloads = new LinkedHashMap<>();
         plan.workloads().forEach(name -> workloads.put(name, Workloads.all().get(name).apply(stage)));
         workloads.forEach((name, workload) -> stage.spawn(name, workload::prepare));
@@ -87,14 +88,7 @@ stage.spawn("audit", new ClusterAudit(stage));
 stage.awaitActors(PROGRESS_MAX);
 awaitReady(); }
 
-    private void enforceSecurity() {
-Router router = Router.patient(stage);
-UserInfo.Builder admin = UserInfo.newBuilder().setName(ClusterCertificates.ADMIN).setSuperuser(true).setCertificateLogin(true);
-router.call(1, SecurityGrpc.getCreateUserMethod(), CreateUserRequest.newBuilder().setUser(admin).setPassword("required for the first superuser").build());
-router.call(1, SecurityGrpc.getSetModeMethod(), SetSecurityModeRequest.newBuilder().setMode("enforced").build());
-}
-
-private void injectFaults() {
+    private void injectFaults() {
         Nemesis nemesis = new Nemesis(process, cluster);
         List<CompletableFuture<Void>> nemeses = new ArrayList<>();
         for (int i = 0; i < plan.nemeses() && !plan.faults().isEmpty(); i++) {

@@ -1,5 +1,6 @@
 package io.gq.simulation.cluster;
 
+import io.gq.simulation.workload.admin.Superuser;
 import java.security.cert.X509Certificate;
 import io.gq.testing.TestCertificates;
 import java.nio.file.Path;
@@ -11,11 +12,10 @@ import java.util.ArrayList;
 import java.security.cert.CertificateFactory;
 import java.nio.file.Files;
 
-/** The certificates of a secured cluster. They are real files, which the brokers' settings name, and affect no history. */
+/** The certificates and the password file of a secured cluster. They are real files, which the brokers' settings name, and affect no history. */
 public final class ClusterCertificates {
 
-    /** The user that the clients' certificate names. */
-public static final String ADMIN = "admin";
+    
 
 private static final String BROKER = "broker";
     
@@ -34,12 +34,11 @@ private static final String BROKER = "broker";
 
     
     X509Certificate admin() {
-        return certificates().files(ADMIN).current().certificate();
+        return certificates().files(Superuser.NAME).current().certificate();
     }
 
     List<String> settings() {
-        List<String> settings = new ArrayList<>(List.of(
-                 "peer_identities=" + BROKER));
+        List<String> settings = new ArrayList<>(List.of("security.mode=enforced", "security.admin_password_file=" + passwordFile(), "peer_identities=" + BROKER));
         for (String listener : List.of("grpc", "raft", "raft_replicated", "controller")) {
             String prefix = "listeners." + listener;
             settings.add(prefix + ".protocol=tls");
@@ -53,11 +52,14 @@ private static final String BROKER = "broker";
 
     
 
-    private TestCertificates certificates() {
+    private Path passwordFile() { return directory.resolve("admin.password"); }
+
+private TestCertificates certificates() {
         if (certificates == null) {
             try {
                 
-                certificates = TestCertificates.make(directory, BROKER, ADMIN);
+                Files.writeString(passwordFile(), Superuser.PASSWORD);
+certificates = TestCertificates.make(directory, BROKER, Superuser.NAME);
             } catch (IOException | InterruptedException | GeneralSecurityException e) {
                 throw new IllegalStateException("Cannot create certificates in " + directory + ".", e);
             }
