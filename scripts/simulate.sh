@@ -14,7 +14,9 @@ if [ ! -d "$built/lib" ] || [ ! -e "$mark" ] || [ -n "$(changed)" ]; then
   touch "$mark"
 fi
 
-# Constant identity hash codes make the order of hash tables repeatable; see RepeatableJvm.
+# The optimizing compiler needs about a minute of processor time, which only a long search repays.
+jit=(-XX:TieredStopAtLevel=1)
+case " $*" in *" --minutes"*) jit=() ;; esac
 # shellcheck disable=SC2086  # meant to be split
-exec "${JAVA_HOME:+$JAVA_HOME/bin/}java" -XX:+UnlockExperimentalVMOptions -XX:hashCode=2 -XX:+UseSerialGC -Xms1g -Xmx2g ${GQ_JAVA_OPTS:-} \
+exec "${JAVA_HOME:+$JAVA_HOME/bin/}java" "@$GQ_ROOT/tests/simulation/jvm.options" ${jit[@]+"${jit[@]}"} ${GQ_JAVA_OPTS:-} \
   -cp "$built/classes:$built/lib/*" io.gq.simulation.SimulateCommand "$@"

@@ -6,18 +6,18 @@ import java.lang.reflect.Field;
 /**
  * Removes the two sources of chance that the JVM adds to any program: identity hash codes, and the salt by which {@code Set.of} and
  * {@code Map.copyOf} vary their order from one start to the next. Both decide in which order a broker visits its collections.
+ *
+ * <p>It needs the options in {@code jvm.options}. They make every identity hash code 1, and keep the JIT compiler from taking the salt for
+ * a constant while the JVM boots.
  */
 final class RepeatableJvm {
 
-    /** With these options, every identity hash code is 1. */
-    static final List<String> OPTIONS = List.of("-XX:+UnlockExperimentalVMOptions", "-XX:hashCode=2");
-
     private RepeatableJvm() {}
 
-    /** Must run first in {@code main}, before the JIT compiler takes the salt for a constant. */
+    /** Must run first in {@code main}. */
     static void require() {
         if (System.identityHashCode(new Object()) != System.identityHashCode(new Object())) {
-            throw new IllegalStateException("Start the JVM with " + String.join(" ", OPTIONS) + ", as scripts/simulate.sh does.");
+            throw new IllegalStateException("Start the JVM with @tests/simulation/jvm.options, as scripts/simulate.sh does.");
         }
         try {
             Class<?> collections = Class.forName("java.util.ImmutableCollections");

@@ -81,11 +81,10 @@ final class ChurnedTopic {
             generation++;
             partitions = Draw.between(stage.random(), 1, PARTITIONS_MAX - 1);
             CreateTopicRequest.Builder request = CreateTopicRequest.newBuilder().setName(name).setPartitions(partitions).setReplicas(Topic.REPLICAS);
-            return operator.changeAt(node, AdminGrpc.getCreateTopicMethod(), request.putConfig(SETTING, String.valueOf(++setting)).build());
-        } else if (dice < 5) {
+            return operator.changeAt(node, AdminGrpc.getCreateTopicMethod(), request.putConfig(SETTING, String.valueOf(++setting)).build(), ErrorCode.INVALID_REPLICAS); } else if (dice < 5) {
             return changeQueue(node);
         } else if (dice == 5 && partitions < PARTITIONS_MAX) {
-            return operator.changeAt(node, AdminGrpc.getAddPartitionsMethod(), AddPartitionsRequest.newBuilder().setName(name).setPartitions(++partitions).build());
+            return operator.changeAt(node, AdminGrpc.getAddPartitionsMethod(), AddPartitionsRequest.newBuilder().setName(name).setPartitions(++partitions).build(), ErrorCode.INVALID_REPLICAS);
         } else if (dice < 8) {
             return operator.changeAt(node, AdminGrpc.getAlterTopicMethod(), AlterTopicRequest.newBuilder().setName(name).putSet(SETTING, String.valueOf(++setting)).build());
         }
@@ -97,7 +96,7 @@ final class ChurnedTopic {
     private Operator.Outcome changeQueue(int node) {
         if (!queue) {
             queue = true;
-            return operator.changeAt(node, QueuesGrpc.getCreateMethod(), CreateQueueRequest.newBuilder().setName(name).setTopic(name).setDeadLetterTopic("churn-dead").build());
+            return operator.changeAt(node, QueuesGrpc.getCreateMethod(), CreateQueueRequest.newBuilder().setName(name).setTopic(name).setDeadLetterTopic("churn-dead").build(), ErrorCode.INVALID_REPLICAS);
         } else if (stage.random().nextBoolean()) {
             return operator.changeAt(node, QueuesGrpc.getAlterMethod(), AlterQueueRequest.newBuilder().setName(name).setPaused(stage.random().nextBoolean()).build());
         }

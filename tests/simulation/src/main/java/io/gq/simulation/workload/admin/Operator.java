@@ -69,7 +69,7 @@ final class Operator {
             return Outcome.DONE;
         } catch (CallFailure e) {
             stage.note(call + " -> " + e.getMessage());
-            e.expect(expected);
+            if (!e.temporary() && !e.is(expected)) { throw new AssertionError(call + " failed with " + e.getMessage(), e); }
             // A broker retries a proposal itself, so even a rejection can follow an attempt that took effect.
             return e.temporary() ? Outcome.UNKNOWN : Outcome.REJECTED;
         }
