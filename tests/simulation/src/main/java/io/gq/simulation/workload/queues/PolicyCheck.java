@@ -24,6 +24,9 @@ final class PolicyCheck {
     /** Brokers count time in whole milliseconds. */
     private static final long ROUNDING_NS = 2_000_000;
 
+    /** The leader varies each backoff by up to this share. */
+    private static final double BACKOFF_JITTER = 0.1;
+
     private static final Duration RATE_WINDOW = Duration.ofSeconds(5);
 
     /** The bursts that a window can hold: 0.4 seconds' worth, once more for each new leader of partition 0. */
@@ -87,7 +90,7 @@ final class PolicyCheck {
     }
 
     private void checkBackoff(List<QueueLease> ofRecord) {
-        long backoffNs = Duration.ofMillis(settings.getRetryFirstMs()).toNanos() - ROUNDING_NS;
+        long backoffNs = Duration.ofMillis((long) (settings.getRetryFirstMs() * (1 - BACKOFF_JITTER))).toNanos() - ROUNDING_NS;
         for (int i = 1; i < ofRecord.size(); i++) {
             QueueLease next = ofRecord.get(i);
             for (QueueLease.Told told : ofRecord.get(i - 1).told()) {
