@@ -99,8 +99,12 @@ public final class LogReader {
         FetchedPartition fetched = router.call(node, BrokerGrpc.getFetchMethod(), request, Router.ATTEMPT.plus(wait))
                 .getPartitions(0);
         CallFailure.throwIfSet(fetched.getError());
-        require(
-                fetched.getHighWatermark() >= highWatermark && fetched.getNextOffset() >= position,
+        boolean behind = fetched.getHighWatermark() < highWatermark;
+        if (behind) {
+            // A replaced leader returns nothing, where a follower fails with REPLICA_BEHIND.
+            router.stage().reached("fetch: empty response from a leader that is behind the reader");
+        }
+        require(behind ? fetched.getNextOffset() == position && fetched.getBatches().isEmpty() : fetched.getNextOffset() >= position,
                 "Broker %s served %s up to %s with high watermark %s to a reader at %s that had seen %s.",
                 node,
                 partition,
@@ -110,7 +114,7 @@ public final class LogReader {
                 highWatermark);
         List<StoredRecord> records = StoredRecord.in(fetched.getBatches(), position, Long.MAX_VALUE);
         position = fetched.getNextOffset();
-        highWatermark = fetched.getHighWatermark();
+        highWatermark = Math.max(highWatermark, fetched.getHighWatermark());
         return records;
     }
 

@@ -151,6 +151,7 @@ public final class DelayWorkload implements Workload {
         Map<String, DelayedRecord> byValue =
                 records.stream().collect(Collectors.toMap(record -> record.value, record -> record));
         List<StoredRecord> onTime = log.records().stream()
+                .filter(record -> !record.headers().containsKey(BrokerHeaders.DELIVER_AT)) // it was due on arrival, and never waited
                 .filter(record -> byValue.containsKey(record.value())
                         && !byValue.get(record.value()).maybeHurried())
                 .toList();
