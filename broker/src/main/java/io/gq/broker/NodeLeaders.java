@@ -10,7 +10,6 @@ import io.gq.broker.peer.Mesh;
 import io.gq.broker.peer.ReplicaClient;
 import io.gq.controller.image.ClusterImage;
 import io.gq.core.NodeId;
-import io.gq.core.PeerId;
 import io.gq.core.replication.Leadership;
 import io.gq.raft.GroupReplica;
 import java.time.Duration;
@@ -40,28 +39,30 @@ record NodeLeaders(BrokerRuntime runtime, NodeState state, Mesh mesh) {
 
     /** Returns when all groups are handed over, no broker is left to take them, or the time has passed. */
     void handOver(Duration timeout) {
-        handOver(led(), this::takesOver, timeout);
+        run(handover(this::takesOver), led(), timeout);
     }
 
     void handOverForRoom() {
-        Predicate<NodeId> hasRoom = node -> !node.equals(runtime.node()) && takesOverWithRoom(node);
+        LeaderHandover handover = handover(this::takesOverWithRoom);
         List<GroupReplica> led = led();
-        led.removeIf(
-                group -> group.members().voters().stream().map(PeerId::node).noneMatch(hasRoom));
+        led.removeIf(group -> !handover.canHandOver(group));
         if (!led.isEmpty()) {
-            handOver(led, hasRoom, FULL_DISK_ROUND);
+            run(handover, led, FULL_DISK_ROUND);
         }
     }
 
-    private void handOver(List<GroupReplica> led, Predicate<NodeId> takesOver, Duration timeout) {
+    private static void run(LeaderHandover handover, List<GroupReplica> led, Duration timeout) {
         led.forEach(GroupReplica::interruptMove);
-        new LeaderHandover(
-                        runtime.node(),
-                        takesOver,
-                        runtime.scheduler(),
-                        runtime.nanoClock(),
-                        runtime.threads().waits())
-                .run(led, timeout);
+        handover.run(led, timeout);
+    }
+
+    private LeaderHandover handover(Predicate<NodeId> takesOver) {
+        return new LeaderHandover(
+                runtime.node(),
+                takesOver,
+                runtime.scheduler(),
+                runtime.nanoClock(),
+                runtime.threads().waits());
     }
 
     private List<GroupReplica> led() {

@@ -1,11 +1,13 @@
 package io.gq.broker.host;
 
+import io.gq.core.BrokerException;
 import io.gq.core.NodeId;
 import io.gq.core.PeerId;
 import io.gq.core.replication.Leadership;
 import io.gq.core.time.Scheduler;
 import io.gq.core.time.Waits;
 import io.gq.raft.GroupReplica;
+import io.gq.raft.GroupStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -51,12 +53,17 @@ public final class LeaderHandover {
         this.waits = waits;
     }
 
+    /** Whether another voter can take the group over now. */
+    public boolean canHandOver(GroupReplica group) {
+        return target(group).isPresent();
+    }
+
     public void run(List<GroupReplica> led, Duration timeout) {
         long deadline = nanoClock.getAsLong() + timeout.toNanos();
         List<GroupReplica> left = led;
         while (!left.isEmpty() && nanoClock.getAsLong() < deadline) {
             Deque<GroupReplica> waiting = new ConcurrentLinkedDeque<>(left);
-            waiting.removeIf(group -> target(group).isEmpty());
+            waiting.removeIf(group -> !canHandOver(group));
             if (waiting.isEmpty()) {
                 break;
             }
@@ -101,10 +108,16 @@ public final class LeaderHandover {
         return moved.handle((done, failure) -> null).thenCompose(tried -> moveOn(waiting, deadline));
     }
 
-    /** The most up-to-date other voter that takes over. */
+    /** The most up-to-date other voter that takes over; empty if the group has closed meanwhile, as groups do on a full disk. */
     private Optional<NodeId> target(GroupReplica group) {
-        Map<PeerId, Long> lags = group.status().lags();
-        return group.members().voters().stream()
+        GroupStatus status;
+        try {
+            status = group.status();
+        } catch (BrokerException closing) {
+            return Optional.empty();
+        }
+        Map<PeerId, Long> lags = status.lags();
+        return status.voters().stream()
                 .filter(peer -> !peer.node().equals(self) && takesOver.test(peer.node()))
                 .min(Comparator.comparingLong((PeerId peer) -> lags.getOrDefault(peer, Long.MAX_VALUE))
                         .thenComparing(PeerId::node))
