@@ -16,6 +16,7 @@ import io.gq.proto.v1.ControllerProposal;
 import io.gq.proto.v1.ControllerProposalResult;
 import io.gq.proto.v1.ControllerReply;
 import io.gq.proto.v1.PeerGrpc;
+import java.net.ConnectException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -65,11 +66,12 @@ public final class ControllerClient {
      * Proposes a command and waits until it is applied.
      *
      * @return the reply of an accepted command; exceptionally a {@link BrokerException} with the refusal, or with NO_QUORUM or the
-     *     last trouble when the timeout passes
+     *     last trouble when the timeout passes. If an earlier attempt may have taken effect, that exception is the cause of an
+     *     OUTCOME_UNKNOWN
      */
     public CompletableFuture<ControllerReply> propose(ControllerCommand command, Duration timeout) {
         CompletableFuture<ControllerReply> done = new CompletableFuture<>();
-        attempt(command, nanoClock.getAsLong() + timeout.toNanos(), Optional.empty(), done);
+        attempt(command, nanoClock.getAsLong() + timeout.toNanos(), Optional.empty(), false, done);
         return done;
     }
 
@@ -95,8 +97,13 @@ public final class ControllerClient {
                 .thenApply(ControllerClient::reply);
     }
 
+    /** @param sent whether an earlier attempt may have taken effect */
     private void attempt(
-            ControllerCommand command, long deadline, Optional<NodeId> hint, CompletableFuture<ControllerReply> done) {
+            ControllerCommand command,
+            long deadline,
+            Optional<NodeId> hint,
+            boolean sent,
+            CompletableFuture<ControllerReply> done) {
         long leftMs = (deadline - nanoClock.getAsLong()) / NANOS_PER_MS;
         NodeId target = hint.or(this::knownLeader).orElseGet(this::nextCandidate);
         CompletableFuture<ControllerReply> attempt =
@@ -107,21 +114,36 @@ public final class ControllerClient {
                 return;
             }
             BrokerException trouble = ErrorMapping.toBrokerException(failure);
+            boolean sentNow = sent || mayHaveArrived(trouble);
             boolean again = trouble.code() == ErrorCode.UNKNOWN_BROKER
                     || trouble.code().kind() == ErrorCode.Kind.RETRIABLE
                     || trouble.code().kind() == ErrorCode.Kind.UNKNOWN_OUTCOME;
             // Only a new placement can avoid a draining broker, so that retry is the caller's.
             if (!again || trouble.code() == ErrorCode.BROKER_DRAINING) {
-                done.completeExceptionally(trouble);
+                done.completeExceptionally(sent ? uncertain(trouble) : trouble);
             } else if (deadline - nanoClock.getAsLong() <= RETRY_DELAY.toNanos()) {
-                done.completeExceptionally(expired(trouble));
+                done.completeExceptionally(sentNow ? uncertain(expired(trouble)) : expired(trouble));
             } else {
                 Optional<NodeId> next = trouble instanceof NotLeaderException notLeader
                         ? notLeader.leader().filter(l -> !l.equals(target))
                         : Optional.empty();
-                scheduler.after(RETRY_DELAY, () -> attempt(command, deadline, next, done));
+                scheduler.after(RETRY_DELAY, () -> attempt(command, deadline, next, sentNow, done));
             }
         });
+    }
+
+    private static boolean mayHaveArrived(BrokerException failure) {
+        return failure.code().kind() == ErrorCode.Kind.UNKNOWN_OUTCOME
+                || (failure.code() == ErrorCode.BROKER_UNAVAILABLE
+                        && !(failure.getCause() instanceof ConnectException));
+    }
+
+    /** Any other code would promise that the command had no effect. */
+    private static BrokerException uncertain(BrokerException last) {
+        return last.code().kind() == ErrorCode.Kind.UNKNOWN_OUTCOME
+                ? last
+                : new BrokerException(
+                        ErrorCode.OUTCOME_UNKNOWN, "An earlier attempt may have succeeded: " + last.getMessage(), last);
     }
 
     private CompletableFuture<ControllerReply> proposeAt(NodeId target, ControllerCommand command, long timeoutMs) {

@@ -6,6 +6,7 @@ import io.gq.broker.peer.ControllerClient;
 import io.gq.broker.wire.ErrorMapping;
 import io.gq.controller.Proposal;
 import io.gq.controller.image.ClusterImage;
+import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.GroupId;
 import io.gq.core.time.Scheduler;
@@ -60,12 +61,14 @@ public final class MetadataChanges {
     public CompletableFuture<ClusterImage> propose(
             Proposal proposal, ErrorCode repeated, Predicate<ClusterImage> wanted) {
         return propose(proposal).exceptionallyCompose(refusal -> {
-            if (ErrorMapping.toBrokerException(refusal).code() != repeated) {
+            BrokerException failure = ErrorMapping.toBrokerException(refusal);
+            if (failure.code() != repeated
+                    && !(failure.getCause() instanceof BrokerException last && last.code() == repeated)) {
                 return CompletableFuture.failedFuture(refusal);
             }
             return shows(wanted, IMAGE_LAG).thenApply(worked -> {
                 if (!worked) {
-                    throw ErrorMapping.toBrokerException(refusal);
+                    throw failure;
                 }
                 return images.image();
             });
