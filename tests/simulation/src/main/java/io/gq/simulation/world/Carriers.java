@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Carriers {
 
-    /** Real time in which a single task must return or block. */
-    private static final Duration STUCK_AFTER = Duration.ofSeconds(60);
+    /** Real time after which a task that is still waiting counts as stuck. */
+    private static final Duration STUCK_AFTER = Duration.ofSeconds(30);
 
     private final BooleanSupplier step;
     private final Deque<Thread> spare = new ArrayDeque<>();
@@ -36,7 +36,7 @@ final class Carriers {
     /** @throws AssertionError if a task waits in a way that is not simulated, such as for a lock that a blocked task holds */
     void run() {
         handTo(newCarrier());
-        for (long before = -1; steps != before; ) {
+        for (long before = -1; steps != before || isRunnable(); ) {
             before = steps;
             try {
                 ended.get(STUCK_AFTER.toSeconds(), TimeUnit.SECONDS);
@@ -50,6 +50,11 @@ final class Carriers {
         AssertionError stuck = new AssertionError("A task neither returns nor blocks through Waits.");
         stuck.setStackTrace(Objects.requireNonNull(running).getStackTrace());
         throw stuck;
+    }
+
+    /** On an overloaded machine a task may be slow, which is no failure. */
+    private boolean isRunnable() {
+        return Objects.requireNonNull(running).getState() == Thread.State.RUNNABLE;
     }
 
     long steps() {

@@ -1,34 +1,15 @@
 package io.gq.simulation.workload.admin;
 
-import static io.gq.simulation.workload.client.Checks.require;
-
-import java.util.function.Supplier;
-import io.gq.simulation.workload.Stage;
-import java.util.Optional;
-import io.gq.core.ErrorCode;
-import java.time.Duration;
-import io.gq.simulation.workload.client.Router;
-import io.gq.simulation.workload.client.Topic;
-import io.gq.simulation.workload.client.Log;
-import io.gq.simulation.workload.client.Producer;
-import io.gq.simulation.workload.client.Checks;
-import io.gq.simulation.workload.client.Draw;
-import io.gq.simulation.workload.client.CallFailure;
-import io.gq.simulation.workload.client.NewRecord;
-import io.gq.simulation.workload.client.Produced;
-import io.gq.simulation.workload.client.StoredRecord;
-import io.gq.simulation.workload.client.Batch;
-import io.gq.simulation.workload.client.LogReader;
-import io.gq.proto.v1.TopicInfo;
-import io.gq.proto.v1.PartitionInfo;
-import io.gq.proto.v1.ReplicaVerification;
-import io.gq.proto.v1.AclBinding;
-import io.gq.proto.v1.MoveProgress;
-import io.grpc.StatusRuntimeException;
-
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
+import io.gq.core.ErrorCode;
+import io.gq.simulation.workload.Stage;
+import io.gq.simulation.workload.client.CallFailure;
+import io.gq.simulation.workload.client.Router;
 import io.grpc.MethodDescriptor;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Makes administrative calls without retries, so that each has one outcome, and notes them. */
 final class Operator {
@@ -61,7 +42,8 @@ final class Operator {
     }
 
     <Q extends Message> Outcome changeAt(int node, MethodDescriptor<Q, ?> method, Q request, ErrorCode... expected) {
-        String call = method.getBareMethodName() + " " + TextFormat.printer().emittingSingleLine(true).printToString(request) + "at broker " + node;
+        String call = method.getBareMethodName() + " "
+                + TextFormat.printer().emittingSingleLine(true).printToString(request) + "at broker " + node;
         try {
             router.call(node, method, request, TIMEOUT);
             stage.note(call + " -> done");
@@ -69,9 +51,10 @@ final class Operator {
             return Outcome.DONE;
         } catch (CallFailure e) {
             stage.note(call + " -> " + e.getMessage());
-            if (!e.temporary() && !e.is(expected)) { throw new AssertionError(call + " failed with " + e.getMessage(), e); }
-            // A broker retries a proposal itself, so even a rejection can follow an attempt that took effect.
-            return e.temporary() ? Outcome.UNKNOWN : Outcome.REJECTED;
+            if (!e.temporary() && !e.is(expected)) {
+                throw new AssertionError(call + " failed with " + e.getMessage(), e);
+            }
+            return e.outcomeUnknown() ? Outcome.UNKNOWN : Outcome.REJECTED;
         }
     }
 

@@ -2,36 +2,27 @@ package io.gq.simulation.workload.admin;
 
 import static io.gq.simulation.workload.client.Checks.require;
 
-import io.gq.simulation.workload.Workload;
-import java.util.TreeMap;
 import io.gq.core.TopicPartition;
-import io.gq.simulation.workload.Stage;
-import java.util.NavigableMap;
-import java.util.Map;
-import java.util.List;
-import java.util.HashMap;
-import java.time.Duration;
-import java.util.ArrayList;
-import io.gq.proto.v1.AlterTopicRequest;
 import io.gq.proto.v1.AdminGrpc;
-import io.gq.simulation.workload.client.Router;
-import io.gq.simulation.workload.client.Topic;
-import io.gq.simulation.workload.client.Log;
-import io.gq.simulation.workload.client.Producer;
+import io.gq.proto.v1.AlterTopicRequest;
+import io.gq.simulation.workload.Stage;
+import io.gq.simulation.workload.Workload;
 import io.gq.simulation.workload.client.Checks;
 import io.gq.simulation.workload.client.Draw;
-import io.gq.simulation.workload.client.CallFailure;
+import io.gq.simulation.workload.client.Log;
+import io.gq.simulation.workload.client.LogReader;
 import io.gq.simulation.workload.client.NewRecord;
 import io.gq.simulation.workload.client.Produced;
-import io.gq.simulation.workload.client.StoredRecord;
-import io.gq.simulation.workload.client.Batch;
-import io.gq.simulation.workload.client.LogReader;
-import io.gq.proto.v1.TopicInfo;
-import io.gq.proto.v1.PartitionInfo;
-import io.gq.proto.v1.ReplicaVerification;
-import io.gq.proto.v1.AclBinding;
-import io.gq.proto.v1.MoveProgress;
-import io.grpc.StatusRuntimeException;
+import io.gq.simulation.workload.client.Producer;
+import io.gq.simulation.workload.client.Router;
+import io.gq.simulation.workload.client.Topic;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 
 /**
  * Writes to topics with a short retention, and lifts it on some of them. A record that is acknowledged after the lift must never be deleted,
@@ -40,6 +31,9 @@ import io.grpc.StatusRuntimeException;
 public final class RetentionWorkload implements Workload {
 
     private static final int LIFTED_TOPICS = 2;
+
+    /** After its clock has jumped, a broker deletes nothing by age for this long. */
+    private static final Duration CLOCK_SETTLING = Duration.ofMinutes(5);
 
     private final Stage stage;
     private final List<Topic> lifted = new ArrayList<>();
@@ -91,7 +85,10 @@ public final class RetentionWorkload implements Workload {
 
     private void lift(Topic topic) {
         Operator operator = new Operator(stage);
-        AlterTopicRequest request = AlterTopicRequest.newBuilder().setName(topic.name()).putSet("retention_ms", "-1").build();
+        AlterTopicRequest request = AlterTopicRequest.newBuilder()
+                .setName(topic.name())
+                .putSet("retention_ms", "-1")
+                .build();
         stage.pause(Draw.millis(stage.random(), 0, 50_000));
         while (operator.change(AdminGrpc.getAlterTopicMethod(), request) != Operator.Outcome.DONE) {
             stage.pause(Duration.ofSeconds(1));
@@ -106,13 +103,26 @@ public final class RetentionWorkload implements Workload {
             lifted.forEach(topic -> send(producer, topic.partition(0)).orThrow());
             long offset = send(producer, limited).orThrow().offset();
             LogReader reader = new LogReader(router, limited);
-            Checks.eventually(stage, () -> "retention deletes offset " + offset + " of " + limited, () -> reader.startOffset() > offset);
+            for (long end = stage.nanoTime() + CLOCK_SETTLING.toNanos();
+                    reader.startOffset() <= offset && stage.nanoTime() < end; ) {
+                stage.pause(Duration.ofSeconds(2));
+            }
+            Checks.eventually(
+                    stage,
+                    () -> "retention deletes offset " + offset + " of " + limited,
+                    () -> reader.startOffset() > offset);
         }
         kept.forEach((partition, expected) -> {
             Map<Long, String> stored = new HashMap<>();
-            Log.read(router, partition).requireSameOnReplicas(router).records().forEach(record -> stored.put(record.offset(), record.value()));
+            Log.read(router, partition)
+                    .requireSameOnReplicas(router)
+                    .records()
+                    .forEach(record -> stored.put(record.offset(), record.value()));
             expected.forEach((offset, value) -> require(
-                    value.equals(stored.get(offset)), "%s lost offset %s, which was written after its retention was lifted.", partition, offset));
+                    value.equals(stored.get(offset)),
+                    "%s lost offset %s, which was written after its retention was lifted.",
+                    partition,
+                    offset));
         });
     }
 }

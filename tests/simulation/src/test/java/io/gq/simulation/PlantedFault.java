@@ -1,0 +1,102 @@
+package io.gq.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import javax.tools.ToolProvider;
+
+/** A change of one line that breaks the broker, with the workloads and faults that expose it and the failure that it causes. */
+enum PlantedFault {
+    METADATA_GOES_BACK(
+            "broker",
+            "metadata/ImageHolder",
+            "applied.version() < image.version()",
+            "false",
+            "topics",
+            "full-disk",
+            "metadata went back"),
+    SESSION_OUTLIVES_ITS_TOKEN(
+            "broker",
+            "security/Sessions",
+            "state.onChange(() -> open.forEach(Registered::review));",
+            "",
+            "access",
+            "none",
+            "had seen the access withdrawn"),
+    FAILED_REPLICA_STAYS_CLOSED(
+            "broker",
+            "host/NodeEvents",
+            "scheduler.after(REOPEN_PAUSE, joined.controller()::failed)",
+            "{}",
+            "topics",
+            "full-disk",
+            "No progress"),
+    PAYLOAD_IS_NOT_SYNCED(
+            "partition",
+            "log/WriteQueue",
+            "file.force();",
+            "",
+            "produce",
+            "power-loss",
+            "corrupt although its disk lost nothing"),
+    ROUTE_FORGETS_WHAT_IT_COPIED(
+            "partition",
+            "leader/route/RouteLedger",
+            "table().mark(mark.route(), mark.sourcePartition())",
+            "-1L",
+            "routes",
+            "kill,partition",
+            "DUPLICATE"),
+    ABORT_IS_MARKED_AS_COMMIT(
+            "coordinator",
+            "MarkerDelivery",
+            ".setCommit(decided.getCommit())",
+            ".setCommit(true)",
+            "transactions",
+            "kill",
+            "ABORTED");
+
+    private final Path source;
+    private final String right;
+    private final String wrong;
+    final String workloads;
+    final String faults;
+    final String symptom;
+
+    PlantedFault(
+            String module,
+            String className,
+            String right,
+            String wrong,
+            String workloads,
+            String faults,
+            String symptom) {
+        this.source = Path.of("../..", module, "src/main/java/io/gq", module, className + ".java");
+        this.right = right;
+        this.wrong = wrong;
+        this.workloads = workloads;
+        this.faults = faults;
+        this.symptom = symptom;
+    }
+
+    /** Compiles the broken class into the directory. */
+    void plant(Path directory) throws IOException {
+        String text = Files.readString(source);
+        assertThat(text).as("the line to break in %s", source).contains(right);
+        Path broken = Files.writeString(directory.resolve(source.getFileName()), text.replace(right, wrong));
+        assertThat(ToolProvider.getSystemJavaCompiler()
+                        .run(
+                                null,
+                                null,
+                                null,
+                                "-proc:none",
+                                "-cp",
+                                Simulator.CLASS_PATH,
+                                "-d",
+                                directory.toString(),
+                                broken.toString()))
+                .isZero();
+    }
+}
