@@ -52,7 +52,11 @@ public final class DelayWorkload implements Workload {
 
     @Override
     public void prepare() {
-        topic = Topic.create(router, NAME, Draw.between(random, 1, 2), Map.of());
+        // The keys are unique, so compaction removes no delivered record. It does make the leader relocate the waiting
+        // ones.
+        Map<String, String> config =
+                Draw.oneIn(random, 3) ? Map.of("cleanup_policy", "compact", "max_compaction_lag_ms", "2000") : Map.of();
+        topic = Topic.create(router, NAME, Draw.between(random, 1, 2), config);
     }
 
     @Override
@@ -99,7 +103,7 @@ public final class DelayWorkload implements Workload {
         Produced result =
                 producer.send(partition, new Batch(batch, Draw.oneIn(random, 4) ? Compression.GZIP : Compression.NONE));
         for (int index = 0; index < batch.size(); index++) {
-            records.get(firstIndex + index).produced(result, index);
+            records.get(firstIndex + index).produced(result, index, stage.wallMs());
         }
         return result;
     }
@@ -146,12 +150,13 @@ public final class DelayWorkload implements Workload {
                         records.stream().map(DelayedRecord::sent).toList(), seen)));
     }
 
-    /** A delivered record's timestamp is its due time. No record may pass one that was stored by then and due earlier. */
+    /** A delivered record's timestamp is its due time. No record may pass one that was committed by then and due earlier. */
     private void checkOrder(Log log) {
         Map<String, DelayedRecord> byValue =
                 records.stream().collect(Collectors.toMap(record -> record.value, record -> record));
         List<StoredRecord> onTime = log.records().stream()
-                .filter(record -> !record.headers().containsKey(BrokerHeaders.DELIVER_AT)) // it was due on arrival, and never waited
+                .filter(record -> !record.headers()
+                        .containsKey(BrokerHeaders.DELIVER_AT)) // it was due on arrival, and never waited
                 .filter(record -> byValue.containsKey(record.value())
                         && !byValue.get(record.value()).maybeHurried())
                 .toList();
@@ -162,14 +167,14 @@ public final class DelayWorkload implements Workload {
                     due == null || Long.parseLong(due) == later.timestampMs(),
                     "The timestamp of %s is not its due time.",
                     later);
-            long storedAt = byValue.get(later.value()).offset();
+            DelayedRecord passed = byValue.get(later.value());
             for (StoredRecord earlier : onTime.subList(0, i)) {
                 require(
-                        storedAt < 0 || storedAt > earlier.offset() || earlier.timestampMs() <= later.timestampMs(),
+                        !passed.committedBy(earlier.timestampMs()) || earlier.timestampMs() <= later.timestampMs(),
                         "%s was delivered before %s, which was waiting since offset %s.",
                         earlier,
                         later,
-                        storedAt);
+                        passed.offset());
             }
         }
     }

@@ -15,6 +15,7 @@ final class DelayedRecord {
     private long earliestNs;
     private Append.Result result = Append.Result.UNKNOWN;
     private long offset = -1;
+    private long acknowledgedMs = Long.MAX_VALUE;
     private boolean maybeCancelled;
     private boolean maybeHurried;
 
@@ -25,7 +26,8 @@ final class DelayedRecord {
         this.earliestNs = invokeNs + delay.minus(Waiting.CLOCK_TOLERANCE).toNanos();
     }
 
-    void produced(Produced batch, int index) {
+    void produced(Produced batch, int index, long nowMs) {
+        acknowledgedMs = batch.acknowledged() ? nowMs : Long.MAX_VALUE;
         result = batch.result();
         offset = batch.acknowledged() ? batch.offset() + index : -1;
     }
@@ -33,6 +35,11 @@ final class DelayedRecord {
     /** From its acknowledgement, or -1. */
     long offset() {
         return offset;
+    }
+
+    /** Whether it was certainly committed when a leader's clock showed this time. */
+    boolean committedBy(long timeMs) {
+        return acknowledgedMs < timeMs - Waiting.CLOCK_TOLERANCE.toMillis();
     }
 
     /** Called before an operator requests its delivery. */
