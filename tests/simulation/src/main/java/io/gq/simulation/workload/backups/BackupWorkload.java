@@ -98,8 +98,8 @@ public final class BackupWorkload implements Workload {
         int committedBefore = committed.size();
         try (Capture capture = new Capture(own)) {
             capture.take(topics);
-            List<Long> values = values(capture.records(topics.get(0)));
-            List<Long> others = values(capture.records(topics.get(1)));
+            List<Long> values = values(capture.read(topics.get(0)).records());
+            List<Long> others = values(capture.read(topics.get(1)).records());
             long offset = capture.committedOffset(NAME);
             stage.note(NAME + ": captured " + values.size() + " transactions, up to offset " + offset);
             require(values.equals(others), "A restore point has a part of a transaction: %s and %s", values, others);
@@ -110,7 +110,7 @@ public final class BackupWorkload implements Workload {
                     values);
             points.add(new Point(values, committedBefore));
             stage.reached("backup: restore point captured");
-            capture.checkMetadataAndRows();
+            capture.requireFrozenRows();
             capture.complete();
             return true;
         } catch (CallFailure e) {

@@ -3,8 +3,8 @@ package io.gq.simulation.workload.backups;
 import static io.gq.simulation.workload.client.Checks.require;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.gq.core.ErrorCode;
-import io.gq.core.record.RecordBatches;
 import io.gq.proto.v1.BackupPageRequest;
 import io.gq.proto.v1.BackupRecordsRequest;
 import io.gq.proto.v1.BackupRows;
@@ -15,14 +15,15 @@ import io.gq.proto.v1.BackupsGrpc;
 import io.gq.proto.v1.BeginBackupRequest;
 import io.gq.proto.v1.BeginBackupResponse;
 import io.gq.proto.v1.CapturedPartitionInfo;
+import io.gq.proto.v1.ClusterImageRecord;
 import io.gq.proto.v1.CompleteBackupRequest;
 import io.gq.proto.v1.GroupOffsets;
 import io.gq.proto.v1.ReleaseBackupRequest;
 import io.gq.proto.v1.ResumeBackupResponse;
+import io.gq.proto.v1.TopicRecord;
 import io.gq.simulation.workload.client.CallFailure;
 import io.gq.simulation.workload.client.Draw;
 import io.gq.simulation.workload.client.Router;
-import io.gq.simulation.workload.client.StoredRecord;
 import io.gq.simulation.workload.client.Topic;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -103,30 +104,60 @@ final class Capture implements AutoCloseable {
                 .build();
     }
 
-    /** The committed records of a topic's first partition. */
-    List<StoredRecord> records(Topic topic) {
-        String group = cluster.getTopicsList().stream()
+    /** Reads a topic with one partition. */
+    CapturedTopic read(Topic topic) {
+        TopicRecord definition = metadata().getTopicsList().stream()
                 .filter(one -> one.getName().equals(topic.name()))
                 .findFirst()
-                .orElseThrow(() -> new AssertionError("The restore point lacks topic " + topic.name() + "."))
-                .getGroups(0);
+                .orElseThrow(() -> new AssertionError("The restore point lacks topic " + topic.name() + "."));
+        String group = definition.getPartitions(0).getGroupId();
+        return new CapturedTopic(definition, captured.get(group).getEndOffset(), batches(group), rows(group));
+    }
+
+    private ClusterImageRecord metadata() {
+        ByteString content = ByteString.EMPTY;
+        BackupPageRequest.Builder request =
+                BackupPageRequest.newBuilder().setSession(id(metadataNode).getSession());
+        do {
+            request.setFrom(content.size());
+            content = content.concat(router.call(metadataNode, BackupsGrpc.getReadMetadataMethod(), request.build())
+                    .getContent());
+        } while (content.size() > request.getFrom());
+        try {
+            return ClusterImageRecord.parseFrom(content);
+        } catch (InvalidProtocolBufferException e) {
+            throw new AssertionError("The metadata of a restore point is malformed.", e);
+        }
+    }
+
+    private List<ByteString> batches(String group) {
         int node = leaders.get(group);
-        CapturedPartitionInfo partition = captured.get(group);
-        List<StoredRecord> records = new ArrayList<>();
+        List<ByteString> pages = new ArrayList<>();
         BackupRecordsRequest.Builder request = BackupRecordsRequest.newBuilder()
                 .setSession(id(node).getSession())
                 .setGroupId(group)
-                .setFromOffset(partition.getStartOffset())
-                .setToOffset(partition.getEndOffset());
-        while (request.getFromOffset() < partition.getEndOffset()) {
-            ByteString batches = router.call(node, BackupsGrpc.getReadRecordsMethod(), request.build())
+                .setToOffset(captured.get(group).getEndOffset());
+        while (request.getFromOffset() < request.getToOffset()) {
+            ByteString page = router.call(node, BackupsGrpc.getReadRecordsMethod(), request.build())
                     .getContent();
-            require(!batches.isEmpty(), "The records of a captured partition end early, at %s", request);
-            records.addAll(StoredRecord.in(batches, request.getFromOffset(), Long.MAX_VALUE));
-            RecordBatches.in(batches.asReadOnlyByteBuffer())
-                    .forEach(batch -> request.setFromOffset(batch.nextOffset()));
+            require(!page.isEmpty(), "The records of a captured partition end early, at %s", request);
+            pages.add(page);
+            request.setFromOffset(CapturedTopic.endOffsetOf(page));
         }
-        return records;
+        return pages;
+    }
+
+    private List<ByteString> rows(String group) {
+        int node = leaders.get(group);
+        List<ByteString> pages = new ArrayList<>();
+        BackupRowsRequest.Builder request =
+                BackupRowsRequest.newBuilder().setSession(id(node).getSession()).setGroupId(group);
+        do {
+            BackupRows page = router.call(node, BackupsGrpc.getReadRowsMethod(), request.build());
+            pages.add(page.getRows());
+            request.setFromKey(page.getNextKey());
+        } while (!request.getFromKey().isEmpty());
+        return pages;
     }
 
     /** The group's offset in its only partition, or 0. */
@@ -149,29 +180,13 @@ final class Capture implements AutoCloseable {
         return offset;
     }
 
-    /** Checks that the metadata can be read, and that the rows of any one partition do not change after the capture. */
-    void checkMetadataAndRows() {
-        BackupPageRequest first = BackupPageRequest.newBuilder()
-                .setSession(id(metadataNode).getSession())
-                .build();
-        require(
-                !router.call(metadataNode, BackupsGrpc.getReadMetadataMethod(), first)
-                        .getContent()
-                        .isEmpty(),
-                "The metadata is empty.");
+    /** Checks that the rows of any one partition do not change after the capture. */
+    void requireFrozenRows() {
         String group = Draw.oneOf(
                 router.stage().random(), captured.keySet().stream().sorted().toList());
-        int node = leaders.get(group);
-        BackupRowsRequest request = BackupRowsRequest.newBuilder()
-                .setSession(id(node).getSession())
-                .setGroupId(group)
-                .build();
-        BackupRows rows = router.call(node, BackupsGrpc.getReadRowsMethod(), request);
+        ByteString before = ByteString.copyFrom(rows(group));
         router.stage().pause(Duration.ofSeconds(1));
-        require(
-                rows.equals(router.call(node, BackupsGrpc.getReadRowsMethod(), request)),
-                "The captured rows of %s changed.",
-                group);
+        require(before.equals(ByteString.copyFrom(rows(group))), "The captured rows of %s changed.", group);
     }
 
     void complete() {

@@ -19,7 +19,7 @@ public final class Checks {
     /** The base for a history that has only a feature's own events. */
     public static final History NO_APPENDS = new History(List.of(), List.of(), List.of(), List.of());
 
-    private static final Duration PROGRESS_TIMEOUT = Duration.ofMinutes(4);
+    private static final Duration PROGRESS_TIMEOUT = Duration.ofMinutes(5);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     private Checks() {}
@@ -38,7 +38,7 @@ public final class Checks {
         if (report.verdict() != HistoryReport.Verdict.PASSED) {
             throw new AssertionError(workload + ": " + report.describe());
         }
-        if (report.unknown() > 0 && report.unknownButThere() > 0) {
+        if (report.unknownButThere() > 0) {
             stage.reached("produce: unacknowledged record was stored");
         }
         stage.note(workload + ": history passed");

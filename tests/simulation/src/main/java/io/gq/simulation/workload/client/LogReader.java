@@ -104,7 +104,11 @@ public final class LogReader {
             // A replaced leader returns nothing, where a follower fails with REPLICA_BEHIND.
             router.stage().reached("fetch: empty response from a leader that is behind the reader");
         }
-        require(behind ? fetched.getNextOffset() == position && fetched.getBatches().isEmpty() : fetched.getNextOffset() >= position,
+        require(
+                behind
+                        ? fetched.getNextOffset() == position
+                                && fetched.getBatches().isEmpty()
+                        : fetched.getNextOffset() >= position,
                 "Broker %s served %s up to %s with high watermark %s to a reader at %s that had seen %s.",
                 node,
                 partition,

@@ -8,6 +8,7 @@ import io.gq.core.record.Record;
 import io.gq.core.record.RecordBatch;
 import io.gq.core.record.RecordBatches;
 import io.gq.core.record.RecordHeader;
+import io.gq.proto.v1.LeasedRecords;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,6 +47,12 @@ public record StoredRecord(
             }
         }
         return records;
+    }
+
+    /** The records of one range of a lease response. */
+    public static List<StoredRecord> leased(List<LeasedRecords> response, LeasedRecords range) {
+        LeasedRecords holder = range.getBatchesOf() > 0 ? response.get(range.getBatchesOf() - 1) : range;
+        return in(holder.getBatches(), range.getFromOffset(), range.getToOffset());
     }
 
     private static StoredRecord of(Record record) {

@@ -73,9 +73,4 @@ public record Topic(String name, ByteString id, int partitionsCount) {
     public TopicPartition anyPartition(RandomGenerator random) {
         return partition(random.nextInt(partitionsCount));
     }
-
-    /** The partition of a key, for workloads that keep each key in one partition. */
-    public TopicPartition partitionOf(String key) {
-        return partition(Math.floorMod(key.hashCode(), partitionsCount));
-    }
 }

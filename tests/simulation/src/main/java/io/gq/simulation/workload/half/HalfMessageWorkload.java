@@ -8,6 +8,7 @@ import io.gq.proto.v1.HalfMessagesGrpc;
 import io.gq.proto.v1.PrepareHalfMessageRequest;
 import io.gq.simulation.workload.Stage;
 import io.gq.simulation.workload.Workload;
+import io.gq.simulation.workload.client.Actors;
 import io.gq.simulation.workload.client.Batch;
 import io.gq.simulation.workload.client.CallFailure;
 import io.gq.simulation.workload.client.Checks;
@@ -59,9 +60,9 @@ public final class HalfMessageWorkload implements Workload {
     @Override
     public void start() {
         Router producing = new Router(stage);
-        repeat("producer", Duration.ofMillis(800), () -> send(producing));
+        Actors.repeat(stage, NAME + "-producer", Duration.ofMillis(800), () -> send(producing));
         Checker checker = new Checker(new Router(stage), topic, NAME, database);
-        repeat("checker", Duration.ofMillis(300), () -> {
+        Actors.repeat(stage, NAME + "-checker", Duration.ofMillis(300), () -> {
             checker.answerChecks(topic.anyPartition(random), Draw.oneIn(random, 3));
             if (Draw.oneIn(random, 10)) {
                 checker.reviveDead(topic.anyPartition(random));
@@ -69,23 +70,11 @@ public final class HalfMessageWorkload implements Workload {
         });
         TopicPartition partition = topic.anyPartition(random);
         LogReader reader = new LogReader(new Router(stage), partition);
-        repeat(
-                "reader",
+        Actors.repeat(
+                stage,
+                NAME + "-reader",
                 Duration.ofMillis(200),
                 () -> reads.addAll(seen(partition, reader.poll(Duration.ofSeconds(4)))));
-    }
-
-    private void repeat(String role, Duration interval, Runnable step) {
-        stage.spawn(NAME + "-" + role, () -> {
-            while (stage.running()) {
-                try {
-                    step.run();
-                } catch (CallFailure e) {
-                    e.expect();
-                }
-                stage.think(interval);
-            }
-        });
     }
 
     private void send(Router own) {

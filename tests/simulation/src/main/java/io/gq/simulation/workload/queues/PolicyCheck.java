@@ -90,7 +90,9 @@ final class PolicyCheck {
     }
 
     private void checkBackoff(List<QueueLease> ofRecord) {
-        long backoffNs = Duration.ofMillis((long) (settings.getRetryFirstMs() * (1 - BACKOFF_JITTER))).toNanos() - ROUNDING_NS;
+        long backoffNs = Duration.ofMillis((long) (settings.getRetryFirstMs() * (1 - BACKOFF_JITTER)))
+                        .toNanos()
+                - ROUNDING_NS;
         for (int i = 1; i < ofRecord.size(); i++) {
             QueueLease next = ofRecord.get(i);
             for (QueueLease.Told told : ofRecord.get(i - 1).told()) {

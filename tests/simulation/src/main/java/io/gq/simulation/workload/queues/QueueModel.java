@@ -1,18 +1,12 @@
 package io.gq.simulation.workload.queues;
 
-import static io.gq.simulation.workload.client.Checks.require;
-
-import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;
 import io.gq.core.record.BrokerHeaders;
 import io.gq.proto.v1.CreateQueueRequest;
-import io.gq.proto.v1.ListQueuesRequest;
-import io.gq.proto.v1.QueuesGrpc;
 import io.gq.simulation.workload.Stage;
-import io.gq.simulation.workload.client.CallFailure;
-import io.gq.simulation.workload.client.Checks;
 import io.gq.simulation.workload.client.Draw;
 import io.gq.simulation.workload.client.NewRecord;
+import io.gq.simulation.workload.client.QueueSetup;
 import io.gq.simulation.workload.client.Router;
 import io.gq.simulation.workload.client.StoredRecord;
 import io.gq.simulation.workload.client.Topic;
@@ -60,24 +54,7 @@ final class QueueModel {
                 .setRetryFirstMs(Draw.between(random, 100, 1_000))
                 .setRetryMaxMs(2_000)
                 .build();
-        router.stage().note("create queue " + settings.toString().replace('\n', ' '));
-        try {
-            router.atAny(QueuesGrpc.getCreateMethod(), settings);
-        } catch (CallFailure e) {
-            require(e.is(ErrorCode.QUEUE_EXISTS) && e.outcomeUnknown(), "The queue could not be created: %s", e);
-        }
-        ListQueuesRequest list =
-                ListQueuesRequest.newBuilder().setName(topic.name()).build();
-        for (int node : router.stage().brokers()) {
-            Checks.eventually(router.stage(), () -> "broker " + node + " lists queue " + topic.name(), () -> {
-                try {
-                    return router.call(node, QueuesGrpc.getListMethod(), list).getQueuesCount() == 1;
-                } catch (CallFailure e) {
-                    e.expect(ErrorCode.UNKNOWN_QUEUE);
-                    return false;
-                }
-            });
-        }
+        QueueSetup.create(router, settings);
         return new QueueModel(router.stage(), settings, topic);
     }
 

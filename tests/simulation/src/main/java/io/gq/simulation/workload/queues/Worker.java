@@ -103,9 +103,7 @@ final class Worker implements Runnable {
         List<LeasedRecords> ranges = leases.response().getRecordsList();
         for (LeasedRecords range : ranges) {
             TopicPartition partition = queue.topic.partition(range.getPartition());
-            LeasedRecords holder = range.getBatchesOf() > 0 ? ranges.get(range.getBatchesOf() - 1) : range;
-            List<StoredRecord> records =
-                    StoredRecord.in(holder.getBatches(), range.getFromOffset(), range.getToOffset());
+            List<StoredRecord> records = StoredRecord.leased(ranges, range);
             // Neither queue has offsets without a record among those that it delivers.
             require(records.size() == range.getToOffset() - range.getFromOffset(), "A lease lacks records: %s", range);
             for (StoredRecord record : records) {

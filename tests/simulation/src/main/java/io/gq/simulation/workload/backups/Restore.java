@@ -1,0 +1,117 @@
+package io.gq.simulation.workload.backups;
+
+import com.google.protobuf.ByteString;
+import io.gq.core.ErrorCode;
+import io.gq.core.TopicPartition;
+import io.gq.proto.v1.CreateLoadingTopicRequest;
+import io.gq.proto.v1.LoadRecordsRequest;
+import io.gq.proto.v1.LoadRowsRequest;
+import io.gq.proto.v1.LoadingPartition;
+import io.gq.proto.v1.LoadsGrpc;
+import io.gq.proto.v1.OpenTopicRequest;
+import io.gq.proto.v1.TopicInfo;
+import io.gq.proto.v1.TopicRef;
+import io.gq.simulation.workload.client.CallFailure;
+import io.gq.simulation.workload.client.Checks;
+import io.gq.simulation.workload.client.QueueSetup;
+import io.gq.simulation.workload.client.Router;
+import io.gq.simulation.workload.client.Topic;
+import io.grpc.StatusRuntimeException;
+
+/** Restores a captured topic and its queue under another name, and repeats each step until it succeeds. */
+final class Restore {
+
+    private final Router router;
+    private final CapturedTopic source;
+    private final TopicPartition partition;
+    private LoadingPartition loading = LoadingPartition.getDefaultInstance();
+
+    Restore(Router router, CapturedTopic source, String name) {
+        this.router = router;
+        this.source = source;
+        this.partition = new TopicPartition(name, 0);
+    }
+
+    void run() {
+        step("create", this::create);
+        step("append", () -> router.atLeader(partition, this::append));
+        step("put the rows", this::putRows);
+        step("open", this::open);
+        QueueSetup.awaitKnown(router, partition.topic());
+    }
+
+    private void step(String name, Runnable step) {
+        Checks.eventually(router.stage(), () -> "the restore can " + name, () -> {
+            router.stage().note("restore: " + name);
+            try {
+                step.run();
+                return true;
+            } catch (CallFailure e) {
+                // The topic is new, so a broker may not know it yet. It cannot be created while brokers are down.
+                e.expect(ErrorCode.UNKNOWN_TOPIC, ErrorCode.UNKNOWN_TOPIC_ID, ErrorCode.INVALID_REPLICAS);
+                router.invalidate(partition);
+                return false;
+            }
+        });
+    }
+
+    private void create() {
+        CreateLoadingTopicRequest request = CreateLoadingTopicRequest.newBuilder()
+                .setName(partition.topic())
+                .setPartitions(1)
+                .setReplicas(Topic.REPLICAS)
+                .putAllConfig(source.definition().getConfigMap())
+                .setSource("restore")
+                .build();
+        TopicInfo created = router.atAny(LoadsGrpc.getCreateMethod(), request).getTopic();
+        loading = LoadingPartition.newBuilder()
+                .setTopic(TopicRef.newBuilder().setId(created.getId()).setName(created.getName()))
+                .build();
+    }
+
+    private long append(int node) {
+        long endOffset =
+                router.call(node, LoadsGrpc.getProgressMethod(), loading).getEndOffset();
+        try (var stream = router.client().open(node, LoadsGrpc.getAppendMethod())) {
+            for (ByteString page : source.batches()) {
+                long pageEnd = CapturedTopic.endOffsetOf(page);
+                if (pageEnd > endOffset) {
+                    stream.send(LoadRecordsRequest.newBuilder()
+                            .setPartition(loading)
+                            .setExpectedEnd(endOffset)
+                            .setBatches(page)
+                            .setEndOffset(pageEnd)
+                            .build());
+                    endOffset = stream.next(Router.ATTEMPT)
+                            .orElseThrow(
+                                    () -> CallFailure.of(ErrorCode.TIMEOUT, "Broker " + node + " did not respond."))
+                            .getEndOffset();
+                }
+            }
+        } catch (StatusRuntimeException e) {
+            throw CallFailure.of(e);
+        }
+        return endOffset;
+    }
+
+    /** The tables of a short run fit one request. */
+    private void putRows() {
+        if (!router.atLeader(partition, LoadsGrpc.getProgressMethod(), loading).getComplete()) {
+            LoadRowsRequest request = LoadRowsRequest.newBuilder()
+                    .setPartition(loading)
+                    .setEndOffset(source.endOffset())
+                    .setRows(ByteString.copyFrom(source.rows()))
+                    .setLast(true)
+                    .build();
+            router.atLeader(partition, LoadsGrpc.getPutRowsMethod(), request);
+        }
+    }
+
+    private void open() {
+        OpenTopicRequest.Builder request = OpenTopicRequest.newBuilder().setTopic(loading.getTopic());
+        request.addQueuesBuilder()
+                .setDefinition(source.definition().getQueues(0).toByteString())
+                .setName(partition.topic());
+        router.atAny(LoadsGrpc.getOpenMethod(), request.build());
+    }
+}
