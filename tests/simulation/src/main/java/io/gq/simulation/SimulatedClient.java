@@ -1,17 +1,11 @@
 package io.gq.simulation;
 
-import java.util.stream.Stream;
-import io.gq.simulation.world.SimulatedProcess;
-import java.util.Optional;
-import java.util.Map;
-import java.util.HashMap;
-import java.time.Duration;
-import java.util.Deque;
-import java.util.concurrent.CompletableFuture;
+import io.gq.core.service.Services;
 import io.gq.simulation.cluster.Cluster;
-import io.gq.simulation.workload.Client;
 import io.gq.simulation.network.Caller;
-import java.util.ArrayDeque;
+import io.gq.simulation.network.ServiceDoor;
+import io.gq.simulation.workload.Client;
+import io.gq.simulation.world.SimulatedProcess;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
@@ -19,6 +13,16 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Blocking calls over the simulated network.
@@ -28,7 +32,8 @@ import io.grpc.StatusRuntimeException;
  */
 record SimulatedClient(Caller caller, Map<Integer, ManagedChannel> channels, String token) implements Client {
 
-    private static final Metadata.Key<String> AUTHORIZATION = Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
+    private static final Metadata.Key<String> AUTHORIZATION =
+            Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
     SimulatedClient(Caller caller) {
         this(caller, new HashMap<>(), "");
@@ -47,6 +52,20 @@ record SimulatedClient(Caller caller, Map<Integer, ManagedChannel> channels, Str
     }
 
     @Override
+    public <T> T callService(int node, Function<Services, CompletableFuture<T>> call, Duration timeout) {
+        CompletableFuture<T> result = ServiceDoor.call(caller, Cluster.address(node), call);
+        caller.process().await(result, timeout);
+        if (result.cancel(false)) {
+            throw Status.DEADLINE_EXCEEDED.asRuntimeException();
+        }
+        try {
+            return result.join();
+        } catch (CompletionException e) {
+            throw (StatusRuntimeException) e.getCause();
+        }
+    }
+
+    @Override
     public <Q, R> Stream<Q, R> open(int node, MethodDescriptor<Q, R> method) {
         return start(node, method, CallOptions.DEFAULT);
     }
@@ -57,7 +76,8 @@ record SimulatedClient(Caller caller, Map<Integer, ManagedChannel> channels, Str
     }
 
     private <Q, R> Call<Q, R> start(int node, MethodDescriptor<Q, R> method, CallOptions options) {
-        ClientCall<Q, R> started = channels.computeIfAbsent(node, unused -> Cluster.connect(caller, node)).newCall(method, options);
+        ClientCall<Q, R> started = channels.computeIfAbsent(node, unused -> Cluster.connect(caller, node))
+                .newCall(method, options);
         Call<Q, R> call = new Call<>(caller.process(), started);
         Metadata headers = new Metadata();
         if (!token.isEmpty()) {

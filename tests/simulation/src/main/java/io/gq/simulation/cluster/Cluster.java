@@ -1,17 +1,17 @@
 package io.gq.simulation.cluster;
 
-import java.security.cert.X509Certificate;
-import io.gq.simulation.world.World;
-import io.gq.simulation.world.SimulatedProcess;
-import io.gq.simulation.raft.RaftWorld;
-import java.util.Optional;
-import io.gq.simulation.network.Network;
-import java.util.List;
-import io.gq.simulation.network.Host;
-import io.gq.simulation.network.Caller;
-import java.util.ArrayList;
-import io.grpc.ManagedChannel;
 import io.gq.proto.v1.Endpoint;
+import io.gq.simulation.network.Caller;
+import io.gq.simulation.network.Host;
+import io.gq.simulation.network.Network;
+import io.gq.simulation.raft.RaftWorld;
+import io.gq.simulation.world.SimulatedProcess;
+import io.gq.simulation.world.World;
+import io.grpc.ManagedChannel;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 
 /** The machines of a run. The first three found the cluster and vote in its controller. */
 public final class Cluster {
@@ -26,12 +26,14 @@ public final class Cluster {
         this.world = world;
         this.network = new Network(world);
         this.admin = certificates.map(ClusterCertificates::admin);
-        ClusterSettings settings = new ClusterSettings(world.random(), certificates.map(ClusterCertificates::settings).orElse(List.of()));
+        ClusterSettings settings = new ClusterSettings(
+                world.random(), certificates.map(ClusterCertificates::settings).orElse(List.of()));
         world.trace().print("run", () -> "settings: " + settings);
         RaftWorld raft = new RaftWorld();
         Optional<X509Certificate> certificate = certificates.map(ClusterCertificates::broker);
         for (int node = 1; node <= brokers; node++) {
-            machines.add(new Machine(world, raft, network.host(ClusterSettings.address(node)), settings.of(node), certificate));
+            machines.add(new Machine(
+                    world, raft, network.host(ClusterSettings.address(node)), settings.of(node), certificate));
         }
     }
 
@@ -49,8 +51,15 @@ public final class Cluster {
         return new Caller(process, network.host("127.1." + number / 256 + "." + number % 256), Runnable::run, admin);
     }
 
+    public static String address(int node) {
+        return ClusterSettings.address(node);
+    }
+
     public static ManagedChannel connect(Caller caller, int node) {
-        return caller.connect(Endpoint.newBuilder().setHost(ClusterSettings.address(node)).setPort(ClusterSettings.PORT).build());
+        return caller.connect(Endpoint.newBuilder()
+                .setHost(ClusterSettings.address(node))
+                .setPort(ClusterSettings.PORT)
+                .build());
     }
 
     List<Machine> machines() {

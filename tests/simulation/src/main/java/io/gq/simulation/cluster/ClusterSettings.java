@@ -1,16 +1,16 @@
 package io.gq.simulation.cluster;
 
+import io.gq.broker.config.BrokerConfig;
+import io.gq.broker.config.BrokerFlags;
+import io.gq.broker.config.ConfigLoader;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
-import java.util.Optional;
-import java.util.Map;
-import java.util.List;
-import java.util.stream.IntStream;
-import io.gq.broker.config.ConfigLoader;
 import java.util.stream.Collectors;
-import io.gq.broker.config.BrokerFlags;
-import io.gq.broker.config.BrokerConfig;
-import java.util.ArrayList;
+import java.util.stream.IntStream;
 
 /** The brokers' settings for one seed. Small limits make rare work common: checkpoints, snapshots, new segments and backpressure. */
 final class ClusterSettings {
@@ -23,6 +23,8 @@ final class ClusterSettings {
             "data_dir=/data",
             "insecure=true",
             "http.enabled=false",
+            "listeners.kafka.api=kafka",
+            "listeners.kafka.bind=127.0.0.1:9093",
             "storage.replicas_max=1000",
             "storage.table_memory_bytes=64MB",
             "compaction.key_map_bytes=1MB"));
@@ -58,7 +60,9 @@ final class ClusterSettings {
         List<String> settings = new ArrayList<>(shared);
         settings.add("node_id=" + node);
         settings.add("listeners.grpc.bind=" + address(node) + ":" + PORT);
-        return ConfigLoader.load(new BrokerFlags(Optional.empty(), Optional.empty(), Optional.empty(), settings), Map.of()).config();
+        return ConfigLoader.load(
+                        new BrokerFlags(Optional.empty(), Optional.empty(), Optional.empty(), settings), Map.of())
+                .config();
     }
 
     @Override

@@ -1,27 +1,29 @@
 package io.gq.simulation.cluster;
 
-import java.security.cert.X509Certificate;
-import io.gq.simulation.network.SimulatedServerBuilder;
-import io.gq.simulation.raft.RaftWorld;
-import io.gq.raft.RaftNode;
-import io.gq.raft.RaftEnvironment;
-import io.gq.raft.RaftConfig;
-import java.util.Optional;
+import io.gq.broker.config.Listener;
 import io.gq.broker.node.NodeNetwork;
-import java.util.List;
-import io.gq.raft.GroupHost;
-import io.gq.core.service.FrontDoor;
-import java.util.concurrent.Executor;
 import io.gq.broker.peer.Connector;
-import io.gq.simulation.network.Caller;
-import java.util.function.BooleanSupplier;
+import io.gq.core.service.FrontDoor;
 import io.gq.kafka.api.KafkaEnvironment;
 import io.gq.kafka.net.KafkaListener;
+import io.gq.raft.GroupHost;
+import io.gq.raft.RaftConfig;
+import io.gq.raft.RaftEnvironment;
+import io.gq.raft.RaftNode;
+import io.gq.simulation.network.Caller;
+import io.gq.simulation.network.ServiceDoor;
+import io.gq.simulation.network.SimulatedServerBuilder;
+import io.gq.simulation.raft.RaftWorld;
 import io.grpc.ServerBuilder;
-import io.gq.broker.config.Listener;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 
 /** A broker's listeners and connections on the simulated network. */
-record SimulatedNodeNetwork(RaftWorld raft, RaftWorld.Site site, Executor meshThread, Optional<X509Certificate> certificate)
+record SimulatedNodeNetwork(
+        RaftWorld raft, RaftWorld.Site site, Executor meshThread, Optional<X509Certificate> certificate)
         implements NodeNetwork {
 
     /** Each host runs one broker. */
@@ -40,12 +42,17 @@ record SimulatedNodeNetwork(RaftWorld raft, RaftWorld.Site site, Executor meshTh
 
     @Override
     public ServerBuilder<?> grpcServer(Listener listener) {
-        return new SimulatedServerBuilder(site.process(), site.host(), listener.bind().port(), listener.tls().isPresent());
+        return new SimulatedServerBuilder(
+                site.process(),
+                site.host(),
+                listener.bind().port(),
+                listener.tls().isPresent());
     }
 
     @Override
-    public FrontDoor kafkaDoor(KafkaEnvironment environment, List<KafkaListener> listeners, BooleanSupplier registered) {
-        throw new UnsupportedOperationException("The Kafka listener needs Netty, so it is not simulated.");
+    public FrontDoor kafkaDoor(
+            KafkaEnvironment environment, List<KafkaListener> listeners, BooleanSupplier registered) {
+        return new ServiceDoor(site.process(), site.host(), environment.services());
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.gq.simulation.network;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** A machine on the network. */
 public final class Host {
@@ -12,6 +13,9 @@ public final class Host {
     private final Map<String, Link> links = new LinkedHashMap<>();
     private final Map<Integer, SimulatedServer> servers = new HashMap<>();
     private boolean powered = true;
+
+    @Nullable
+    ServiceDoor door;
 
     Host(Network network, String address) {
         this.network = network;

@@ -1,8 +1,11 @@
 package io.gq.simulation.workload;
 
+import io.gq.core.service.Services;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** Makes gRPC calls to the brokers over the simulated network. It neither retries nor looks for leaders. */
 public interface Client {
@@ -13,6 +16,9 @@ public interface Client {
      * @throws io.grpc.StatusRuntimeException as a blocking stub does; DEADLINE_EXCEEDED and UNAVAILABLE leave the outcome unknown
      */
     <Q, R> R call(int node, MethodDescriptor<Q, R> method, Q request, Duration timeout);
+
+    /** As {@link #call}, for the services behind the Kafka listener. The function runs in the broker, and must not block. */
+    <T> T callService(int node, Function<Services, CompletableFuture<T>> call, Duration timeout);
 
     /** Opens a streaming call without blocking. */
     <Q, R> Stream<Q, R> open(int node, MethodDescriptor<Q, R> method);

@@ -1,10 +1,10 @@
 package io.gq.simulation.workload;
 
-import io.gq.simulation.workload.admin.TopicChurnWorkload;
-import io.gq.simulation.workload.admin.RetentionWorkload;
-import io.gq.simulation.workload.admin.MoveWorkload;
-import io.gq.simulation.workload.admin.DrainWorkload;
 import io.gq.simulation.workload.admin.AccessWorkload;
+import io.gq.simulation.workload.admin.DrainWorkload;
+import io.gq.simulation.workload.admin.MoveWorkload;
+import io.gq.simulation.workload.admin.RetentionWorkload;
+import io.gq.simulation.workload.admin.TopicChurnWorkload;
 import io.gq.simulation.workload.backups.BackupWorkload;
 import io.gq.simulation.workload.backups.RestoreWorkload;
 import io.gq.simulation.workload.compaction.CompactionWorkload;
@@ -13,6 +13,10 @@ import io.gq.simulation.workload.delays.ScheduleWorkload;
 import io.gq.simulation.workload.groups.GroupWorkload;
 import io.gq.simulation.workload.half.HalfMessageWorkload;
 import io.gq.simulation.workload.holds.HoldWorkload;
+import io.gq.simulation.workload.kafka.ClassicGroupWorkload;
+import io.gq.simulation.workload.kafka.ConsumerProtocolWorkload;
+import io.gq.simulation.workload.kafka.ExplicitTransactionWorkload;
+import io.gq.simulation.workload.kafka.ShareGroupWorkload;
 import io.gq.simulation.workload.loads.LoadWorkload;
 import io.gq.simulation.workload.produce.DeduplicationWorkload;
 import io.gq.simulation.workload.produce.LeaderWatchWorkload;
@@ -29,9 +33,9 @@ import java.util.function.Function;
 public final class Workloads {
 
     /** The workload that runs only on a cluster with enforced security. */
-public static final String NEEDS_SECURITY = "access";
+    public static final String NEEDS_SECURITY = "access";
 
-private Workloads() {}
+    private Workloads() {}
 
     /** The workloads by short name, in a fixed order.  */
     public static Map<String, Function<Stage, Workload>> all() {
@@ -53,10 +57,14 @@ private Workloads() {}
         all.put("deduplication", DeduplicationWorkload::new);
         all.put("watches", LeaderWatchWorkload::new);
         all.put("topics", TopicChurnWorkload::new);
-all.put("retention", RetentionWorkload::new);
-all.put(NEEDS_SECURITY, AccessWorkload::new);
-all.put("moves", MoveWorkload::new);
-all.put("drains", DrainWorkload::new);
-return all;
+        all.put("retention", RetentionWorkload::new);
+        all.put(NEEDS_SECURITY, AccessWorkload::new);
+        all.put("moves", MoveWorkload::new);
+        all.put("drains", DrainWorkload::new);
+        all.put("kafka-groups", ClassicGroupWorkload::new);
+        all.put("kafka-consumers", ConsumerProtocolWorkload::new);
+        all.put("kafka-shares", ShareGroupWorkload::new);
+        all.put("kafka-transactions", ExplicitTransactionWorkload::new);
+        return all;
     }
 }

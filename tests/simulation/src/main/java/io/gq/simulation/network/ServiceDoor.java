@@ -1,0 +1,81 @@
+package io.gq.simulation.network;
+
+import io.gq.broker.wire.ErrorMapping;
+import io.gq.core.BrokerException;
+import io.gq.core.service.Address;
+import io.gq.core.service.FrontDoor;
+import io.gq.core.service.Services;
+import io.gq.simulation.world.SimulatedProcess;
+import io.grpc.Status;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Stands in for the Kafka listener: it passes calls to the services behind that protocol, without encoding them. */
+public record ServiceDoor(SimulatedProcess process, Host host, Services services) implements FrontDoor {
+
+    /** Fails with a gRPC status, as any other call does. Cancelling the result cancels the call, as closing a connection does. */
+    public static <T> CompletableFuture<T> call(
+            Caller caller, String address, Function<Services, CompletableFuture<T>> call) {
+        Host target = caller.host().network().host(address);
+        Link up = caller.host().linkTo(target);
+        Link down = target.linkTo(caller.host());
+        CompletableFuture<T> result = new CompletableFuture<>();
+        BiConsumer<@Nullable T, @Nullable Throwable> reply = (value, failure) -> down.send(() -> {
+            boolean unused = failure == null ? result.complete(value) : result.completeExceptionally(failure);
+        });
+        up.send(() -> {
+            ServiceDoor door = target.door;
+            if (door == null || !door.process.alive()) {
+                reply.accept(null, Status.UNAVAILABLE.asRuntimeException());
+                return;
+            }
+            door.process.dispatch(() -> {
+                CompletableFuture<T> served = door.serve(call);
+                var responded = served.whenComplete((value, failure) -> {
+                    if (door.process.alive()) {
+                        reply.accept(value, failure == null ? null : ErrorMapping.toStatus(failure));
+                    }
+                });
+                var cancelled = result.whenComplete((value, failure) -> {
+                    if (result.isCancelled()) {
+                        up.send(() -> door.process.dispatch(() -> served.cancel(false)));
+                    }
+                });
+            });
+        });
+        return result;
+    }
+
+    private <T> CompletableFuture<T> serve(Function<Services, CompletableFuture<T>> call) {
+        try {
+            return call.apply(services);
+        } catch (BrokerException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    @Override
+    public void start() {
+        host.door = this;
+    }
+
+    @Override
+    public void serving(boolean serving) {}
+
+    @Override
+    public void drain() {
+        host.door = null;
+    }
+
+    @Override
+    public void stop(Duration timeout) {}
+
+    @Override
+    public Map<String, Address> advertised() {
+        return Map.of();
+    }
+}
