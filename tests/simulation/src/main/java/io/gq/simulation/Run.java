@@ -1,33 +1,29 @@
 package io.gq.simulation;
 
-import io.gq.simulation.workload.admin.Superuser;
+import io.gq.simulation.cluster.Cluster;
+import io.gq.simulation.cluster.ClusterCertificates;
+import io.gq.simulation.cluster.Nemesis;
+import io.gq.simulation.workload.Client;
+import io.gq.simulation.workload.Workload;
 import io.gq.simulation.workload.Workloads;
 import io.gq.simulation.workload.admin.ClusterAudit;
-import io.gq.proto.v1.UserInfo;
-import io.gq.proto.v1.SetSecurityModeRequest;
-import io.gq.proto.v1.SecurityGrpc;
-import io.gq.proto.v1.CreateUserRequest;
-import io.gq.simulation.workload.client.Router;
-import io.gq.simulation.world.World;
-import io.gq.simulation.workload.Workload;
+import io.gq.simulation.workload.admin.Superuser;
+import io.gq.simulation.workload.produce.ReplicatedWorkload;
 import io.gq.simulation.world.SimulatedProcess;
-import java.io.PrintStream;
-import java.util.Optional;
-import org.jspecify.annotations.Nullable;
-import io.gq.simulation.cluster.Nemesis;
-import java.util.Map;
-import java.util.List;
-import java.util.LinkedHashMap;
-import java.time.Duration;
-import io.gq.simulation.cluster.ClusterCertificates;
-import java.util.concurrent.CompletableFuture;
-import io.gq.simulation.cluster.Cluster;
-import io.gq.simulation.workload.Client;
-import java.util.ArrayList;
+import io.gq.simulation.world.World;
 import io.grpc.StatusRuntimeException;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse;
 import io.grpc.health.v1.HealthGrpc;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** One seed's run: the cluster forms, the workloads run under faults, the faults end, and the workloads check what they observed. */
 final class Run {
@@ -38,7 +34,13 @@ final class Run {
     private static final Duration FAULT_GAP_MEAN = Duration.ofSeconds(6);
     private static final Duration POLL = Duration.ofMillis(500);
 
-    record Result(Plan plan, Optional<Throwable> failure, long digest, Duration simulated, long events, Map<String, Long> reached) {}
+    record Result(
+            Plan plan,
+            Optional<Throwable> failure,
+            long digest,
+            Duration simulated,
+            long events,
+            Map<String, Long> reached) {}
 
     private final Plan plan;
     private final SimulatedProcess process;
@@ -50,7 +52,8 @@ final class Run {
     private Run(Plan plan, SimulatedProcess process, ClusterCertificates certificates) {
         this.plan = plan;
         this.process = process;
-        this.cluster = new Cluster(process.world(), plan.brokers(), plan.secured() ? Optional.of(certificates) : Optional.empty());
+        this.cluster = new Cluster(
+                process.world(), plan.brokers(), plan.secured() ? Optional.of(certificates) : Optional.empty());
         this.stage = new SimulatedStage(process, cluster);
         this.observer = stage.client();
     }
@@ -61,7 +64,13 @@ final class Run {
         BrokerLogs logs = new BrokerLogs(world);
         try (logs) {
             Optional<Throwable> failure = world.run(process -> new Run(plan, process, certificates).perform());
-            return new Result(plan, failure, world.trace().digest(), Duration.ofNanos(world.nowNanos()), world.events(), world.trace().reached());
+            return new Result(
+                    plan,
+                    failure,
+                    world.trace().digest(),
+                    Duration.ofNanos(world.nowNanos()),
+                    world.events(),
+                    world.trace().reached());
         }
     }
 
@@ -69,9 +78,12 @@ final class Run {
         stage.note("plan: " + plan);
         cluster.start();
         awaitReady();
-if (plan.secured()) { Superuser.allowCertificate(stage); }
-Map<String, Workload> workloads = new LinkedHashMap<>();
-        plan.workloads().forEach(name -> workloads.put(name, Workloads.all().get(name).apply(stage)));
+        if (plan.secured()) {
+            Superuser.allowCertificate(stage);
+        }
+        Map<String, Workload> workloads = new LinkedHashMap<>();
+        plan.workloads()
+                .forEach(name -> workloads.put(name, Workloads.all().get(name).apply(stage)));
         workloads.forEach((name, workload) -> stage.spawn(name, workload::prepare));
         stage.awaitActors(PROGRESS_MAX);
 
@@ -84,12 +96,13 @@ Map<String, Workload> workloads = new LinkedHashMap<>();
 
         workloads.forEach((name, workload) -> stage.spawn(name, workload::verify));
         stage.awaitActors(PROGRESS_MAX);
-stage.spawn("audit", new ClusterAudit(stage));
-stage.awaitActors(PROGRESS_MAX);
-awaitReady(); }
+        stage.spawn("audit", new ClusterAudit(stage));
+        stage.awaitActors(PROGRESS_MAX);
+        awaitReady();
+    }
 
     private void injectFaults() {
-        Nemesis nemesis = new Nemesis(process, cluster);
+        Nemesis nemesis = new Nemesis(process, cluster, plan.workloads().contains(ReplicatedWorkload.NAME));
         List<CompletableFuture<Void>> nemeses = new ArrayList<>();
         for (int i = 0; i < plan.nemeses() && !plan.faults().isEmpty(); i++) {
             CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -97,7 +110,8 @@ awaitReady(); }
             process.execute(() -> {
                 while (faulty) {
                     process.pause(Duration.ofNanos(stage.random().nextLong(2 * FAULT_GAP_MEAN.toNanos())));
-                    nemesis.inject(plan.faults().get(stage.random().nextInt(plan.faults().size())));
+                    nemesis.inject(plan.faults()
+                            .get(stage.random().nextInt(plan.faults().size())));
                 }
                 ended.complete(null);
             });
@@ -119,7 +133,8 @@ awaitReady(); }
         for (int node : cluster.nodes()) {
             while (!isReady(node)) {
                 if (stage.nanoTime() > deadline) {
-                    throw new AssertionError("No progress: broker " + node + " is not ready after " + PROGRESS_MAX.toSeconds() + " s without faults.");
+                    throw new AssertionError("No progress: broker " + node + " is not ready after "
+                            + PROGRESS_MAX.toSeconds() + " s without faults.");
                 }
                 process.pause(POLL);
             }
@@ -128,7 +143,8 @@ awaitReady(); }
 
     private boolean isReady(int node) {
         try {
-            HealthCheckResponse health = observer.call(node, HealthGrpc.getCheckMethod(), HealthCheckRequest.getDefaultInstance(), POLL);
+            HealthCheckResponse health =
+                    observer.call(node, HealthGrpc.getCheckMethod(), HealthCheckRequest.getDefaultInstance(), POLL);
             return health.getStatus() == HealthCheckResponse.ServingStatus.SERVING;
         } catch (StatusRuntimeException e) {
             return false;

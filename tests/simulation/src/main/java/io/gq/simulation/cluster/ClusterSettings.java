@@ -16,11 +16,12 @@ import java.util.stream.IntStream;
 final class ClusterSettings {
 
     static final int PORT = 9092;
+    static final String DATA_DIR = "/data";
 
     private static final int VOTERS = 3;
 
     private final List<String> shared = new ArrayList<>(List.of(
-            "data_dir=/data",
+            "data_dir=" + DATA_DIR,
             "insecure=true",
             "http.enabled=false",
             "listeners.kafka.api=kafka",

@@ -14,7 +14,8 @@ public enum Fault {
     FULL_DISK,
     FAILED_WRITE,
     DISK_STALL,
-LOST_DISK,
+    LOST_DISK,
+    BIT_ROT,
     CLOCK_JUMP;
 
     /** The name on the command line. */

@@ -1,16 +1,16 @@
 package io.gq.simulation.cluster;
 
-import io.gq.simulation.world.World;
-import java.util.stream.Stream;
-import io.gq.simulation.world.SimulatedProcess;
-import java.util.random.RandomGenerator;
-import java.util.Optional;
-import java.util.List;
-import io.gq.simulation.network.Link;
 import io.gq.simulation.network.Host;
+import io.gq.simulation.network.Link;
+import io.gq.simulation.world.SimulatedProcess;
+import io.gq.simulation.world.World;
 import java.time.Duration;
-import java.util.function.BiConsumer;
 import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /** Injects faults. Each method blocks for the duration of its fault, and undoes it before it returns. */
 public final class Nemesis {
@@ -20,12 +20,15 @@ public final class Nemesis {
     private final SimulatedProcess process;
     private final Cluster cluster;
 
-    /** A failed sync or a lost disk loses replicas. That happens on one machine only, because Raft cannot survive the loss of a majority. */
+    /** A failed sync, bit rot or a lost disk loses replicas. That happens on one machine only, because Raft cannot survive the loss of a majority. */
     private final Machine unreliable;
 
+    private final boolean unsyncedTopics;
     private boolean clockWrong;
 
-    public Nemesis(SimulatedProcess process, Cluster cluster) {
+    /** @param unsyncedTopics whether records are acknowledged before they are synced, so that a power loss loses replicas too */
+    public Nemesis(SimulatedProcess process, Cluster cluster, boolean unsyncedTopics) {
+        this.unsyncedTopics = unsyncedTopics;
         this.world = process.world();
         this.random = world.random();
         this.process = process;
@@ -35,7 +38,12 @@ public final class Nemesis {
 
     public void inject(Fault fault) {
         Duration duration = Duration.ofMillis(100 + (random.nextLong(15_000) >> random.nextInt(4)));
-        List<Machine> victims = switch (fault) { case CLOCK_JUMP -> List.of(any(cluster.machines())); case LOST_DISK -> List.of(unreliable); default -> victims(); };
+        List<Machine> victims = switch (fault) {
+            case CLOCK_JUMP -> List.of(any(cluster.machines()));
+            case LOST_DISK, BIT_ROT -> List.of(unreliable);
+            case POWER_LOSS -> unsyncedTopics ? List.of(unreliable) : victims();
+            default -> victims();
+        };
         world.trace().note("FAULT", fault + " of " + victims + " for " + duration.toMillis() + " ms");
         world.trace().reached("fault: " + fault + (victims.size() > 1 ? " of several brokers" : ""));
         List<Runnable> repairs = new ArrayList<>();
@@ -61,7 +69,8 @@ public final class Nemesis {
             case PARTITION -> partition(victim, victims);
             case SLOW_NETWORK -> slowNetwork(victim);
             case FULL_DISK -> {
-                victim.disk().space(random.nextInt(3) == 0 ? SimulatedDisk.Space.BELOW_RESERVE : SimulatedDisk.Space.NONE);
+                victim.disk()
+                        .space(random.nextInt(3) == 0 ? SimulatedDisk.Space.BELOW_RESERVE : SimulatedDisk.Space.NONE);
                 yield () -> victim.disk().space(SimulatedDisk.Space.AMPLE);
             }
             case FAILED_WRITE -> failWrite(victim);
@@ -70,7 +79,11 @@ public final class Nemesis {
                 yield () -> {};
             }
             case LOST_DISK -> down(victim, victim::replaceDisk);
-case CLOCK_JUMP -> clockJump(victim);
+            case BIT_ROT -> {
+                victim.disk().rot();
+                yield () -> {};
+            }
+            case CLOCK_JUMP -> clockJump(victim);
         };
     }
 
@@ -113,7 +126,9 @@ case CLOCK_JUMP -> clockJump(victim);
     private Runnable partition(Machine victim, List<Machine> side) {
         List<Host> others = new ArrayList<>();
         cluster.machines().stream()
-                .filter(machine -> !machine.equals(victim) && (!side.contains(machine) || side.size() == cluster.machines().size()))
+                .filter(machine -> !machine.equals(victim)
+                        && (!side.contains(machine)
+                                || side.size() == cluster.machines().size()))
                 .forEach(machine -> others.add(machine.host()));
         if (random.nextBoolean()) {
             others.addAll(cluster.clientHosts());

@@ -1,26 +1,29 @@
 package io.gq.simulation.cluster;
 
-import io.gq.simulation.world.World;
-import io.gq.core.io.StorageFile;
-import java.nio.file.Path;
-import java.util.Optional;
-import io.gq.broker.data.NodeDisk;
-import io.gq.testing.MemoryStateStore;
-import java.util.function.LongSupplier;
-import io.gq.simulation.raft.LogDisk;
-import java.util.concurrent.locks.Lock;
-import java.io.IOException;
-import io.gq.testing.FaultyFiles;
-import java.time.Duration;
-import io.gq.broker.data.DiskGuard;
 import io.gq.broker.config.StorageConfig;
+import io.gq.broker.data.DiskGuard;
+import io.gq.broker.data.NodeDisk;
+import io.gq.core.io.StorageFile;
 import io.gq.core.store.StateStore;
+import io.gq.simulation.raft.LogDisk;
+import io.gq.simulation.world.World;
+import io.gq.testing.FaultyFiles;
+import io.gq.testing.MemoryStateStore;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.Lock;
+import java.util.function.LongSupplier;
 
 /** A machine's disk, which outlives its processes: files, the state store and the Raft logs share its faults. */
 final class SimulatedDisk implements NodeDisk, LogDisk {
 
     private static final long SYNC_NANOS = 4_000_000;
     private static final long FREE_BYTES = 1L << 40;
+    private static final Path PARTITIONS = Path.of(ClusterSettings.DATA_DIR, "partitions");
 
     /** A Raft log is preallocated, so it survives some writes on a full disk. */
     private static final int FULL_LOG_FAILS_ONE_IN = 3;
@@ -74,6 +77,41 @@ final class SimulatedDisk implements NodeDisk, LogDisk {
     /** From now on, it is no fault of the broker if a replica on this disk is found corrupt. */
     void excuseCorruption() {
         mayBeCorrupt = true;
+    }
+
+    /** Flips one bit of a segment, if the disk has one. */
+    void rot() {
+        try {
+            List<Path> segments = new ArrayList<>();
+            for (Path partition : files.list(PARTITIONS)) {
+                Path directory = PARTITIONS.resolve(partition);
+                files.list(directory).stream()
+                        .filter(name -> name.toString().endsWith(".log"))
+                        .map(directory::resolve)
+                        .forEach(segments::add);
+            }
+            if (!segments.isEmpty()) {
+                Path segment = segments.get(world.random().nextInt(segments.size()));
+                flipBit(segment);
+            }
+        } catch (IOException poweredOff) {
+            world.trace().note("FAULT", "nothing rots on a machine without power");
+        }
+    }
+
+    /** Preallocated zeros are left alone, or most flips would hit nothing. */
+    private void flipBit(Path segment) {
+        byte[] bytes = files.bytes(segment);
+        int end = bytes.length;
+        while (end > 0 && bytes[end - 1] == 0) {
+            end--;
+        }
+        if (end > 0) {
+            int position = world.random().nextInt(end);
+            world.trace().note("FAULT", "a bit flips at position " + position + " of " + segment);
+            excuseCorruption();
+            files.flipBit(segment, position, world.random().nextInt(Byte.SIZE));
+        }
     }
 
     /** Ends all planned and lasting failures of writes. */
@@ -158,7 +196,8 @@ final class SimulatedDisk implements NodeDisk, LogDisk {
     public void damaged(String what) {
         world.trace().reached("disk: a corrupt replica was found");
         if (!mayBeCorrupt) {
-            world.fail(new AssertionError("A replica is corrupt although its disk lost nothing that was synced: " + what));
+            world.fail(
+                    new AssertionError("A replica is corrupt although its disk lost nothing that was synced: " + what));
         }
     }
 }
