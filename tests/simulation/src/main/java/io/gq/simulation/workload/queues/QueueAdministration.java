@@ -7,6 +7,7 @@ import io.gq.core.TopicPartition;
 import io.gq.core.record.BrokerHeaders;
 import io.gq.proto.v1.AlterQueueRequest;
 import io.gq.proto.v1.DeleteQueueRequest;
+import io.gq.proto.v1.Isolation;
 import io.gq.proto.v1.PurgeQueueRequest;
 import io.gq.proto.v1.QueuePartitionDepth;
 import io.gq.proto.v1.QueueWorkersRequest;
@@ -20,10 +21,11 @@ import io.gq.simulation.workload.client.NewRecord;
 import io.gq.simulation.workload.client.Producer;
 import io.gq.simulation.workload.client.Router;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /** Checks priorities, pausing, purging, expiry and deletion on a drained queue, once the faults are over. */
@@ -95,24 +97,26 @@ final class QueueAdministration {
                         .with(BrokerHeaders.PRIORITY, stage.random().nextInt(10)))
                 .toList();
         producer.send(partition, Batch.of(records)).orThrow();
-        Map<String, Integer> delivered = new LinkedHashMap<>();
+        Set<String> delivered = new TreeSet<>();
+        List<Integer> priorities = new ArrayList<>();
         Checks.eventually(stage, () -> "the resumed queue delivers more than " + delivered, () -> {
             for (Delivery delivery : worker.work()) {
                 require(
                         delivery.name().startsWith("priority."),
                         "The queue delivered %s, which it had finished.",
                         delivery);
-                delivered.putIfAbsent(
-                        delivery.name(), Integer.parseInt(delivery.record().header(BrokerHeaders.PRIORITY)));
+                // A lease that was lost in a change of leader expires, so its record comes late.
+                if (delivered.add(delivery.name()) && delivery.lease().getIsolation() == Isolation.ISOLATION_NONE) {
+                    priorities.add(Integer.parseInt(delivery.record().header(BrokerHeaders.PRIORITY)));
+                }
             }
             return delivered.size() == PROBES;
         });
-        List<Integer> priorities = List.copyOf(delivered.values());
+        
         require(
                 priorities.equals(
                         priorities.stream().sorted(Comparator.reverseOrder()).toList()),
-                "The queue delivered its priorities in the order %s.",
-                delivered);
+                "The queue delivered its priorities in the order %s.", priorities);
         QueueWorkersRequest request =
                 QueueWorkersRequest.newBuilder().setQueue(queue.name()).build();
         Checks.eventually(stage, () -> "the queue lists " + worker.name(), () -> {
