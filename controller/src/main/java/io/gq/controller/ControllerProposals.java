@@ -11,6 +11,7 @@ import io.gq.controller.placement.BrokerLoad;
 import io.gq.controller.placement.Candidate;
 import io.gq.controller.placement.ReplicaPlacer;
 import io.gq.controller.topic.CompactionRules;
+import io.gq.controller.topic.ConfigsInForce;
 import io.gq.controller.topic.TopicConfig;
 import io.gq.controller.topic.TopicSetting;
 import io.gq.core.BrokerException;
@@ -77,11 +78,13 @@ public final class ControllerProposals {
     private final InstantSource clock;
     private final RandomGenerator random;
     private final ControllerConfig config;
+    private final ConfigsInForce configsInForce;
 
     public ControllerProposals(InstantSource clock, RandomGenerator random, ControllerConfig config) {
         this.clock = clock;
         this.random = random;
         this.config = config;
+        this.configsInForce = new ConfigsInForce(config.topicDefaults());
     }
 
     /**
@@ -445,7 +448,7 @@ public final class ControllerProposals {
 
     /** The settings of a topic in force: its own over the configured defaults. */
     public TopicConfig configInForce(TopicImage topic) {
-        return TopicConfig.inForce(topic.config(), config.topicDefaults());
+        return configsInForce.of(topic);
     }
 
     /** The settings a topic is to have, in canonical form; none that the brokers would not keep. */
