@@ -47,6 +47,10 @@ final class ClusterSettings {
         choices.put("balance.delay", List.of("1s", "10s"));
         choices.put("moves.concurrent_max", List.of("1", "4"));
         choices.forEach((key, values) -> shared.add(key + "=" + values.get(random.nextInt(values.size()))));
+        // Beacons are most of an idle cluster's events, so most seeds send them less often than by default.
+        if (random.nextInt(4) > 0) {
+            shared.addAll(List.of("mesh.beacon_interval=200ms", "mesh.silence=800ms", "mesh.silence_max=2s"));
+        }
         shared.add(IntStream.rangeClosed(1, VOTERS)
                 .mapToObj(node -> node + "@" + address(node) + ":" + PORT)
                 .collect(Collectors.joining(",", "controllers=", "")));
