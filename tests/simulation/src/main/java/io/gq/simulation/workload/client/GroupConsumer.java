@@ -53,14 +53,6 @@ public final class GroupConsumer {
         return join.getMemberId();
     }
 
-    public int epoch() {
-        return epoch;
-    }
-
-    public Set<TopicPartition> assignment() {
-        return new TreeSet<>(reading);
-    }
-
     /**
      * Releases the partitions that the previous heartbeat revoked, and takes the new assignment. A removed member rejoins with its next
      * heartbeat.

@@ -38,19 +38,25 @@ public final class Router {
     private final Stage stage;
     private final Client client;
     private final Duration patience;
+    private final Handovers handovers;
     private final Map<String, TopicInfo> topics = new HashMap<>();
     private final Map<TopicPartition, Integer> hints = new HashMap<>();
 
-    /** A new client for an actor that runs during the faults. */
+    /** A new client for an actor that runs during the faults. Some of these clients also cause {@link Handovers}. */
     public Router(Stage stage) {
-        this(stage, stage.client(), PATIENCE);
+        this(stage, stage.client(), PATIENCE, Draw.oneOf(stage.random(), List.of(0, 0, 40, 10)));
     }
 
     /** @param patience how long failures are retried; zero allows one attempt */
     public Router(Stage stage, Client client, Duration patience) {
+        this(stage, client, patience, 0);
+    }
+
+    private Router(Stage stage, Client client, Duration patience, int handoverOneIn) {
         this.stage = stage;
         this.client = client;
         this.patience = patience;
+        this.handovers = new Handovers(this, handoverOneIn);
     }
 
     /** A new client for {@code prepare} and {@code verify}. If it runs out of patience, the cluster makes no progress. */
@@ -98,6 +104,7 @@ public final class Router {
         int node = 0;
         try {
             node = leader(partition);
+            handovers.maybeRace(partition, node);
             return attempt.apply(node);
         } catch (CallFailure e) {
             if (e.temporary()) {

@@ -58,6 +58,8 @@ final class Application implements Runnable {
                 member.commit();
             } else if (received) {
                 member.commit();
+            } else if (Draw.oneIn(stage.random(), 4)) {
+                member.commitLate();
             }
             stage.think(INTERVAL);
         }

@@ -7,12 +7,14 @@ import io.gq.proto.v1.Error;
 import io.gq.proto.v1.GroupHeartbeatRequest;
 import io.gq.proto.v1.GroupsGrpc;
 import io.gq.simulation.workload.client.CallFailure;
+import io.gq.simulation.workload.client.Draw;
 import io.gq.simulation.workload.client.GroupConsumer;
 import io.gq.simulation.workload.client.Router;
 import io.gq.simulation.workload.client.StoredRecord;
 import io.gq.testing.history.GroupStep;
 import io.gq.testing.history.HistoryRecorder;
 import io.gq.testing.history.Read;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +28,7 @@ final class Member {
     private final GroupConsumer consumer;
     private final GroupLedger ledger;
     private final HistoryRecorder history;
+    private final List<CommitGroupOffsetsRequest> sent = new ArrayList<>();
 
     Member(Router router, GroupHeartbeatRequest.Builder join, GroupLedger ledger, HistoryRecorder history) {
         this.router = router;
@@ -52,14 +55,25 @@ final class Member {
         return !polled.isEmpty();
     }
 
-    /** Commits in a single attempt, so that a rejection is certain. */
     void commit() {
-        CommitGroupOffsetsRequest.Builder request = consumer.commitRequest();
-        if (request.getOffsetsCount() == 0) {
-            return;
+        CommitGroupOffsetsRequest request = consumer.commitRequest().build();
+        if (request.getOffsetsCount() > 0) {
+            sent.add(request);
+            send(request.toBuilder());
         }
+    }
+
+    /** Repeats an earlier commit, as if the network had delayed it. The member may have released its partitions since. */
+    void commitLate() {
+        if (!sent.isEmpty()) {
+            send(Draw.oneOf(router.stage().random(), sent).toBuilder());
+        }
+    }
+
+    /** Makes a single attempt, so that a rejection is certain. */
+    private void send(CommitGroupOffsetsRequest.Builder request) {
         List<GroupLedger.Commit> commits = request.getOffsetsList().stream()
-                .map(offset -> ledger.begin(consumer.memberId(), consumer.epoch(), offset))
+                .map(offset -> ledger.begin(consumer.memberId(), request.getEpoch(), offset))
                 .toList();
         request.clearOffsets();
         commits.forEach(commit -> request.addOffsets(commit.offset()));

@@ -112,11 +112,12 @@ final class QueueAdministration {
             }
             return delivered.size() == PROBES;
         });
-        
+
         require(
                 priorities.equals(
                         priorities.stream().sorted(Comparator.reverseOrder()).toList()),
-                "The queue delivered its priorities in the order %s.", priorities);
+                "The queue delivered its priorities in the order %s.",
+                priorities);
         QueueWorkersRequest request =
                 QueueWorkersRequest.newBuilder().setQueue(queue.name()).build();
         Checks.eventually(stage, () -> "the queue lists " + worker.name(), () -> {

@@ -84,7 +84,7 @@ final class Copier implements Runnable {
 
     private void stallIf(boolean stalls) {
         if (stalls) {
-            stage.pause(session.plusSeconds(1));
+            stage.pause(session.plus(Draw.millis(stage.random(), 1_000, 4_000)));
         }
     }
 }

@@ -65,7 +65,7 @@ public final class TransactionWorkload implements Workload {
             String name = NAME + "-w" + number;
             stage.spawn(name, new Writer(new Router(stage), name, inputs, timeout, transactions));
         }
-        for (int number = Draw.between(random, 1, 2); number > 0; number--) {
+        for (int number = Draw.oneIn(random, 4) ? 1 : 2; number > 0; number--) {
             String name = NAME + "-c" + number;
             stage.spawn(name, copier(new Router(stage), name));
         }
@@ -85,7 +85,7 @@ public final class TransactionWorkload implements Workload {
                 .setClientId(name)
                 .setSessionMs((int) session.toMillis());
         inputs.forEach(topic -> join.getSubscriptionBuilder().addTopics(topic.name()));
-        return new Copier(own, join, output, timeout);
+        return new Copier(own, join, output, session.plus(timeout)); // most stalled transactions can still commit
     }
 
     private void follow(TopicPartition partition) {
