@@ -69,5 +69,33 @@ public enum FindingKind {
     /** A delayed record came more than once. */
     DELAYED_TWICE,
     /** A delayed record came before its time. */
-    DELAYED_EARLY
+    DELAYED_EARLY,
+    /** A target of a route lacks a record that the rules send to it. */
+    ROUTE_LOST,
+    /** A target of a route has two copies of a record. */
+    ROUTE_DUPLICATED,
+    /** The copies from one source partition are out of order in a target partition. */
+    ROUTE_ORDER,
+    /** A copy differs from its original, has none, or is in a target that the rules do not send it to. */
+    ROUTE_WRONG_COPY,
+    /** A half message was committed and not delivered. */
+    HALF_LOST,
+    /** A record of a half message was delivered twice. */
+    HALF_DUPLICATED,
+    /** A half message was delivered although it was rolled back, or before its local transaction committed. */
+    HALF_UNCOMMITTED,
+    /** The delivered records of a half message are incomplete, or not consecutive in one partition. */
+    HALF_TORN,
+    /** A half message stays undecided although a producer answers its checks. */
+    HALF_UNDECIDED,
+    /** A broker accepted a request after it had applied the withdrawal of the permission. */
+    ACCESS_AFTER_WITHDRAWAL,
+    /** A broker rejected a permission that it had accepted before and that was not withdrawn. */
+    ACCESS_LOST,
+    /** The metadata version of a running broker fell. */
+    METADATA_REGRESSED,
+    /** A restored backup lacks a record that was acknowledged before the backup started. */
+    BACKUP_INCOMPLETE,
+    /** A restored backup is not a prefix of the original, or holds a part of a transaction. */
+    BACKUP_INCONSISTENT
 }
