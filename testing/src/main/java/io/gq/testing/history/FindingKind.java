@@ -97,5 +97,9 @@ public enum FindingKind {
     /** A restored backup lacks a record that was acknowledged before the backup started. */
     BACKUP_INCOMPLETE,
     /** A restored backup is not a prefix of the original, or holds a part of a transaction. */
-    BACKUP_INCONSISTENT
+    BACKUP_INCONSISTENT,
+    /** A Raft group acknowledged a write while a majority of its voters was stopped. */
+    COMMIT_WITHOUT_QUORUM,
+    /** A Raft group made no progress although a majority of its voters was running. */
+    STALLED_WITH_QUORUM
 }
