@@ -5,8 +5,8 @@ set -euo pipefail
 
 usage() {
   cat <<'U'
-usage: chaos.sh [--duration S] [--faults KIND,...] [--once] [--seed N] [--dir DIR] [--rate R] [--partitions P] [--port-offset P]
-                [--loopback] [--no-fsync] [--keep] [-o text|json]
+usage: chaos.sh [--duration S] [--faults KIND,...] [--with OPTION,...] [--once] [--seed N] [--dir DIR] [--rate R]
+                [--partitions P] [--port-offset P] [--loopback] [--no-fsync] [--keep] [-o text|json]
        chaos.sh --matrix short|long --out DIR [--only CELL,...] [--cell-seconds S] [...]
        chaos.sh --list
 
@@ -14,6 +14,7 @@ Starts three brokers and injects faults while clients produce and consume. It th
 the responses that the clients received. As root, each broker gets its own network namespace and a small file system; otherwise the
 brokers run on loopback.
 
+  --with       Add workloads or change the cluster, for example with secure,five-brokers,routes. --list describes the options.
   --matrix     Run each cell of a fault matrix and print a table. Cells that already have a result in the --out directory are skipped.
   --dir DIR    Working directory (default: target/chaos in the project).
   -o json      Print a final line {seed, faults, ok, failed, unknown, lost, duplicated, reordered, divergent, longest_gap_ms, ...}.

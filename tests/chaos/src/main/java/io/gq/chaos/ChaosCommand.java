@@ -7,7 +7,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -20,10 +22,9 @@ import picocli.CommandLine.ParameterException;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         exitCodeOnExecutionException = 4, // 1 says that something was lost
-        description =
-                "Starts three brokers of its own, writes and reads, hurts them by a seeded schedule, heals them, and "
-                        + "judges by a full read of every replica whether an acknowledged record was lost, duplicated, reordered or told "
-                        + "in two ways.",
+        description = "Starts a cluster of its own, writes and reads, hurts them by a seeded schedule, heals them, and "
+                + "judges by a full read of every replica whether an acknowledged record was lost, duplicated, reordered or told "
+                + "in two ways.",
         footer = {
             "",
             "Exit code: 0 nothing was; 1 something was; 2 usage; 3 the run proves nothing: no fault could be injected, a broker did "
@@ -32,6 +33,9 @@ import picocli.CommandLine.ParameterException;
 public final class ChaosCommand implements Callable<Integer> {
 
     private static final Duration AFTER_SCHEDULE = Duration.ofMinutes(15);
+    private static final int RATE = 600;
+    /** Leaves processor time to the further workloads and brokers, which would otherwise complete too little to be checked. */
+    private static final int RATE_WITH_OPTIONS = 60;
 
     @CommandLine.Spec
     private CommandLine.Model.@Nullable CommandSpec spec;
@@ -49,6 +53,13 @@ public final class ChaosCommand implements Callable<Integer> {
             split = ",",
             description = "Kinds of faults; by default all that can be combined. See --list.")
     List<String> faults = new ArrayList<>();
+
+    @Option(
+            names = "--with",
+            paramLabel = "OPTION,...",
+            split = ",",
+            description = "Further workloads and cluster configurations. See --list.")
+    List<String> with = new ArrayList<>();
 
     @Option(
             names = "--once",
@@ -102,9 +113,10 @@ public final class ChaosCommand implements Callable<Integer> {
     @Option(
             names = "--rate",
             paramLabel = "R",
-            defaultValue = "600",
-            description = "Records written a second. Default: ${DEFAULT-VALUE}.")
-    int rate;
+            description = "Records per second in the main topic. Default: " + RATE + ", or " + RATE_WITH_OPTIONS
+                    + " in a run with options.")
+    @Nullable
+    Integer rate;
 
     @Option(
             names = "--port-offset",
@@ -125,7 +137,7 @@ public final class ChaosCommand implements Callable<Integer> {
     @Option(names = "--keep", description = "Keep the data, whatever is found.")
     boolean keep;
 
-    @Option(names = "--list", description = "List the kinds of faults and end.")
+    @Option(names = "--list", description = "List the kinds of faults and the values of --with, and exit.")
     boolean list;
 
     @Option(
@@ -146,29 +158,36 @@ public final class ChaosCommand implements Callable<Integer> {
         if (list) {
             Arrays.stream(FaultKind.values())
                     .forEach(kind -> System.out.printf("%-18s %s%n", kind.label(), kind.description()));
+            System.out.printf("%nValues of --with:%n");
+            Arrays.stream(RunOption.values())
+                    .forEach(option -> System.out.printf("%-18s %s%n", option.label(), option.description()));
             return 0;
         }
         check(duration >= 5, "--duration: " + duration + " (expected: at least 5)");
-        check(
-                partitions >= 1 && rate >= 1,
-                "--partitions: " + partitions + ", --rate: " + rate + " (expected: at least 1)");
+        check(partitions >= 1, "--partitions: " + partitions + " (expected: at least 1)");
+        check(rate == null || rate >= 1, "--rate: " + rate + " (expected: at least 1)");
         check(List.of("text", "json").contains(output), "--output: " + output + " (expected: text or json)");
         check(
                 matrix == null || List.of("short", "long").contains(matrix),
                 "--matrix: " + matrix + " (expected: short or long)");
         check(matrix == null || outDir != null, "--matrix: no --out (expected: a directory for its results)");
+        check(matrix == null || with.isEmpty(), "Each cell of a matrix has its own options; omit --with.");
         if (keep) {
             Testbed.keepData();
         }
         if (matrix != null && outDir != null) {
             return new Matrix(cells(matrix), outDir, System.out).run(this::plan, this::run);
         }
-        List<FaultKind> kinds = faults.isEmpty() ? FaultKind.combinable() : kinds();
+        Set<RunOption> options = parsed(() -> RunOption.of(with));
+        List<FaultKind> kinds = faults.isEmpty()
+                ? RunOption.faults(options)
+                : parsed(() -> faults.stream().map(FaultKind::of).distinct().toList());
+        kinds.forEach(kind -> RunOption.conflict(options, kind).ifPresent(conflict -> check(false, conflict)));
         boolean alone = kinds.stream().anyMatch(FaultKind::runsAlone);
         check(
                 !alone || kinds.size() == 1,
                 "--faults: " + faults + " (expected: replace or replace-kill without other faults)");
-        ChaosPlan plan = plan(new Matrix.Cell("run", kinds, once || alone ? 0 : duration));
+        ChaosPlan plan = plan(new Matrix.Cell("run", kinds, options, once || alone ? 0 : duration));
         ChaosReport report = run(plan);
         print(report);
         return exitCode(report.verdict());
@@ -183,9 +202,9 @@ public final class ChaosCommand implements Callable<Integer> {
                 .toList();
     }
 
-    private List<FaultKind> kinds() {
+    private <T> T parsed(Supplier<T> parser) {
         try {
-            return faults.stream().map(FaultKind::of).distinct().toList();
+            return parser.get();
         } catch (IllegalArgumentException e) {
             throw new ParameterException(commandLine(), String.valueOf(e.getMessage()), e);
         }
@@ -200,15 +219,18 @@ public final class ChaosCommand implements Callable<Integer> {
         Path place = matrix == null ? base.resolve("run") : base.resolve(cell.name()); // what a cell found stays
         return new ChaosPlan(
                 cell.kinds(),
+                cell.options(),
                 schedule,
                 each ? schedule.end().plus(AFTER_SCHEDULE) : time,
                 place,
                 partitions,
-                rate,
+                Objects.requireNonNullElse(rate, cell.options().isEmpty() ? RATE : RATE_WITH_OPTIONS),
                 portOffset,
-                loopback || cell.kinds().stream().anyMatch(FaultKind::runsAlone),
+                loopback
+                        || cell.options().contains(RunOption.SECURE) // the certificates are for 127.0.0.1
+                        || cell.kinds().stream().anyMatch(FaultKind::runsAlone),
                 noFsync,
-                each);
+                each || !cell.options().isEmpty());
     }
 
     private ChaosReport run(ChaosPlan plan) throws InterruptedException {

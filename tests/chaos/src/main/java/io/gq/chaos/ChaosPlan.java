@@ -3,11 +3,14 @@ package io.gq.chaos;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 
 /**
  * One run.
  *
  * @param kinds what was asked for
+ * @param options how the run differs from three open brokers under the standard workloads
  * @param injectUntil no fault begins later than this, from the beginning of the schedule
  * @param dir a directory for this run alone
  * @param recordsPerS written, over all producers
@@ -18,6 +21,7 @@ import java.util.List;
  */
 record ChaosPlan(
         List<FaultKind> kinds,
+        Set<RunOption> options,
         Schedule schedule,
         Duration injectUntil,
         Path dir,
@@ -27,7 +31,30 @@ record ChaosPlan(
         boolean loopback,
         boolean skipSyncs,
         boolean sparing) {
+
+    /** Less than a clock may jump. */
+    private static final Duration RETENTION_MIN = Duration.ofMinutes(50);
+
     ChaosPlan {
         kinds = List.copyOf(kinds);
+        options = Set.copyOf(options);
+    }
+
+    boolean has(RunOption option) {
+        return options.contains(option);
+    }
+
+    int brokers() {
+        return has(RunOption.FIVE_BROKERS) ? 5 : 3;
+    }
+
+    /** Nothing gets old enough to be deleted during the run: what vanishes was deleted by a wrong clock. */
+    Duration retention() {
+        return Duration.ofMillis(
+                Math.max(RETENTION_MIN.toMillis(), 2 * schedule.end().toMillis()));
+    }
+
+    Map<String, String> topicConfig() {
+        return Map.of("retention_ms", Long.toString(retention().toMillis()), "segment_bytes", "65536");
     }
 }

@@ -161,6 +161,31 @@ record ChaosReport(
         return counts(FindingKind.KEY_REVIVED, FindingKind.LATEST_VALUE_LOST);
     }
 
+    /** The findings of the options' checks, by their field in the JSON line. */
+    private Map<String, Long> optionFaults() {
+        Map<String, Long> faults = new LinkedHashMap<>();
+        faults.put(
+                "route_faults",
+                counts(
+                        FindingKind.ROUTE_LOST,
+                        FindingKind.ROUTE_DUPLICATED,
+                        FindingKind.ROUTE_ORDER,
+                        FindingKind.ROUTE_WRONG_COPY));
+        faults.put(
+                "half_message_faults",
+                counts(
+                        FindingKind.HALF_LOST,
+                        FindingKind.HALF_DUPLICATED,
+                        FindingKind.HALF_UNCOMMITTED,
+                        FindingKind.HALF_TORN,
+                        FindingKind.HALF_UNDECIDED));
+        faults.put("access_faults", counts(FindingKind.ACCESS_AFTER_WITHDRAWAL, FindingKind.ACCESS_LOST));
+        faults.put("metadata_faults", counts(FindingKind.METADATA_REGRESSED));
+        faults.put("backup_faults", counts(FindingKind.BACKUP_INCOMPLETE, FindingKind.BACKUP_INCONSISTENT));
+        faults.put("quorum_faults", counts(FindingKind.COMMIT_WITHOUT_QUORUM, FindingKind.STALLED_WITH_QUORUM));
+        return faults;
+    }
+
     long longestGapMs() {
         return history == null ? 0 : history.longestGap().toMillis();
     }
@@ -235,6 +260,7 @@ record ChaosReport(
         line.put("transaction_faults", transactionFaults());
         line.put("compaction_faults", compactionFaults());
         line.put("job_faults", jobFaults());
+        line.putAll(optionFaults());
         line.put("injected", injections.stream().filter(Injection::injected).count());
         line.put("not_run", notRun());
         line.put("verdict", verdict().name());

@@ -1,15 +1,13 @@
 package io.gq.chaos;
 
+import io.gq.chaos.workload.BackedUp;
+import io.gq.chaos.workload.TransactionalTopics;
+import io.gq.chaos.workload.Workload;
 import io.gq.it.cluster.BrokerProcess;
-import io.gq.it.load.CompactedLoad;
-import io.gq.it.load.DelayedLoad;
 import io.gq.it.load.FinalRead;
-import io.gq.it.load.GroupReaders;
 import io.gq.it.load.JobLoad;
-import io.gq.it.load.KafkaLoad;
 import io.gq.it.load.Load;
 import io.gq.it.load.Pace;
-import io.gq.it.load.QueueWorkers;
 import io.gq.it.load.TransactionalLoad;
 import io.gq.testing.history.CompactionHistory;
 import io.gq.testing.history.DelayHistory;
@@ -28,26 +26,17 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A cluster of its own, a load on it, a schedule of faults; then everything is healed, drained, read and judged. */
 final class ChaosRun {
 
-    private static final String TOPIC = "chaos";
-    /** Less than a clock may jump. */
-    private static final Duration RETENTION_MIN = Duration.ofMinutes(50);
+    static final String TOPIC = "chaos";
 
     private static final Duration WHOLE = Duration.ofSeconds(90);
     private static final Duration EQUAL = Duration.ofSeconds(90);
-    private static final Duration GROUP_DONE = Duration.ofSeconds(60);
     private static final Duration TRANSACTIONS_DONE = Duration.ofSeconds(60);
-    private static final Duration COMPACTED_DONE = Duration.ofSeconds(20);
-    private static final Duration DELAYED_DONE = Duration.ofSeconds(30);
-    private static final Duration QUEUE_DONE = Duration.ofSeconds(60);
     private static final Duration AFTERWARDS = Duration.ofSeconds(2);
     private static final double ACKNOWLEDGED_SHARE = 0.05;
     private static final int OUTAGES_TOLD = 3;
@@ -55,7 +44,7 @@ final class ChaosRun {
     private final ChaosPlan plan;
     private final PrintStream out;
     private final List<String> troubles = new ArrayList<>();
-    private volatile @Nullable Load load;
+    private @Nullable Nemesis nemesis; // from when the workloads run
 
     ChaosRun(ChaosPlan plan, PrintStream out) {
         this.plan = plan;
@@ -68,37 +57,32 @@ final class ChaosRun {
      * @throws RuntimeException where the testbed cannot be made
      */
     ChaosReport run() throws InterruptedException {
-        Testbed testbed = Testbed.make(plan.dir(), plan.portOffset(), plan.loopback(), new Pace(plan.sparing()));
+        Testbed testbed = Testbed.make(plan);
         Evidence evidence;
         try {
             evidence = gather(testbed);
             tell(report(evidence));
         } finally {
+            testbed.pace().idle(false); // releases the clients of a run that failed to start
             takeAway(testbed);
         }
         return report(evidence);
     }
 
-    private record Evidence(
-            String network,
-            @Nullable Nemesis nemesis,
-            @Nullable HistoryReport history) {}
+    private record Evidence(String network, @Nullable HistoryReport history) {}
 
     private Evidence gather(Testbed testbed) throws InterruptedException {
         testbed.missing().forEach((need, why) -> out.println("note: " + why));
         String network = testbed.missing().containsKey(Need.NETWORK) ? "loopback" : "namespaces";
         out.println("network: " + network + ", data: " + plan.dir());
-        Nemesis nemesis = null;
         HistoryReport history = null;
         try {
-            testbed.cluster().startAll();
-            Victims victims = new Victims(testbed, TOPIC);
-            nemesis = new Nemesis(testbed::unavailable, new Faults(testbed, victims, this::acknowledged)::of, out);
-            history = judge(testbed, nemesis);
+            testbed.start();
+            history = judge(testbed);
         } catch (RuntimeException | AssertionError e) {
             trouble(String.valueOf(e.getMessage()));
         }
-        return new Evidence(network, nemesis, history);
+        return new Evidence(network, history);
     }
 
     private void tell(ChaosReport report) {
@@ -124,7 +108,6 @@ final class ChaosRun {
     }
 
     private ChaosReport report(Evidence evidence) {
-        Nemesis nemesis = evidence.nemesis();
         HistoryReport history = evidence.history();
         List<Injection> injections = nemesis == null ? List.of() : nemesis.injections();
         List<String> all = new ArrayList<>(troubles);
@@ -142,91 +125,71 @@ final class ChaosRun {
                 all);
     }
 
-    /** Nothing gets old enough to be deleted during the run: what vanishes was deleted by a wrong clock. */
-    private Map<String, String> topicConfig() {
-        long retentionMs =
-                Math.max(RETENTION_MIN.toMillis(), 2 * plan.schedule().end().toMillis());
-        return Map.of("retention_ms", Long.toString(retentionMs), "segment_bytes", "65536");
-    }
-
-    private long acknowledged() {
-        Load running = load;
-        return running == null ? 0 : running.acknowledged();
-    }
-
-    private HistoryReport judge(Testbed testbed, Nemesis nemesis) throws InterruptedException {
+    private HistoryReport judge(Testbed testbed) throws InterruptedException {
         Pace pace = testbed.pace();
-        try (Load load = Load.start(
-                        testbed.cluster(), TOPIC, plan.partitions(), topicConfig(), plan.recordsPerS(), pace);
-                QueueWorkers queue = QueueWorkers.start(testbed.cluster(), TOPIC, topicConfig(), load.recorder());
-                DelayedLoad delayed = DelayedLoad.start(testbed.cluster(), topicConfig(), pace);
-                TransactionalLoad transactional = TransactionalLoad.start(testbed.cluster(), topicConfig(), pace);
-                CompactedLoad compacted = CompactedLoad.start(testbed.cluster(), pace);
-                JobLoad jobs = JobLoad.start(testbed.cluster(), topicConfig(), load.recorder());
-                KafkaLoad kafka = new KafkaLoad(
-                        testbed.cluster()::kafkaBootstrap, TOPIC, plan.partitions(), load.recorder(), pace);
-                GroupReaders group = GroupReaders.start(testbed.cluster(), TOPIC, load.recorder())) {
-            this.load = load;
+        try (Load load = startLoad(testbed);
+                TransactionalLoad transactional = TransactionalLoad.start(testbed.cluster(), plan.topicConfig(), pace);
+                SideWorkloads side = plan.has(RunOption.LEAN)
+                        ? SideWorkloads.NONE
+                        : new AllSideWorkloads(plan, testbed, load, out, this::trouble);
+                OptionalWorkloads optional = new OptionalWorkloads(plan, testbed)) {
+            side.start();
+            optional.start(List.of(BackedUp.of(load), TransactionalTopics.of(transactional)));
+            Faults faults = new Faults(testbed, load, plan.options());
+            nemesis = new Nemesis(testbed::unavailable, faults::of, out);
             if (plan.skipSyncs()) {
                 testbed.stopSyncing();
             }
+            pace.idle(false);
             nemesis.run(plan.schedule(), plan.injectUntil());
             comeBack(testbed);
-            delayed.stop(); // the last ones are due when the rest is done
-            compacted.stop();
+            side.stopEarly();
             transactional.stop();
+            optional.stop();
             Pause.of(AFTERWARDS); // a healthy cluster acknowledges: what still hangs shows
-            jobs.stop();
-            kafka.awaitOwners(GROUP_DONE);
-            kafka.stopProducing();
+            side.stop();
             load.stop();
             out.println("drained: " + load.acknowledged() + " acknowledged");
             load.readErrors().forEach(error -> trouble("consumer ended: " + error));
-            if (!group.awaitEnd(GROUP_DONE)) {
-                trouble("consumer group not at the end " + GROUP_DONE.toSeconds() + " s after the last record");
-            }
-            group.close();
-            group.errors().forEach(error -> trouble("consumer of the group ended: " + error));
-            finish(queue);
-            finish(jobs);
-            kafka.finish(GROUP_DONE).forEach(error -> trouble("Kafka clients: " + error));
-            out.println("Kafka clients: " + kafka.summary());
+            side.finish();
             readAll(testbed, load, TOPIC, plan.partitions());
-            readAll(testbed, load, JobLoad.QUEUE, JobLoad.PARTITIONS);
-            finish(delayed);
-            finish(compacted);
+            if (!plan.has(RunOption.LEAN)) {
+                readAll(testbed, load, JobLoad.QUEUE, JobLoad.PARTITIONS);
+            }
             TransactionHistory transactions = finish(transactional, load);
             if (plan.kinds().contains(FaultKind.REPLACE)) {
-                Stream.of(
-                                load.errors(),
-                                group.transientErrors(),
-                                queue.transientErrors(),
-                                jobs.transientErrors(),
-                                compacted.transientErrors(),
-                                transactional.transientErrors(),
-                                delayed.transientErrors())
+                Stream.of(load.errors(), side.transientErrors(), transactional.transientErrors())
                         .flatMap(List::stream)
                         .distinct()
                         .forEach(error -> trouble("a client call failed although no broker was killed: " + error));
             }
             double seconds = plan.schedule().end().toMillis() / 1000.0;
-            History history = load.recorder()
-                    .history()
-                    .with(queue.history().and(jobs.runs()))
-                    .with(delayed.history())
-                    .with(compacted.history())
-                    .with(jobs.history());
+            History history = side.addTo(load.recorder().history());
             if (transactions != null) {
                 history = history.with(transactions);
             }
             HistoryReport report = new HistoryChecker(HistoryConfig.strict()
                             .withAcknowledgedMin((int) (seconds * plan.recordsPerS() * ACKNOWLEDGED_SHARE)))
                     .check(history);
+            report = faults.finish().addTo(report);
+            List<Workload.Report> optionalReports = optional.finish();
+            for (Workload.Report one : optionalReports) {
+                out.println(one.summary());
+                report = one.result().addTo(report);
+            }
             if (report.verdict() != Verdict.PASSED) {
-                keep(history);
+                keep(history, optionalReports);
             }
             return report;
         }
+    }
+
+    /** With options, the load then idles until all workloads have started: creating their many topics is slow under load. */
+    private Load startLoad(Testbed testbed) {
+        Load load = Load.start(
+                testbed.cluster(), TOPIC, plan.partitions(), plan.topicConfig(), plan.recordsPerS(), testbed.pace());
+        testbed.pace().idle(!plan.options().isEmpty());
+        return load;
     }
 
     private void readAll(Testbed testbed, Load load, String topic, int partitions) {
@@ -269,13 +232,6 @@ final class ChaosRun {
         }
     }
 
-    private void finish(DelayedLoad delayed) throws InterruptedException {
-        long missing = delayed.finish(DELAYED_DONE);
-        out.println("delayed records: " + delayed.history().seen().size() + " came, " + missing + " are missing");
-        delayed.close();
-        delayed.errors().forEach(error -> trouble("delayed records: " + error));
-    }
-
     /** Returns null, and reports a trouble, if the topics could not be read. */
     private @Nullable TransactionHistory finish(TransactionalLoad transactional, Load load) {
         TransactionHistory history = null;
@@ -291,51 +247,7 @@ final class ChaosRun {
         return history;
     }
 
-    private void finish(CompactedLoad compacted) throws InterruptedException {
-        try {
-            compacted.finish(COMPACTED_DONE);
-        } catch (RuntimeException e) {
-            trouble("last look at the compacted topic: " + e.getMessage());
-        }
-        compacted.close();
-        CompactionHistory history = compacted.history();
-        out.println("compacted topic: " + history.writes().size() + " writes, "
-                + history.scans().size() + " scans");
-        compacted.errors().forEach(error -> trouble("compacted topic: " + error));
-    }
-
-    private void finish(QueueWorkers queue) {
-        long beganNs = System.nanoTime();
-        try {
-            long left = queue.finish(QUEUE_DONE);
-            QueueHistory history = queue.history();
-            out.printf(
-                    "queue: %d records left after %.1f s; given out %d times, dead letters: %d%n",
-                    left,
-                    (System.nanoTime() - beganNs) / 1e9,
-                    history.leases().size(),
-                    history.deadLetters().size());
-        } catch (RuntimeException e) {
-            trouble("last look at the queue: " + e.getMessage());
-        }
-        queue.close();
-        queue.errors().forEach(error -> trouble("worker of the queue: " + error));
-    }
-
-    private void finish(JobLoad jobs) throws InterruptedException {
-        try {
-            long left = jobs.finish(QUEUE_DONE);
-            Map<JobHistory.End, Long> ends = jobs.history().jobs().stream()
-                    .collect(Collectors.groupingBy(JobHistory.Job::end, TreeMap::new, Collectors.counting()));
-            out.println("jobs: " + left + " left, begun " + jobs.runs().leases().size() + " times, ended " + ends);
-        } catch (RuntimeException e) {
-            trouble("last look at the jobs: " + e.getMessage());
-        }
-        jobs.close();
-        jobs.errors().forEach(error -> trouble("jobs: " + error));
-    }
-
-    private void keep(History history) {
+    private void keep(History history, List<Workload.Report> optionalReports) {
         List<String> lines = new ArrayList<>();
         history.appends().forEach(append -> lines.add(append.toString()));
         history.reads().forEach(read -> lines.add(read.toString()));
@@ -371,6 +283,7 @@ final class ChaosRun {
             delays.sent().forEach(sent -> lines.add(sent.toString()));
             delays.seen().forEach(seen -> lines.add(seen.toString()));
         }
+        optionalReports.forEach(report -> report.events().forEach(event -> lines.add(event.toString())));
         try {
             Files.write(plan.dir().resolve("history.txt"), lines);
         } catch (IOException e) {

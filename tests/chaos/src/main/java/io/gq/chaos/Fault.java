@@ -5,6 +5,9 @@ import java.util.random.RandomGenerator;
 /** One way to hurt a cluster, used for one injection. Called by the nemesis' thread; every call ends within a bounded time. */
 interface Fault {
 
+    /** Waits for the state in which the fault should strike. It is skipped if another fault still holds, and must not throw. */
+    default void prepare() {}
+
     /**
      * Does it.
      *

@@ -68,6 +68,18 @@ enum FaultKind {
     FSYNC_ERROR("fsync-error", 3, 6, "every fsync of a broker fails with EIO", Need.SHIM),
     CLOCK_JUMP("clock-jump", 4, 8, "a broker's wall clock jumps by seconds, an hour or 30 days, either way", Need.SHIM),
     TOPIC_CHURN("topic-churn", 6, 10, "topics are created, written to and deleted all the time"),
+    CONTROLLER_QUORUM(
+            "controller-quorum",
+            4,
+            10,
+            "two of five brokers stop: the controller has no quorum, a partition has one",
+            true),
+    PARTITION_QUORUM(
+            "partition-quorum",
+            4,
+            10,
+            "two of five brokers stop: a partition has no quorum, the controller has one",
+            true),
     REPLACE("replace", 1, 1, "each broker in turn is replaced by a new one; no client call may fail", true),
     REPLACE_KILL("replace-kill", 1, 1, "the same with brokers killed during the moves, one of them for good", true);
 
@@ -127,8 +139,8 @@ enum FaultKind {
         return this == REPLACE || this == REPLACE_KILL;
     }
 
-    static List<FaultKind> combinable() {
-        return Arrays.stream(values()).filter(kind -> !kind.runsAlone()).toList();
+    boolean needsFiveBrokers() {
+        return this == CONTROLLER_QUORUM || this == PARTITION_QUORUM;
     }
 
     /** What it asks of the machine. */

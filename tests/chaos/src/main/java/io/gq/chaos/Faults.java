@@ -1,23 +1,43 @@
 package io.gq.chaos;
 
-import java.util.function.LongSupplier;
+import io.gq.chaos.check.QuorumCheck;
+import io.gq.it.load.Load;
+import io.gq.testing.history.CheckResult;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Makes what carries out each kind. */
 final class Faults {
 
     private final Testbed testbed;
     private final Victims victims;
-    private final LongSupplier acknowledged;
+    private final Load load;
+    private final boolean spaced;
+    private final @Nullable IdlePeriods idle;
+    private final List<QuorumCheck.Observation> quorums = new ArrayList<>();
 
-    /** @param acknowledged how many records have been so far */
-    Faults(Testbed testbed, Victims victims, LongSupplier acknowledged) {
+    Faults(Testbed testbed, Load load, Set<RunOption> options) {
+        this.spaced = !options.isEmpty();
         this.testbed = testbed;
-        this.victims = victims;
-        this.acknowledged = acknowledged;
+        this.victims = new Victims(testbed, ChaosRun.TOPIC);
+        this.load = load;
+        this.idle = options.contains(RunOption.IDLE) ? new IdlePeriods(testbed, victims) : null;
     }
 
     /** A new one for each injection. */
     Fault of(FaultKind kind) {
+        Fault fault = idle == null ? create(kind) : idle.before(kind, create(kind));
+        return spaced ? new SpacedFault(fault, new Recovery(testbed)) : fault;
+    }
+
+    /** Checks what the faults observed while they held. Call it once, after the last one. */
+    CheckResult finish() {
+        return QuorumCheck.run(quorums).and(idle == null ? CheckResult.CLEAN : idle.finish());
+    }
+
+    private Fault create(FaultKind kind) {
         return switch (kind) {
             case KILL -> new KillFault(testbed, victims);
             case KILL_ALL -> new KillAllFault(testbed, victims);
@@ -40,8 +60,8 @@ final class Faults {
             case META_ZERO -> damage(DamageFault.zero(DamageFault.RAFT_META));
             case POWER_LOSS -> new PowerLossFault(testbed, victims, false);
             case POWER_LOSS_ALL -> new PowerLossFault(testbed, victims, true);
-            case KILL_ALL_UNSYNCED -> UnsyncedFault.killed(testbed, victims, acknowledged);
-            case SYNC_FAILED_ALL -> UnsyncedFault.failed(testbed, victims, acknowledged);
+            case KILL_ALL_UNSYNCED -> UnsyncedFault.killed(testbed, victims, load::acknowledged);
+            case SYNC_FAILED_ALL -> UnsyncedFault.failed(testbed, victims, load::acknowledged);
             case TORN_LOGS -> new TornLogsFault(testbed, victims);
             case RESTORE -> new RestoreFault(testbed, victims);
             case PAUSE_KILL -> new PauseKillFault(testbed, victims);
@@ -49,6 +69,8 @@ final class Faults {
             case DISK_STALL -> new DiskStallFault(testbed, victims);
             case FSYNC_ERROR -> new FsyncErrorFault(testbed, victims);
             case CLOCK_JUMP -> new ClockJumpFault(testbed, victims);
+            case CONTROLLER_QUORUM -> new QuorumFault(testbed, victims, load, quorums::add, false);
+            case PARTITION_QUORUM -> new QuorumFault(testbed, victims, load, quorums::add, true);
             case REPLACE -> new ReplaceFault(testbed, false);
             case REPLACE_KILL -> new ReplaceFault(testbed, true);
             case TOPIC_CHURN -> new TopicChurnFault(testbed);

@@ -13,6 +13,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** Runs cell by cell, each with a cluster of its own. A cell that has its file in the directory is done. */
 final class Matrix {
@@ -23,9 +24,14 @@ final class Matrix {
      * @param name of its file
      * @param seconds how long faults are injected; 0: each kind once
      */
-    record Cell(String name, List<FaultKind> kinds, int seconds) {
+    record Cell(String name, List<FaultKind> kinds, Set<RunOption> options, int seconds) {
         Cell {
             kinds = List.copyOf(kinds);
+            options = Set.copyOf(options);
+        }
+
+        Cell(String name, List<FaultKind> kinds, int seconds) {
+            this(name, kinds, Set.of(), seconds);
         }
     }
 
@@ -77,19 +83,42 @@ final class Matrix {
                         "wipe"));
     }
 
-    /** Each kind for so long, and the pairs that are known to find more. */
+    /** Each kind for so long, the pairs that are known to find more, and the options with the faults that matter most to them. */
     static List<Cell> longCells(int seconds) {
         List<Cell> cells = new ArrayList<>();
         for (FaultKind kind : FaultKind.values()) {
-            cells.add(new Cell(kind.label(), List.of(kind), kind.runsAlone() ? 0 : seconds));
+            if (!kind.needsFiveBrokers()) {
+                cells.add(new Cell(kind.label(), List.of(kind), kind.runsAlone() ? 0 : seconds));
+            }
         }
         cells.add(pair(seconds, "kill", "partition"));
         cells.add(pair(seconds, "kill", "power-loss"));
         cells.add(pair(seconds, "pause", "kill"));
         cells.add(pair(seconds, "disk-full", "kill"));
         cells.add(pair(seconds, "topic-churn", "partition"));
-        cells.add(new Cell("all", FaultKind.combinable(), 2 * seconds));
+        cells.add(new Cell("all", RunOption.faults(Set.of()), 2 * seconds));
+        cells.add(with("secure", seconds, "secure,checkpoints,lean", "fsync-error,disk-full,kill,pause,wipe"));
+        cells.add(with(
+                "five-brokers", seconds, "five-brokers,checkpoints,lean", "controller-quorum,partition-quorum,kill"));
+        cells.add(with("idle", seconds, "idle", "kill,pause,power-loss-all"));
+        cells.add(with(
+                "features",
+                seconds,
+                "routes,half-messages,kafka-transactions,backup,lean",
+                "kill,pause,power-loss,disk-full"));
+        cells.add(with(
+                "all-options",
+                2 * seconds,
+                Arrays.stream(RunOption.values()).map(RunOption::label).collect(Collectors.joining(",")),
+                "controller-quorum,partition-quorum,kill,pause,power-loss,fsync-error"));
         return cells;
+    }
+
+    /** Takes the options and faults as {@code --with} and {@code --faults} do. */
+    private static Cell with(String name, int seconds, String options, String faults) {
+        List<FaultKind> kinds =
+                Arrays.stream(faults.split(",")).map(FaultKind::of).toList();
+        return new Cell(name, kinds, RunOption.of(List.of(options.split(","))), seconds);
     }
 
     private static Cell once(String name, String... labels) {

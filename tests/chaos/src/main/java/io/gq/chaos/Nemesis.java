@@ -46,26 +46,30 @@ final class Nemesis {
                     notRun(step, Result.UNAVAILABLE, why.get());
                     continue;
                 }
-                awaitMoment(step.at().plus(late));
+                Duration due = step.at().plus(late);
+                awaitMoment(due.compareTo(injectUntil) < 0 ? due : injectUntil);
                 // An exclusive one that took longer to begin than planned is still held when the next is due.
                 if (step.kind().exclusive()
                         || held.stream().anyMatch(one -> one.step().kind().exclusive())) {
                     healAll();
                 }
-                late = elapsed().minus(step.at());
-                if (elapsed().compareTo(injectUntil) > 0) {
+                if (elapsed().compareTo(injectUntil) >= 0) {
                     notRun(step, Result.NOT_RUN, "out of time");
-                } else {
-                    inject(step);
+                    continue;
                 }
+                Fault fault = faults.apply(step.kind());
+                if (held.isEmpty()) {
+                    fault.prepare();
+                }
+                late = elapsed().minus(step.at());
+                inject(step, fault);
             }
         } finally {
             healAll();
         }
     }
 
-    private void inject(Step step) {
-        Fault fault = faults.apply(step.kind());
+    private void inject(Step step, Fault fault) {
         long now = System.nanoTime();
         try {
             String detail = fault.inject(new Random(step.seed()));

@@ -47,7 +47,8 @@ final class Recovery {
         return testbed.cluster().brokers().stream().anyMatch(broker -> !broker.alive());
     }
 
-    private boolean whole() {
+    /** Whether every broker runs and is ready at this moment. */
+    boolean whole() {
         return testbed.cluster().brokers().stream().allMatch(broker -> broker.alive() && broker.ready());
     }
 

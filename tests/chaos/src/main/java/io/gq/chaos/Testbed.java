@@ -1,9 +1,12 @@
 package io.gq.chaos;
 
+import io.gq.chaos.workload.LoadUser;
+import io.gq.core.security.Token;
 import io.gq.it.cluster.BrokerPorts;
 import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.DataFiles;
+import io.gq.it.cluster.SecureCluster;
 import io.gq.it.load.Pace;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,17 +17,20 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Three brokers, and what the machine allows to stand between them and the rest of it: a network of their own, a file system each, a
+ * The brokers, and what the machine allows to stand between them and the rest of it: a network of their own, a file system each, a
  * library each. Takes everything away again on {@link #close}, which also happens when the virtual machine ends.
  */
 final class Testbed implements AutoCloseable {
 
-    static final int NODES = 3;
+    /** The standard workloads leave processor time to those of the options. */
+    private static final int SIDE_STRETCH_WITH_OPTIONS = 5;
 
     private static final String DATA_KEPT = "gq.it.keep";
 
     private final Path dir;
     private final ClusterFixture cluster;
+    private final int nodes;
+    private final @Nullable SecureCluster secure;
     private final @Nullable NamespaceNetwork network;
     private final List<LoopDisk> disks;
     private final List<Shim> shims;
@@ -32,12 +38,15 @@ final class Testbed implements AutoCloseable {
     private final Map<Need, String> missing;
     private final Pace pace;
     private final Thread lastResort = new Thread(this::takeAway);
+    private Token.@Nullable Issued loadToken;
     private boolean closed;
 
     private Testbed(Builder parts, ClusterFixture cluster) {
         this.pace = parts.pace;
         this.dir = parts.dir;
         this.cluster = cluster;
+        this.nodes = parts.plan.brokers();
+        this.secure = parts.secure;
         this.network = parts.network;
         this.disks = List.copyOf(parts.disks);
         this.shims = List.copyOf(parts.shims);
@@ -46,18 +55,11 @@ final class Testbed implements AutoCloseable {
         Runtime.getRuntime().addShutdownHook(lastResort);
     }
 
-    /**
-     * Makes everything and starts no broker.
-     *
-     * @param dir a directory for this alone: what lies there is deleted
-     * @param portOffset added to the ports where there is no network of their own
-     * @param loopback true: no network of their own, whatever the machine allows
-     * @param pace of the load on the cluster
-     */
-    static Testbed make(Path dir, int portOffset, boolean loopback, Pace pace) {
-        Builder parts = new Builder(dir.toAbsolutePath(), pace);
+    /** Creates everything in the plan's directory, whose contents it deletes first, and starts no broker. */
+    static Testbed make(ChaosPlan plan) {
+        Builder parts = new Builder(plan);
         try {
-            return parts.build(portOffset, loopback);
+            return parts.build(plan.portOffset(), plan.loopback());
         } catch (RuntimeException | Error e) {
             parts.takeAway();
             throw e;
@@ -66,17 +68,20 @@ final class Testbed implements AutoCloseable {
 
     /** The parts while they are being made: what cannot be made is noted, and the rest goes on. */
     private static final class Builder {
+        private final ChaosPlan plan;
         private final Path dir;
         private final Pace pace;
+        private @Nullable SecureCluster secure;
         private @Nullable NamespaceNetwork network;
         private @Nullable Path poweroff;
         private final List<LoopDisk> disks = new ArrayList<>();
         private final List<Shim> shims = new ArrayList<>();
         private final Map<Need, String> missing = new EnumMap<>(Need.class);
 
-        Builder(Path dir, Pace pace) {
-            this.dir = dir;
-            this.pace = pace;
+        Builder(ChaosPlan plan) {
+            this.plan = plan;
+            this.dir = plan.dir().toAbsolutePath();
+            this.pace = new Pace(plan.sparing(), plan.options().isEmpty() ? 1 : SIDE_STRETCH_WITH_OPTIONS);
         }
 
         Testbed build(int portOffset, boolean loopback) {
@@ -85,7 +90,7 @@ final class Testbed implements AutoCloseable {
             if (loopback) {
                 missing.put(Need.NETWORK, "no network namespaces: this run uses loopback");
             } else {
-                attempt(Need.NETWORK, "no network namespaces", () -> network = NamespaceNetwork.make(NODES));
+                attempt(Need.NETWORK, "no network namespaces", () -> network = NamespaceNetwork.make(plan.brokers()));
             }
             attempt(Need.DISK, "no file systems in files", this::makeDisks);
             attempt(Need.SHIM, "no library between broker and system", this::makeShims);
@@ -106,7 +111,7 @@ final class Testbed implements AutoCloseable {
 
         private void makeDisks() {
             try {
-                for (int node = 1; node <= NODES; node++) {
+                for (int node = 1; node <= plan.brokers(); node++) {
                     disks.add(LoopDisk.make(dir.resolve("disk-" + node + ".img"), dir.resolve("disk-" + node)));
                 }
             } catch (HostCommandException e) {
@@ -118,14 +123,15 @@ final class Testbed implements AutoCloseable {
 
         private void makeShims() {
             Path library = NativeTools.shim(dir);
-            for (int node = 1; node <= NODES; node++) {
+            for (int node = 1; node <= plan.brokers(); node++) {
                 shims.add(new Shim(library, dir.resolve("control-" + node)));
             }
         }
 
         private ClusterFixture cluster(int portOffset) {
             NamespaceNetwork own = network;
-            ClusterFixture.Builder builder = ClusterFixture.named("chaos").dir(dir.resolve("cluster"));
+            ClusterFixture.Builder builder =
+                    ClusterFixture.named("chaos").dir(dir.resolve("cluster")).nodes(plan.brokers());
             builder.set("storage.disk_check_interval", "100ms")
                     .set("storage.cleanup_interval", "1s")
                     .set("groups.shards", "4"); // each is one group more to be opened at every start
@@ -135,7 +141,11 @@ final class Testbed implements AutoCloseable {
                 // nobody from outside reaches these addresses
                 builder.hosts(own::address).ports(node -> ports(0, node)).set("insecure", "true");
             }
-            ClusterFixture cluster = builder.build();
+            if (plan.has(RunOption.CHECKPOINTS)) {
+                ControllerCheckpoints.configure(builder);
+            }
+            secure = plan.has(RunOption.SECURE) ? LoadUser.secure(builder) : null;
+            ClusterFixture cluster = secure == null ? builder.build() : secure.cluster();
             for (BrokerProcess broker : cluster.brokers()) {
                 int index = broker.node() - 1;
                 List<String> launcher = new ArrayList<>();
@@ -147,6 +157,10 @@ final class Testbed implements AutoCloseable {
                 }
                 broker.launcher(launcher);
                 broker.listenForKafka(broker.ports().grpc() + 10_000);
+                if (secure != null) {
+                    secure.useTls(broker, "kafka");
+                    broker.set("listeners.kafka.tls.client_auth", "none");
+                }
                 if (!disks.isEmpty()) {
                     broker.set(
                             "data_dir",
@@ -179,6 +193,30 @@ final class Testbed implements AutoCloseable {
 
     ClusterFixture cluster() {
         return cluster;
+    }
+
+    /** Counts the original brokers. */
+    int nodes() {
+        return nodes;
+    }
+
+    /** Is present if the cluster enforces security. */
+    Optional<SecureCluster> secure() {
+        return Optional.ofNullable(secure);
+    }
+
+    /** Starts the brokers, and returns when the workloads can connect. */
+    void start() {
+        cluster.startAll();
+        if (secure != null) {
+            secure.awaitPropagation();
+            loadToken = LoadUser.create(secure);
+        }
+    }
+
+    /** Is null unless the cluster enforces security and has started. */
+    Token.@Nullable Issued loadToken() {
+        return loadToken;
     }
 
     /** Of the load on the cluster. */
@@ -278,13 +316,13 @@ final class Testbed implements AutoCloseable {
                 System.err.println(e.getMessage());
             }
         });
-        cluster.close();
+        secure().ifPresentOrElse(SecureCluster::close, cluster::close);
         disks.forEach(LoopDisk::close);
         if (network != null) {
             network.close();
         }
         if (!Boolean.getBoolean(DATA_KEPT)) {
-            for (int node = 1; node <= NODES; node++) {
+            for (int node = 1; node <= nodes; node++) {
                 DataFiles.deleteTree(dir.resolve("disk-" + node));
                 dir.resolve("disk-" + node + ".img").toFile().delete();
             }

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class TopicChurnFault implements Fault {
 
     private static final int PARTITIONS_MAX = 4;
+    private static final int REPLICAS = 3;
     private static final Duration STOP = Duration.ofSeconds(30);
 
     private final Topics topics;
@@ -39,7 +40,7 @@ final class TopicChurnFault implements Fault {
         for (int number = 0; !stopping; number++) {
             String name = prefix + number;
             attempt(() -> {
-                topics.create(name, partitions, Testbed.NODES, Map.of());
+                topics.create(name, partitions, REPLICAS, Map.of());
                 made.incrementAndGet();
                 topics.produce(name, 0, Topics.batch("churned".getBytes(StandardCharsets.UTF_8)));
             });

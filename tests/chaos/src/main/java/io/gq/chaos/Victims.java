@@ -48,10 +48,14 @@ final class Victims {
         if (!taken.isEmpty()) {
             throw new NotInjectedException("brokers " + taken + " are held by another fault");
         }
-        for (int node = 1; node <= Testbed.NODES; node++) {
+        for (int node = 1; node <= testbed.nodes(); node++) {
             taken.add(node);
         }
         return List.copyOf(taken);
+    }
+
+    boolean isTaken(int node) {
+        return taken.contains(node);
     }
 
     void release(int node) {
@@ -60,7 +64,7 @@ final class Victims {
 
     /** Any broker, taken or not: for faults of the network. */
     int any(RandomGenerator random) {
-        return 1 + random.nextInt(Testbed.NODES);
+        return 1 + random.nextInt(testbed.nodes());
     }
 
     /** The broker that leads some partition, as the first broker that answers knows it. */
@@ -89,7 +93,7 @@ final class Victims {
 
     private int leader(int partition, int otherwise) {
         for (int node : free()) {
-            try (RawClient client = new RawClient(testbed.broker(node).address())) {
+            try (RawClient client = testbed.broker(node).connect()) {
                 TopicInfo info = client.broker()
                         .withDeadlineAfter(ASK_S, TimeUnit.SECONDS)
                         .metadata(MetadataRequest.newBuilder().addTopics(topic).build())

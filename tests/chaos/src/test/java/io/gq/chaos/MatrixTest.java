@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -68,9 +69,18 @@ class MatrixTest {
         assertThat(Matrix.shortCells())
                 .flatExtracting(Cell::kinds)
                 .doesNotHaveDuplicates()
-                .hasSize(FaultKind.combinable().size() - 10);
+                .hasSize(RunOption.faults(Set.of()).size() - 10);
         assertThat(Matrix.longCells(60)).flatExtracting(Cell::kinds).contains(FaultKind.values());
         assertThat(Matrix.longCells(60)).extracting(Cell::name).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void shouldHaveEveryOptionInTheLongMatrixWithFaultsThatSuitIt() {
+        assertThat(Matrix.longCells(60)).flatExtracting(Cell::options).contains(RunOption.values());
+        assertThat(Matrix.longCells(60))
+                .allSatisfy(cell -> assertThat(cell.kinds())
+                        .allMatch(
+                                kind -> RunOption.conflict(cell.options(), kind).isEmpty()));
     }
 
     private Matrix matrix(List<Cell> cells, Path dir) {
@@ -101,6 +111,16 @@ class MatrixTest {
     private static ChaosPlan plan(Cell cell, Path dir) {
         Duration time = Duration.ofSeconds(cell.seconds());
         return new ChaosPlan(
-                cell.kinds(), Schedule.repeated(1, time, cell.kinds()), time, dir, 1, 1, 0, true, false, false);
+                cell.kinds(),
+                cell.options(),
+                Schedule.repeated(1, time, cell.kinds()),
+                time,
+                dir,
+                1,
+                1,
+                0,
+                true,
+                false,
+                false);
     }
 }

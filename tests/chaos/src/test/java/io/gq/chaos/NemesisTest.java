@@ -51,6 +51,23 @@ class NemesisTest {
     }
 
     @Test
+    void shouldPrepareOnlyAFaultThatOverlapsNoOther() throws Exception {
+        Nemesis nemesis = new Nemesis(
+                kind -> Optional.empty(),
+                kind -> new Recorded(kind) {
+                    @Override
+                    public void prepare() {
+                        events.add("?" + kind.label());
+                    }
+                },
+                NOWHERE);
+
+        nemesis.run(new Schedule(1, List.of(step(FaultKind.KILL, 0, 60), step(FaultKind.PARTITION, 10, 10))), ALWAYS);
+
+        assertThat(events).filteredOn(event -> !event.startsWith("-")).containsExactly("?kill", "+kill", "+partition");
+    }
+
+    @Test
     void shouldHealAllBeforeExclusiveFaultWhenEarlierOnesAreLate() throws Exception {
         Nemesis nemesis = new Nemesis(kind -> Optional.empty(), Recorded::new, NOWHERE);
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gq.chaos.Schedule.Step;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -12,7 +13,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 class ScheduleTest {
 
-    private static final List<FaultKind> ALL = FaultKind.combinable();
+    private static final List<FaultKind> ALL = RunOption.faults(Set.of());
     private static final Duration LONG = Duration.ofMinutes(30);
 
     static LongStream seeds() {

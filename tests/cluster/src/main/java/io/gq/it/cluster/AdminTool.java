@@ -1,6 +1,7 @@
 package io.gq.it.cluster;
 
 import io.gq.cli.Tool;
+import java.util.List;
 import java.util.stream.Stream;
 
 /** {@code gq} and {@code gq-admin}, asking the brokers of a cluster. */
@@ -23,7 +24,11 @@ public final class AdminTool {
     }
 
     private String[] connected(String... arguments) {
-        return Stream.concat(Stream.of(arguments), Stream.of("--bootstrap", cluster.bootstrap()))
+        return Stream.of(
+                        List.of(arguments),
+                        List.of("--bootstrap", cluster.bootstrap()),
+                        cluster.login().tools())
+                .flatMap(List::stream)
                 .toArray(String[]::new);
     }
 }

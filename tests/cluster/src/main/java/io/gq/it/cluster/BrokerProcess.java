@@ -3,6 +3,7 @@ package io.gq.it.cluster;
 import static org.assertj.core.api.Assertions.fail;
 import static org.awaitility.Awaitility.await;
 
+import io.gq.client.ClientTls;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -22,6 +23,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionTimeoutException;
@@ -48,7 +50,10 @@ public final class BrokerProcess implements AutoCloseable {
     private final List<String> options = new ArrayList<>();
     private List<String> launcher = List.of();
 
-    private @Nullable Process process;
+    private final AtomicInteger starts = new AtomicInteger();
+    private @Nullable ClientTls peerTls;
+    private boolean retired;
+    private volatile @Nullable Process process;
 
     /** @param host a loopback name or address, IPv6 in brackets */
     BrokerProcess(int node, String host, Path home, BrokerPorts ports, Map<String, String> settings) {
@@ -69,6 +74,20 @@ public final class BrokerProcess implements AutoCloseable {
 
     public String address() {
         return host + ":" + ports.grpc();
+    }
+
+    /** Opens a connection with a broker's rights. Any thread may call it. */
+    public RawClient connect() {
+        return peerTls == null ? new RawClient(address()) : new RawClient(address(), peerTls);
+    }
+
+    void connectWith(ClientTls tls) {
+        peerTls = tls;
+    }
+
+    /** Counts the starts so far. If it is the same before and after some calls, one process has responded to all. Any thread may call it. */
+    public int starts() {
+        return starts.get();
     }
 
     /** Adds a Kafka listener, from the next start on. */
@@ -122,12 +141,16 @@ public final class BrokerProcess implements AutoCloseable {
     }
 
     /** Starts the process and returns at once. */
-    public void start() {
+    public synchronized void start() {
+        if (retired) {
+            throw new IllegalStateException("Broker " + node + " cannot start, because this JVM is exiting.");
+        }
         if (alive()) {
             throw new IllegalStateException("broker " + node + " runs already");
         }
         try {
             Files.createDirectories(home);
+            starts.incrementAndGet();
             process = new ProcessBuilder(command())
                     .directory(home.toFile())
                     .redirectErrorStream(true)
@@ -357,6 +380,12 @@ public final class BrokerProcess implements AutoCloseable {
             throw new IllegalStateException("broker " + node + " was never started");
         }
         return process;
+    }
+
+    /** Ends the process for good. Other threads keep running during a shutdown hook, and a broker that they started would be orphaned. */
+    synchronized void retire() {
+        retired = true;
+        close();
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.gq.it.cluster;
 
 import static org.awaitility.Awaitility.await;
 
+import io.gq.client.GqClient;
 import io.gq.testing.Ports;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -38,13 +39,14 @@ public final class ClusterFixture implements AutoCloseable {
     private final Thread lastResort;
     private final Builder template;
     private final Set<Integer> forgotten = ConcurrentHashMap.newKeySet();
+    private volatile ClientLogin login = ClientLogin.NONE;
 
     private ClusterFixture(Builder template, Path dir, List<BrokerProcess> founding) {
         this.template = template;
         this.name = template.name;
         this.dir = dir;
         this.brokers = new CopyOnWriteArrayList<>(founding);
-        this.lastResort = new Thread(() -> brokers.forEach(BrokerProcess::close));
+        this.lastResort = new Thread(() -> brokers.forEach(BrokerProcess::retire));
         Runtime.getRuntime().addShutdownHook(lastResort);
     }
 
@@ -202,6 +204,26 @@ public final class ClusterFixture implements AutoCloseable {
     /** The value of {@code bootstrap.servers} for a cluster with Kafka listeners. */
     public String kafkaBootstrap() {
         return brokers().stream().map(BrokerProcess::kafkaAddress).collect(Collectors.joining(","));
+    }
+
+    /** Creates a client of the SDK, which logs in if the cluster requires it. Any thread may call it. */
+    public GqClient connect() {
+        return login.sdk().apply(GqClient.builder().bootstrap(bootstrap())).build();
+    }
+
+    /** Returns the properties with which a Kafka client connects and logs in. Any thread may call it. */
+    public Map<String, Object> kafkaConfig() {
+        Map<String, Object> config = new TreeMap<>(login.kafka());
+        config.put("bootstrap.servers", kafkaBootstrap());
+        return config;
+    }
+
+    ClientLogin login() {
+        return login;
+    }
+
+    void login(ClientLogin value) {
+        login = value;
     }
 
     /** Starts what does not run and waits until all are ready. */

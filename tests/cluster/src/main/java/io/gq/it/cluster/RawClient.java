@@ -1,6 +1,7 @@
 package io.gq.it.cluster;
 
 import com.google.protobuf.ByteString;
+import io.gq.client.ClientTls;
 import io.gq.core.record.Record;
 import io.gq.core.record.RecordBatch;
 import io.gq.core.record.RecordBatches;
@@ -29,18 +30,25 @@ import io.gq.proto.v1.VerifyReplicaRequest;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
+import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.StreamObserver;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /** Speaks to one broker in plain gRPC, below the SDK: what a test sees here, no client library has mended. */
@@ -53,13 +61,34 @@ public final class RawClient implements AutoCloseable {
     private static final int CALL_SECONDS = 15;
     private static final int RESPONSE_BYTES_MAX = 64 << 20;
 
+    /** Loads connect often, and a shared context lets them resume sessions instead of repeating the full handshake. */
+    private static final Map<ClientTls, SslContext> CONTEXTS = new ConcurrentHashMap<>();
+
     private final ManagedChannel channel;
 
     public RawClient(String address) {
-        channel = NettyChannelBuilder.forTarget(address)
-                .usePlaintext()
-                .maxInboundMessageSize(RESPONSE_BYTES_MAX)
-                .build();
+        this(NettyChannelBuilder.forTarget(address).usePlaintext());
+    }
+
+    public RawClient(String address, ClientTls tls) {
+        this(NettyChannelBuilder.forTarget(address).sslContext(CONTEXTS.computeIfAbsent(tls, RawClient::context)));
+    }
+
+    private RawClient(NettyChannelBuilder builder) {
+        channel = builder.maxInboundMessageSize(RESPONSE_BYTES_MAX).build();
+    }
+
+    private static SslContext context(ClientTls tls) {
+        SslContextBuilder builder = GrpcSslContexts.forClient();
+        tls.caFile().ifPresent(ca -> builder.trustManager(ca.toFile()));
+        tls.certFile()
+                .ifPresent(cert -> builder.keyManager(
+                        cert.toFile(), tls.keyFile().orElseThrow().toFile()));
+        try {
+            return builder.build();
+        } catch (SSLException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** One record with its place. */
@@ -94,12 +123,17 @@ public final class RawClient implements AutoCloseable {
 
     /** What this broker's replica of a group says of itself, with a digest of its committed records. */
     public ReplicaStatus replica(String groupId) {
+        return replica(groupId, true);
+    }
+
+    /** @param withDigest whether the broker reads all committed records for a digest */
+    public ReplicaStatus replica(String groupId, boolean withDigest) {
         return PeerGrpc.newBlockingStub(channel)
                 .withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS)
                 .describeReplica(DescribeReplicaRequest.newBuilder()
                         .setClusterId(hello().getClusterId())
                         .setGroupId(groupId)
-                        .setWithDigest(true)
+                        .setWithDigest(withDigest)
                         .build());
     }
 

@@ -11,6 +11,7 @@ import io.gq.core.security.Acl;
 import io.gq.core.security.AclFilter;
 import io.gq.core.security.Operation;
 import io.gq.core.security.Resource;
+import io.gq.core.security.Token;
 import io.gq.core.security.User;
 import io.gq.testing.TestCertificates;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -34,6 +36,8 @@ public final class SecureCluster implements AutoCloseable {
     public static final String CLIENT = "carol";
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final String JAAS =
+            "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"%s\" password=\"%s\";";
 
     private final ClusterFixture cluster;
     private final TestCertificates certificates;
@@ -80,6 +84,7 @@ public final class SecureCluster implements AutoCloseable {
             useTls(broker, listener);
         }
         broker.set("listeners.grpc.tls.client_auth", "optional");
+        broker.connectWith(showing(BROKER));
     }
 
     public void useTls(BrokerProcess broker, String listener) {
@@ -157,23 +162,44 @@ public final class SecureCluster implements AutoCloseable {
 
     /** Connects with the certificate of {@link #BROKER} or {@link #CLIENT}. */
     public GqClient connectWithCertificate(String name) {
-        return anonymous()
-                .tls(ClientTls.trusting(certificates.caFile())
-                        .showing(certificates.certFile(name), certificates.keyFile(name)))
-                .build();
+        return anonymous().tls(showing(name)).build();
     }
 
-    /** Runs {@code gq} or {@code gq-admin} as a user. */
-    public Tool.Run run(Tool tool, String user, String... arguments) {
-        Stream<String> login = Stream.of(
-                "--bootstrap",
-                cluster.bootstrap(),
+    private ClientTls showing(String name) {
+        return ClientTls.trusting(certificates.caFile())
+                .showing(certificates.certFile(name), certificates.keyFile(name));
+    }
+
+    /**
+     * Makes the clients of {@link ClusterFixture#connect} and {@link ClusterFixture#kafkaConfig} log in with a token, and
+     * {@link AdminTool} as the superuser. A Kafka listener must use TLS without requiring a certificate.
+     */
+    public void logInWith(Token.Issued token) {
+        cluster.login(new ClientLogin(
+                builder -> builder.tls(ClientTls.trusting(certificates.caFile()))
+                        .credentials(Credentials.token(token.text())),
+                Map.of(
+                        "security.protocol", "SASL_SSL",
+                        "ssl.truststore.type", "PEM",
+                        "ssl.truststore.location", certificates.caFile().toString(),
+                        "sasl.mechanism", "PLAIN",
+                        "sasl.jaas.config", JAAS.formatted(token.token().id(), token.text())),
+                toolLogin(ADMIN)));
+    }
+
+    private List<String> toolLogin(String user) {
+        return List.of(
                 "--tls-ca",
                 certificates.caFile().toString(),
                 "--login-user",
                 user,
                 "--login-password-file",
                 passwordFile(user).toString());
+    }
+
+    /** Runs {@code gq} or {@code gq-admin} as a user. */
+    public Tool.Run run(Tool tool, String user, String... arguments) {
+        Stream<String> login = Stream.concat(Stream.of("--bootstrap", cluster.bootstrap()), toolLogin(user).stream());
         return tool.run(Stream.concat(Stream.of(arguments), login).toArray(String[]::new));
     }
 

@@ -148,7 +148,7 @@ public final class Topics {
 
     /** Sends one batch to the leader, once. */
     public ProduceResponse produce(String name, int partition, ByteBuffer batch) {
-        try (RawClient client = new RawClient(leader(name, partition).address())) {
+        try (RawClient client = leader(name, partition).connect()) {
             return client.produce(name, partition, batch, Duration.ofSeconds(10));
         }
     }
@@ -205,7 +205,7 @@ public final class Topics {
     public void writeSegments(String name) {
         for (PartitionInfo partition : info(name).getPartitionsList()) {
             for (int node : partition.getReplicasList()) {
-                try (RawClient client = new RawClient(cluster.node(node).address())) {
+                try (RawClient client = cluster.node(node).connect()) {
                     client.verify(partition.getGroupId());
                 }
             }
@@ -213,7 +213,7 @@ public final class Topics {
     }
 
     private ReplicaStatus replica(int node, String groupId) {
-        try (RawClient client = new RawClient(cluster.node(node).address())) {
+        try (RawClient client = cluster.node(node).connect()) {
             return client.replica(groupId);
         }
     }
@@ -236,7 +236,7 @@ public final class Topics {
         return cluster.brokers().stream()
                 .filter(BrokerProcess::alive)
                 .findFirst()
-                .map(broker -> new RawClient(broker.address()))
+                .map(BrokerProcess::connect)
                 .orElseThrow(() -> new IllegalStateException("no broker runs"));
     }
 }

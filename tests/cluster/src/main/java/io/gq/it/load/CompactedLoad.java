@@ -75,14 +75,14 @@ public final class CompactedLoad implements AutoCloseable {
 
     private void write() {
         SplittableRandom random = new SplittableRandom(1);
-        try (GqClient client = GqClient.connect(cluster.bootstrap());
+        try (GqClient client = cluster.connect();
                 Producer producer =
                         client.producer().deliveryTimeout(DELIVERY_TIMEOUT).build()) {
             long next = System.nanoTime();
             for (int i = 0; running; i++) {
                 String key = "key-" + (i / WRITES_PER_KEY + random.nextInt(KEY_WINDOW));
                 send(producer, i, key, random.nextInt(3) == 0 ? null : "value-" + i);
-                next = pace.next(next, SEND_EVERY_NS);
+                next = pace.nextAside(next, SEND_EVERY_NS);
             }
         } catch (GqException e) {
             errors.add("producer: " + e);
@@ -119,7 +119,7 @@ public final class CompactedLoad implements AutoCloseable {
     }
 
     private static Optional<Scan> scan(BrokerProcess broker) {
-        try (RawClient client = new RawClient(broker.address())) {
+        try (RawClient client = broker.connect()) {
             return ReplicaScan.of(client, "replica-" + broker.node(), PARTITION);
         }
     }

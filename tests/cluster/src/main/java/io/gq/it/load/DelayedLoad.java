@@ -51,7 +51,7 @@ public final class DelayedLoad implements AutoCloseable {
 
     /** @param config settings of the topic */
     public static DelayedLoad start(ClusterFixture cluster, Map<String, String> config, Pace pace) {
-        new Topics(cluster).create(TOPIC, PARTITIONS, cluster.brokers().size(), config);
+        new Topics(cluster).create(TOPIC, PARTITIONS, 3, config);
         DelayedLoad load = new DelayedLoad(cluster, pace);
         load.spawn("delayed-producer", load::write);
         load.spawn("delayed-reader", load::read);
@@ -67,7 +67,7 @@ public final class DelayedLoad implements AutoCloseable {
 
     private void write() {
         SplittableRandom random = new SplittableRandom(1);
-        try (GqClient client = GqClient.connect(cluster.bootstrap());
+        try (GqClient client = cluster.connect();
                 Producer producer =
                         client.producer().deliveryTimeout(DELIVERY_TIMEOUT).build()) {
             long next = System.nanoTime();
@@ -86,7 +86,7 @@ public final class DelayedLoad implements AutoCloseable {
                                 sending.failed();
                             }
                         });
-                next = pace.next(next, SEND_EVERY_NS);
+                next = pace.nextAside(next, SEND_EVERY_NS);
             }
         } catch (GqException e) {
             errors.add("producer: " + e);
@@ -99,7 +99,7 @@ public final class DelayedLoad implements AutoCloseable {
     }
 
     private void read() {
-        try (GqClient client = GqClient.connect(cluster.bootstrap());
+        try (GqClient client = cluster.connect();
                 Consumer consumer = client.consumer().build()) {
             consumer.assignTopics(List.of(TOPIC));
             consumer.seekToStart(consumer.partitionsOf(TOPIC));

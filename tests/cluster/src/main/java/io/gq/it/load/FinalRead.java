@@ -26,18 +26,18 @@ public final class FinalRead {
         this.recorder = recorder;
     }
 
-    /** Every broker must run and hold a replica of every partition: one that cannot be read ends it. */
+    /** Every replica must be running: this throws if one cannot be read. */
     public void run() {
         for (int partition = 0; partition < partitions; partition++) {
             dump(LogDump.FINAL, topics.leader(topic, partition), partition, ReadLevel.READ_LEVEL_LINEARIZABLE);
-            for (BrokerProcess broker : cluster.brokers()) {
-                dump("replica-" + broker.node(), broker, partition, ReadLevel.READ_LEVEL_COMMITTED);
+            for (int node : topics.partition(topic, partition).getReplicasList()) {
+                dump("replica-" + node, cluster.node(node), partition, ReadLevel.READ_LEVEL_COMMITTED);
             }
         }
     }
 
     private void dump(String source, BrokerProcess broker, int partition, ReadLevel level) {
-        try (RawClient client = new RawClient(broker.address())) {
+        try (RawClient client = broker.connect()) {
             RawClient.Dump dump = client.dump(topic, partition, level);
             recorder.dump(new LogDump(
                     source,

@@ -65,7 +65,7 @@ public final class GroupReaders implements AutoCloseable {
     }
 
     private void read(String name) {
-        try (GqClient client = GqClient.connect(cluster.bootstrap())) {
+        try (GqClient client = cluster.connect()) {
             for (int visit = 1; !stopping; visit++) {
                 try (Consumer consumer = client.consumer().build()) {
                     consumer.subscribe(GROUP, List.of(topic));
@@ -96,7 +96,7 @@ public final class GroupReaders implements AutoCloseable {
     }
 
     private void look() {
-        try (GqClient client = GqClient.connect(cluster.bootstrap())) {
+        try (GqClient client = cluster.connect()) {
             while (!stopping) {
                 try {
                     client.groups().describe(GROUP).offsets().forEach((partition, offset) -> {
@@ -114,7 +114,7 @@ public final class GroupReaders implements AutoCloseable {
     /** Waits until the group has committed the end of every partition. Nobody may write any more. */
     public boolean awaitEnd(Duration timeout) {
         long deadline = System.nanoTime() + timeout.toNanos();
-        try (GqClient client = GqClient.connect(cluster.bootstrap());
+        try (GqClient client = cluster.connect();
                 Consumer consumer = client.consumer().build()) {
             Map<TopicPartition, Long> ends = consumer.endOffsets(consumer.partitionsOf(topic), ReadLevel.LINEARIZABLE);
             while (!committed.equals(ends) && System.nanoTime() - deadline < 0) {

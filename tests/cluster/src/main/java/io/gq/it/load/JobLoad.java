@@ -52,6 +52,7 @@ public final class JobLoad implements AutoCloseable {
     private final GqClient client;
     private final JobQueue jobs;
     private final QueueWorkers workers;
+    private final Pace pace;
     private final JobRecorder recorder = new JobRecorder(System::nanoTime, QUEUE);
     private final Queue<String> errors = new ConcurrentLinkedQueue<>();
     private final Set<String> transientErrors = ConcurrentHashMap.newKeySet();
@@ -60,9 +61,10 @@ public final class JobLoad implements AutoCloseable {
     private final Queue<JobRecorder.Enqueued> unwanted = new ArrayDeque<>(); // the thread's own
     private volatile boolean stopping;
 
-    private JobLoad(ClusterFixture cluster, QueueWorkers workers) {
+    private JobLoad(ClusterFixture cluster, QueueWorkers workers, Pace pace) {
+        this.pace = pace;
         this.workers = workers;
-        this.client = GqClient.connect(cluster.bootstrap());
+        this.client = cluster.connect();
         this.jobs = client.jobs(QUEUE);
         thread.setDaemon(true);
     }
@@ -73,12 +75,13 @@ public final class JobLoad implements AutoCloseable {
      * @param config of the queue's topics
      * @param records what the workers read is put there
      */
-    public static JobLoad start(ClusterFixture cluster, Map<String, String> config, HistoryRecorder records) {
+    public static JobLoad start(
+            ClusterFixture cluster, Map<String, String> config, HistoryRecorder records, Pace pace) {
         Map<String, String> byId = new HashMap<>(config);
         byId.put("deduplication_enabled", "true");
         byId.put("deduplication_window_ms", "86400000");
         new Topics(cluster).create(QUEUE, PARTITIONS, 3, byId);
-        JobLoad load = new JobLoad(cluster, QueueWorkers.ofJobs(cluster, QUEUE, config, records));
+        JobLoad load = new JobLoad(cluster, QueueWorkers.ofJobs(cluster, QUEUE, config, records), pace);
         load.thread.start();
         return load;
     }
@@ -89,6 +92,7 @@ public final class JobLoad implements AutoCloseable {
                 due.add(recorder.enqueue((number % UNWANTED_EVERY == 0 ? QueueWork.HOPELESS : "job-") + number));
             }
             turn();
+            var unused = pace.awaitActive();
         }
         long deadline = System.nanoTime() + LAST_ANSWERS.toNanos();
         while (!(due.isEmpty() && unwanted.isEmpty()) && System.nanoTime() - deadline < 0) {

@@ -43,7 +43,7 @@ final class KafkaGroup implements AutoCloseable {
     KafkaGroup(KafkaWork work, GroupProtocol protocol) {
         this.work = work;
         name = "kafka-" + protocol.name().toLowerCase(Locale.ROOT);
-        admin = Admin.create(work.config(Map.of("default.api.timeout.ms", KafkaWork.REQUEST_TIMEOUT_MS)));
+        admin = Admin.create(work.config(Map.of("default.api.timeout.ms", KafkaConfig.REQUEST_TIMEOUT_MS)));
         for (int index = 0; index < work.partitions(); index++) {
             var partition = new io.gq.core.TopicPartition(work.topic(), index);
             ledgers.put(

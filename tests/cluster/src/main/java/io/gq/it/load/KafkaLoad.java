@@ -1,13 +1,13 @@
 package io.gq.it.load;
 
 import io.gq.core.TopicPartition;
+import io.gq.it.cluster.ClusterFixture;
 import io.gq.testing.history.HistoryRecorder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.GroupProtocol;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
@@ -37,8 +37,8 @@ public final class KafkaLoad implements AutoCloseable {
     private final Thread sender;
     private volatile boolean stopping;
 
-    public KafkaLoad(Supplier<String> bootstrap, String topic, int partitions, HistoryRecorder recorder, Pace pace) {
-        work = new KafkaWork(bootstrap, topic, partitions, recorder);
+    public KafkaLoad(ClusterFixture cluster, String topic, int partitions, HistoryRecorder recorder, Pace pace) {
+        work = new KafkaWork(cluster, topic, partitions, recorder);
         // When a batch expires, the client resends the others under a new epoch, which can duplicate them on any
         // broker.
         producer = new KafkaProducer<>(
@@ -55,7 +55,7 @@ public final class KafkaLoad implements AutoCloseable {
         long nextNs = System.nanoTime();
         for (long counter = 0; !stopping; counter++) {
             send((int) (counter / RECORDS_PER_PARTITION % work.partitions()), Payload.name(PROCESS, counter));
-            nextNs = pace.next(nextNs, SEND_EVERY_NS);
+            nextNs = pace.nextAside(nextNs, SEND_EVERY_NS);
         }
     }
 

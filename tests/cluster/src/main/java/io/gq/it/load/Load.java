@@ -31,9 +31,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -59,6 +59,7 @@ public final class Load implements AutoCloseable {
     private final Pace pace;
     private final HistoryRecorder recorder = new HistoryRecorder(System::nanoTime);
     private final AtomicLong acknowledged = new AtomicLong();
+    private final Map<Integer, Long> latestAcknowledgedSendNs = new ConcurrentHashMap<>();
     private final AtomicLong consumed = new AtomicLong();
     private final Queue<String> errors = new ConcurrentLinkedQueue<>();
     private final Queue<String> readErrors = new ConcurrentLinkedQueue<>();
@@ -98,7 +99,7 @@ public final class Load implements AutoCloseable {
         load.topics.create(topic, partitions, 3, config);
         for (int process = 1; process <= PRODUCERS; process++) {
             int number = process;
-            GqClient client = GqClient.connect(cluster.bootstrap());
+            GqClient client = cluster.connect();
             Producer producer =
                     client.producer().deliveryTimeout(DELIVERY_TIMEOUT).build();
             load.clients.add(client);
@@ -125,18 +126,23 @@ public final class Load implements AutoCloseable {
             TopicPartition partition = new TopicPartition(topic, (int) (counter % partitions));
             String name = Payload.name(process, counter);
             HistoryRecorder.Invocation append = recorder.append(process, partition, name);
+            long sentNs = System.nanoTime();
             var unused = producer.send(
                             ProducerRecord.of(topic, Payload.bytes(name)).toPartition(partition.partition()))
-                    .whenComplete((metadata, failure) -> complete(append, metadata, failure));
+                    .whenComplete((metadata, failure) -> complete(append, sentNs, metadata, failure));
             next = pace.next(next, sendEveryNs);
         }
     }
 
     private void complete(
-            HistoryRecorder.Invocation append, @Nullable RecordMetadata metadata, @Nullable Throwable failure) {
+            HistoryRecorder.Invocation append,
+            long sentNs,
+            @Nullable RecordMetadata metadata,
+            @Nullable Throwable failure) {
         if (metadata != null) {
             append.ok(metadata.offset(), -1);
             acknowledged.incrementAndGet();
+            latestAcknowledgedSendNs.merge(metadata.topicPartition().partition(), sentNs, Math::max);
             return;
         }
         Throwable cause = failure instanceof CompletionException wrapped && wrapped.getCause() != null
@@ -152,7 +158,7 @@ public final class Load implements AutoCloseable {
 
     /** Reads everything once, forward, through whatever happens. */
     private void consume(String reader, boolean followerReads) {
-        try (GqClient client = GqClient.connect(cluster.bootstrap());
+        try (GqClient client = cluster.connect();
                 Consumer consumer =
                         client.consumer().followerReads(followerReads).build()) {
             consumer.assign(partitions());
@@ -182,7 +188,7 @@ public final class Load implements AutoCloseable {
             List<BrokerProcess> brokers = cluster.brokers();
             BrokerProcess broker = brokers.get(i % brokers.size());
             TopicPartition partition = new TopicPartition(topic, i % partitions);
-            RawClient client = asked.computeIfAbsent(broker, b -> new RawClient(b.address()));
+            RawClient client = asked.computeIfAbsent(broker, BrokerProcess::connect);
             try {
                 long before = recorder.now();
                 ListedOffset answer = client.latest(topic, partition.partition(), ReadLevel.READ_LEVEL_LINEARIZABLE);
@@ -194,8 +200,7 @@ public final class Load implements AutoCloseable {
                 asked.remove(broker); // an old connection waits longer and longer before it tries again
                 client.close();
             }
-            next += ASK_EVERY_NS;
-            LockSupport.parkNanos(next - System.nanoTime());
+            next = pace.nextAside(next, ASK_EVERY_NS);
         }
         asked.values().forEach(RawClient::close);
     }
@@ -206,6 +211,11 @@ public final class Load implements AutoCloseable {
 
     public long acknowledged() {
         return acknowledged.get();
+    }
+
+    /** Whether the partition has acknowledged a record that was sent after this reading of {@link System#nanoTime}. */
+    public boolean acknowledgedSince(int partition, long sinceNs) {
+        return latestAcknowledgedSendNs.getOrDefault(partition, sinceNs) > sinceNs;
     }
 
     /** What went wrong for the producers so far. */

@@ -12,10 +12,18 @@ public final class Pace {
     private static final long SLOW_NS = 100_000_000;
 
     private final boolean sparing;
+    private final int sideStretch;
     private volatile long leastNs;
+    private volatile boolean idle;
 
     /** @param sparing false: always at full speed */
     public Pace(boolean sparing) {
+        this(sparing, 1);
+    }
+
+    /** @param sideStretch by which the intervals of {@link #nextAside} are multiplied */
+    public Pace(boolean sparing, int sideStretch) {
+        this.sideStretch = sideStretch;
         this.sparing = sparing;
     }
 
@@ -29,8 +37,31 @@ public final class Pace {
         }
     }
 
-    /** Waits until the next record is due, and returns when that was. */
-    long next(long lastNs, long everyNs) {
+    /** While this is set, the load neither writes nor makes linearizable reads, so that its Raft groups can be suspended. */
+    public void idle(boolean value) {
+        idle = value;
+    }
+
+    /** Waits for the end of an idle period, and returns whether there was one. */
+    boolean awaitActive() {
+        boolean waited = false;
+        while (idle && !Thread.currentThread().isInterrupted()) {
+            waited = true;
+            LockSupport.parkNanos(SLOW_NS);
+        }
+        return waited;
+    }
+
+    /** As {@link #next}, for the frequent calls that have no rate option of their own. */
+    long nextAside(long lastNs, long everyNs) {
+        return next(lastNs, everyNs * sideStretch);
+    }
+
+    /** Waits until the next record is due, and returns when that was. The records of an idle period are not made up for. */
+    public long next(long lastNs, long everyNs) {
+        if (awaitActive()) {
+            return System.nanoTime();
+        }
         long least = leastNs;
         long next = everyNs >= least ? lastNs + everyNs : System.nanoTime() + least;
         LockSupport.parkNanos(next - System.nanoTime());

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /** Records of about 200 bytes that carry a name: {@code process-counter|padding}. */
-final class Payload {
+public final class Payload {
 
     private static final String PADDING = "|" + "0123456789".repeat(18);
 
@@ -19,7 +19,7 @@ final class Payload {
     }
 
     /** The name; the whole text where it is none of ours, so that nothing strange goes unseen. */
-    static String name(ByteBuffer value) {
+    public static String name(ByteBuffer value) {
         byte[] bytes = new byte[value.remaining()];
         value.duplicate().get(bytes);
         String text = new String(bytes, StandardCharsets.UTF_8);

@@ -95,7 +95,7 @@ public final class QueueWorkers implements AutoCloseable {
 
     private void make(Map<String, String> config, UnaryOperator<NewQueue> order) {
         NewQueue plain = new NewQueue(queue, topic, true, LEASE, ATTEMPTS_MAX, RETRY_FIRST, RETRY_MAX, deadLetters);
-        try (GqClient client = GqClient.connect(cluster.bootstrap())) {
+        try (GqClient client = cluster.connect()) {
             var unusedTopic = client.admin().createTopic(new NewTopic(deadLetters, 1, 3, config));
             var unusedQueue = client.queues().create(order.apply(plain));
         }
@@ -150,7 +150,7 @@ public final class QueueWorkers implements AutoCloseable {
      */
     public long finish(Duration patience) {
         finishing = true;
-        try (GqClient client = GqClient.connect(cluster.bootstrap())) {
+        try (GqClient client = cluster.connect()) {
             SortedMap<Integer, Long> left = left(client);
             long least = sum(left);
             long progressNs = System.nanoTime();

@@ -65,7 +65,7 @@ final class RawWorker {
     /** One visit to each broker. */
     private void rounds(int recordsMax, Duration sleep, double settles) {
         for (BrokerProcess broker : work.cluster().brokers()) {
-            try (RawClient client = new RawClient(broker.address())) {
+            try (RawClient client = broker.connect()) {
                 for (int i = 0; i < 5 && !work.stopping().getAsBoolean(); i++) {
                     List<Taken> taken =
                             lease(client, 1 + ThreadLocalRandom.current().nextInt(recordsMax));

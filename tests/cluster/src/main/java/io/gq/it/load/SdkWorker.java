@@ -68,7 +68,7 @@ final class SdkWorker {
 
     private void visit(Turn turn) {
         long builtNs = work.recorder().now();
-        try (GqClient client = GqClient.connect(work.cluster().bootstrap());
+        try (GqClient client = work.cluster().connect();
                 QueueConsumer worker =
                         client.queueConsumer(work.queue()).worker(name).build()) {
             while (goesOn(builtNs)) {
@@ -84,7 +84,7 @@ final class SdkWorker {
     /** Leaves everything to the SDK, which does not tell what came of it. */
     void handler() throws InterruptedException {
         long builtNs = work.recorder().now();
-        try (GqClient client = GqClient.connect(work.cluster().bootstrap());
+        try (GqClient client = work.cluster().connect();
                 QueueConsumer worker =
                         client.queueConsumer(work.queue()).worker(name).build()) {
             run(builtNs, () -> worker.run(record -> handle(record, builtNs)), worker::drain);
@@ -94,7 +94,7 @@ final class SdkWorker {
     /** The same for jobs. */
     void jobHandler() throws InterruptedException {
         long builtNs = work.recorder().now();
-        try (GqClient client = GqClient.connect(work.cluster().bootstrap());
+        try (GqClient client = work.cluster().connect();
                 JobQueue jobs = client.jobs(work.queue());
                 JobWorker worker = jobs.worker()
                         .worker(name)

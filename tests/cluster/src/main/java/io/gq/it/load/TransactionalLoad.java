@@ -16,7 +16,6 @@ import io.gq.it.cluster.Topics;
 import io.gq.testing.history.TransactionHistory;
 import io.gq.testing.history.TransactionHistory.End;
 import io.gq.testing.history.TransactionHistory.Seen;
-import io.gq.testing.history.TransactionHistory.Transaction;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -40,7 +39,7 @@ public final class TransactionalLoad implements AutoCloseable {
     public static final String TOPIC = "ledger";
     public static final String COPY_TOPIC = "ledger-copy";
 
-    private static final String GROUP = "copiers";
+    public static final String GROUP = "copiers";
     private static final List<TopicPartition> PARTITIONS = partitions(TOPIC, 3);
     private static final List<TopicPartition> COPY_PARTITIONS = partitions(COPY_TOPIC, 1);
     private static final int WRITERS = 2;
@@ -52,7 +51,7 @@ public final class TransactionalLoad implements AutoCloseable {
 
     private final GqClient client;
     private final Pace pace;
-    private final Queue<Transaction> transactions = new ConcurrentLinkedQueue<>();
+    private final TransactionLog transactions = new TransactionLog();
     private final Queue<Seen> reads = new ConcurrentLinkedQueue<>();
     private final Queue<String> errors = new ConcurrentLinkedQueue<>();
     private final Set<String> transientErrors = ConcurrentHashMap.newKeySet();
@@ -62,15 +61,15 @@ public final class TransactionalLoad implements AutoCloseable {
     private volatile boolean reading = true;
 
     private TransactionalLoad(ClusterFixture cluster, Pace pace) {
-        this.client = GqClient.connect(cluster.bootstrap());
+        this.client = cluster.connect();
         this.pace = pace;
     }
 
     /** @param config settings of both topics */
     public static TransactionalLoad start(ClusterFixture cluster, Map<String, String> config, Pace pace) {
         Topics topics = new Topics(cluster);
-        topics.create(TOPIC, PARTITIONS.size(), cluster.brokers().size(), config);
-        topics.create(COPY_TOPIC, COPY_PARTITIONS.size(), cluster.brokers().size(), config);
+        topics.create(TOPIC, PARTITIONS.size(), 3, config);
+        topics.create(COPY_TOPIC, COPY_PARTITIONS.size(), 3, config);
         TransactionalLoad load = new TransactionalLoad(cluster, pace);
         IntStream.range(0, WRITERS).forEach(n -> load.spawn(load.writers, "ledger-writer-" + n, () -> load.write(n)));
         IntStream.range(0, COPIERS).forEach(n -> load.spawn(load.readers, "ledger-copier-" + n, () -> load.copy(n)));
@@ -132,6 +131,10 @@ public final class TransactionalLoad implements AutoCloseable {
         }
     }
 
+    public TransactionLog transactions() {
+        return transactions;
+    }
+
     /** Starts no more transactions. */
     public void stop() {
         writing = false;
@@ -156,8 +159,7 @@ public final class TransactionalLoad implements AutoCloseable {
         Map<TopicPartition, End> copyEnds = stableEnds(COPY_PARTITIONS, timeout);
         List<Seen> copies = readAll(copyEnds, timeout);
         ends.putAll(copyEnds);
-        return new TransactionHistory(
-                List.copyOf(transactions), List.copyOf(reads), finalRead, copies, copiedBelow(), ends);
+        return new TransactionHistory(transactions.all(), List.copyOf(reads), finalRead, copies, copiedBelow(), ends);
     }
 
     private boolean copied(List<Seen> records) {

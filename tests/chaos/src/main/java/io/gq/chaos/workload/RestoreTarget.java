@@ -1,0 +1,59 @@
+package io.gq.chaos.workload;
+
+import io.gq.cli.Tool;
+import io.gq.client.GqClient;
+import io.gq.core.TopicPartition;
+import io.gq.core.security.Token;
+import io.gq.it.cluster.AdminTool;
+import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.SecureCluster;
+import io.gq.testing.history.CheckResult;
+import io.gq.testing.history.FindingKind;
+import java.nio.file.Path;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Restores a backup into a new cluster of one broker on loopback.
+ *
+ * @param dir of the run
+ * @param token of the workloads if the original enforces security. The new cluster then does too, and is read with the restored token
+ */
+public record RestoreTarget(Path dir, Token.@Nullable Issued token) {
+
+    /** Returns the result of the inspection, or a finding if the point cannot be restored. */
+    CheckResult restore(Path location, long point, Function<GqClient, CheckResult> inspection) {
+        ClusterFixture.Builder builder = ClusterFixture.named("restored")
+                .dir(dir.resolve("restored-" + point))
+                .nodes(1)
+                .set("groups.shards", "4");
+        if (token == null) {
+            try (ClusterFixture cluster = builder.start()) {
+                return restoreInto(cluster, location, point, inspection);
+            }
+        }
+        try (SecureCluster secured = LoadUser.secure(builder)) {
+            secured.startAll();
+            secured.logInWith(token);
+            return restoreInto(secured.cluster(), location, point, inspection);
+        }
+    }
+
+    private static CheckResult restoreInto(
+            ClusterFixture cluster, Path location, long point, Function<GqClient, CheckResult> inspection) {
+        Tool.Run run =
+                new AdminTool(cluster).run("restore", "--from", location.toString(), "--point", Long.toString(point));
+        if (run.exit() != 0) {
+            CheckResult.Builder failed = new CheckResult.Builder();
+            failed.add(
+                    FindingKind.BACKUP_INCOMPLETE,
+                    TopicPartition.CONTROLLER,
+                    -1,
+                    "The restore of point " + point + " failed: " + run.err().strip());
+            return failed.build();
+        }
+        try (GqClient client = cluster.connect()) {
+            return inspection.apply(client);
+        }
+    }
+}
