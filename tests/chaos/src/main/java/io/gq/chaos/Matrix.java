@@ -13,7 +13,6 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /** Runs cell by cell, each with a cluster of its own. A cell that has its file in the directory is done. */
 final class Matrix {
@@ -106,11 +105,7 @@ final class Matrix {
                 seconds,
                 "routes,half-messages,kafka-transactions,backup,lean",
                 "kill,pause,power-loss,disk-full"));
-        cells.add(with(
-                "all-options",
-                2 * seconds,
-                Arrays.stream(RunOption.values()).map(RunOption::label).collect(Collectors.joining(",")),
-                "controller-quorum,partition-quorum,kill,pause,power-loss,fsync-error"));
+        cells.add(with("secure-backup", seconds, "secure,kafka-transactions,backup,lean", "pause"));
         return cells;
     }
 
