@@ -125,9 +125,11 @@ public final class FaultyFiles implements StorageFiles {
     }
 
     /** Drops the failures of calls that are planned and have not happened yet. */
-public synchronized void cancelFaults() { faults.clear(); }
+    public synchronized void cancelFaults() {
+        faults.clear();
+    }
 
-/** Damages a file at rest. */
+    /** Damages a file at rest. */
     public synchronized void flipBit(Path path, long position, int bit) {
         content(path).flipBit(position, bit);
     }

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 public final class SimulatedGroup {
 
     private static final int HEALING_ROUNDS_MAX = 400;
-private static final int JOURNALED_BYTES_MAX = 128 << 10;
+    private static final int JOURNALED_BYTES_MAX = 128 << 10;
 
     /** What runs on the replicas, and who uses it. */
     public interface Workload {

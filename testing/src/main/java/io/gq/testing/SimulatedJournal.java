@@ -12,7 +12,6 @@ import java.util.List;
 /** The payloads in a simulated replica's write-ahead log. It survives every crash. */
 public final class SimulatedJournal {
 
-    
     private static final int WRITES_BEFORE_SYNC = 20;
 
     private final Path directory;
@@ -24,7 +23,8 @@ public final class SimulatedJournal {
     }
 
     /** Takes the store's waiting writes. Returns false if they need a flush instead. */
-    public boolean take(PayloadStore payloads, int bytesMax) { List<FileWrite> taken = payloads.journal(bytesMax);
+    public boolean take(PayloadStore payloads, int bytesMax) {
+        List<FileWrite> taken = payloads.journal(bytesMax);
         if (taken != null) {
             writes.addAll(taken);
         }

@@ -1,18 +1,18 @@
 package io.gq.simulation;
 
-import io.gq.simulation.world.World;
-import java.util.function.Supplier;
-import io.gq.simulation.world.SimulatedProcess;
-import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
-import java.util.Map;
-import org.slf4j.LoggerFactory;
-import java.util.HashMap;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.spi.FilterReply;
+import io.gq.simulation.world.SimulatedProcess;
+import io.gq.simulation.world.World;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
 import org.slf4j.helpers.MessageFormatter;
 
@@ -39,19 +39,32 @@ final class BrokerLogs extends TurboFilter implements AutoCloseable {
 
     @Override
     public FilterReply decide(
-            @Nullable Marker marker, Logger logger, Level level, @Nullable String format, Object @Nullable [] arguments, @Nullable Throwable thrown) {
-        if (format != null && level.isGreaterOrEqual(Level.INFO) && logger.getName().startsWith("io.gq.")) {
-            world.current().filter(SimulatedProcess::alive).ifPresent(process -> record(process.name(), level, format, arguments, thrown));
+            @Nullable Marker marker,
+            Logger logger,
+            Level level,
+            @Nullable String format,
+            Object @Nullable [] arguments,
+            @Nullable Throwable thrown) {
+        if (format != null
+                && level.isGreaterOrEqual(Level.INFO)
+                && logger.getName().startsWith("io.gq.")) {
+            world.current()
+                    .filter(SimulatedProcess::alive)
+                    .ifPresent(process -> record(process.name(), level, format, arguments, thrown));
         }
         return FilterReply.DENY;
     }
 
-    private void record(String source, Level level, String format, Object @Nullable [] arguments, @Nullable Throwable thrown) {
+    private void record(
+            String source, Level level, String format, Object @Nullable [] arguments, @Nullable Throwable thrown) {
         Throwable cause = thrown != null ? thrown : MessageFormatter.getThrowableCandidate(arguments);
-        Supplier<String> line = () -> level + " " + MessageFormatter.arrayFormat(format, arguments).getMessage() + (cause == null ? "" : ": " + cause);
+        Supplier<String> line = () -> level + " "
+                + MessageFormatter.arrayFormat(format, arguments).getMessage() + (cause == null ? "" : ": " + cause);
         world.trace().mix(format.hashCode());
         world.trace().print(source, line);
-        world.trace().reached(states.computeIfAbsent(format, unused -> "log: " + FIELDS.matcher(format).replaceFirst("")));
+        world.trace()
+                .reached(states.computeIfAbsent(
+                        format, unused -> "log: " + FIELDS.matcher(format).replaceFirst("")));
         if (level.isGreaterOrEqual(Level.WARN) && DEFECT.matcher(line.get()).find()) {
             world.fail(new AssertionError(source + " logged a defect: " + line.get(), cause));
         }

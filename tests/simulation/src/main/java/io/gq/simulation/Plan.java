@@ -1,13 +1,13 @@
 package io.gq.simulation;
 
-import io.gq.simulation.workload.Workloads;
-import java.util.SplittableRandom;
-import java.util.random.RandomGenerator;
-import java.util.List;
-import java.util.stream.IntStream;
 import io.gq.simulation.cluster.Fault;
+import io.gq.simulation.workload.Workloads;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 
 /**
  * What a seed's run consists of. Each workload and fault is drawn independently, because leaving things out reaches states that they would
@@ -16,11 +16,21 @@ import java.util.Collection;
  * @param nemeses how many faults can overlap
  * @param idles whether the clients fall silent for a while
  */
-record Plan(long seed, int brokers, boolean secured, List<String> workloads, List<Fault> faults, int nemeses, boolean idles, Duration length) {
+record Plan(
+        long seed,
+        int brokers,
+        boolean secured,
+        List<String> workloads,
+        List<Fault> faults,
+        int nemeses,
+        boolean idles,
+        Duration length) {
 
-    Plan { secured |= workloads.contains(Workloads.NEEDS_SECURITY); }
+    Plan {
+        secured |= workloads.contains(Workloads.NEEDS_SECURITY);
+    }
 
-static Plan of(long seed) {
+    static Plan of(long seed) {
         // Not the run's own stream, so that narrowing a plan changes none of its other choices.
         RandomGenerator random = new SplittableRandom(~seed);
         return new Plan(
@@ -48,7 +58,10 @@ static Plan of(long seed) {
         double share = own.nextInt(10) == 0 ? 1 : own.nextDouble(0.15, 0.65);
         int certain = own.nextInt(all.size());
         List<T> choices = List.copyOf(all);
-        return IntStream.range(0, all.size()).filter(i -> own.nextDouble() < share || i == certain).mapToObj(choices::get).toList();
+        return IntStream.range(0, all.size())
+                .filter(i -> own.nextDouble() < share || i == certain)
+                .mapToObj(choices::get)
+                .toList();
     }
 
     @Override

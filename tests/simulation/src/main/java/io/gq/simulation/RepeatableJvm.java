@@ -1,6 +1,5 @@
 package io.gq.simulation;
 
-import java.util.List;
 import java.lang.reflect.Field;
 
 /**
@@ -17,7 +16,8 @@ final class RepeatableJvm {
     /** Must run first in {@code main}. */
     static void require() {
         if (System.identityHashCode(new Object()) != System.identityHashCode(new Object())) {
-            throw new IllegalStateException("Start the JVM with @tests/simulation/jvm.options, as scripts/simulate.sh does.");
+            throw new IllegalStateException(
+                    "Start the JVM with @tests/simulation/jvm.options, as scripts/simulate.sh does.");
         }
         try {
             Class<?> collections = Class.forName("java.util.ImmutableCollections");
@@ -29,7 +29,8 @@ final class RepeatableJvm {
     }
 
     /** By reflection, because the compiler warns about any direct use of Unsafe. */
-    private static void overwrite(Field constant, String put, Class<?> type, Object value) throws ReflectiveOperationException {
+    private static void overwrite(Field constant, String put, Class<?> type, Object value)
+            throws ReflectiveOperationException {
         Class<?> api = Class.forName("sun.misc.Unsafe");
         Field instance = api.getDeclaredField("theUnsafe");
         instance.setAccessible(true);

@@ -1,51 +1,70 @@
 package io.gq.simulation;
 
-import io.gq.simulation.workload.Workloads;
-import java.util.regex.Pattern;
-import java.nio.file.Path;
-import org.jspecify.annotations.Nullable;
-import java.util.regex.Matcher;
-import java.util.stream.LongStream;
-import java.util.Locale;
-import java.util.List;
-import java.io.IOException;
-import io.gq.simulation.cluster.Fault;
-import java.time.Duration;
 import io.gq.simulation.cluster.ClusterCertificates;
-import java.util.concurrent.Callable;
+import io.gq.simulation.cluster.Fault;
+import io.gq.simulation.workload.Workloads;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
-import picocli.CommandLine.Model.CommandSpec;
-import java.nio.file.Files;
-import java.util.stream.Stream;
 
 /** The command line of the simulation. */
 @Command(
         name = "simulate.sh",
         sortOptions = false,
         usageHelpWidth = 120,
-        description = "Runs three to five brokers in one process, on simulated clocks, disks and networks, under faults. The same seed and options give the same history.",
+        description =
+                "Runs three to five brokers in one process, on simulated clocks, disks and networks, under faults. The same seed and options give the same history.",
         exitCodeListHeading = "Exit codes:%n",
-        exitCodeList = {"0:Every seed passed.", "1:A seed failed.", "2:Usage error.", "4:The build or the tool failed."},
+        exitCodeList = {"0:Every seed passed.", "1:A seed failed.", "2:Usage error.", "4:The build or the tool failed."
+        },
         exitCodeOnExecutionException = 4)
 public final class SimulateCommand implements Callable<Integer> {
 
     private static final Pattern RANGE = Pattern.compile("(\\d{1,18})(?:-(\\d{1,18}))?");
 
-    @Option(names = {"--seed", "--seeds"}, paramLabel = "N|A-B", split = ",", required = true, description = "The seeds to run; a range includes both ends.")
+    @Option(
+            names = {"--seed", "--seeds"},
+            paramLabel = "N|A-B",
+            split = ",",
+            required = true,
+            description = "The seeds to run; a range includes both ends.")
     private List<String> seeds = List.of();
 
-    @Option(names = "--trace", description = "Print faults, the brokers' logs and the clients' operations, with their simulated time.")
+    @Option(
+            names = "--trace",
+            description = "Print faults, the brokers' logs and the clients' operations, with their simulated time.")
     private boolean trace;
 
-    @Option(names = "--only", paramLabel = "WORKLOAD", split = ",", completionCandidates = WorkloadNames.class, description = "Run these workloads in place of the seed's: ${COMPLETION-CANDIDATES}.")
+    @Option(
+            names = "--only",
+            paramLabel = "WORKLOAD",
+            split = ",",
+            completionCandidates = WorkloadNames.class,
+            description = "Run these workloads in place of the seed's: ${COMPLETION-CANDIDATES}.")
     private @Nullable List<String> only;
 
-    @Option(names = "--faults", paramLabel = "FAULT", split = ",", completionCandidates = FaultNames.class, description = "Inject these faults in place of the seed's: ${COMPLETION-CANDIDATES}.")
+    @Option(
+            names = "--faults",
+            paramLabel = "FAULT",
+            split = ",",
+            completionCandidates = FaultNames.class,
+            description = "Inject these faults in place of the seed's: ${COMPLETION-CANDIDATES}.")
     private @Nullable List<String> faults;
 
     @Option(names = "--minutes", paramLabel = "M", description = "Start no further seed after this much real time.")
@@ -57,7 +76,10 @@ public final class SimulateCommand implements Callable<Integer> {
     @Option(names = "--states", description = "List the states that the seeds reached, the rarest first.")
     private boolean states;
 
-    @Option(names = {"-h", "--help"}, usageHelp = true, description = "Show this help.")
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "Show this help.")
     private boolean help;
 
     @Spec
@@ -113,15 +135,22 @@ public final class SimulateCommand implements Callable<Integer> {
                 plan);
         result.failure().ifPresent(failure -> {
             failure.printStackTrace(System.out);
-            System.out.println("Replay it with: scripts/simulate.sh --seed " + plan.seed() + option("--only", only) + option("--faults", faults) + " --trace");
+            System.out.println("Replay it with: scripts/simulate.sh --seed " + plan.seed() + option("--only", only)
+                    + option("--faults", faults) + " --trace");
         });
         return result;
     }
 
     private Plan plan(long seed) {
-        Plan plan = only == null ? Plan.of(seed) : Plan.of(seed).withWorkloads(only.stream().distinct().toList());
+        Plan plan = only == null
+                ? Plan.of(seed)
+                : Plan.of(seed).withWorkloads(only.stream().distinct().toList());
         List<String> names = faults;
-        return names == null ? plan : plan.withFaults(Stream.of(Fault.values()).filter(fault -> names.contains(fault.toString())).toList());
+        return names == null
+                ? plan
+                : plan.withFaults(Stream.of(Fault.values())
+                        .filter(fault -> names.contains(fault.toString()))
+                        .toList());
     }
 
     private LongStream range(String text) {
@@ -133,13 +162,15 @@ public final class SimulateCommand implements Callable<Integer> {
                 return LongStream.rangeClosed(first, last);
             }
         }
-        throw new ParameterException(spec.commandLine(), "--seed: " + text + " (expected: a number, or an ascending range such as 1-100)");
+        throw new ParameterException(
+                spec.commandLine(), "--seed: " + text + " (expected: a number, or an ascending range such as 1-100)");
     }
 
     private void checkNames(String option, @Nullable List<String> given, List<String> known) {
         for (String name : given == null ? List.<String>of() : given) {
             if (!known.contains(name)) {
-                throw new ParameterException(spec.commandLine(), option + ": " + name + " (expected: one of " + known + ")");
+                throw new ParameterException(
+                        spec.commandLine(), option + ": " + name + " (expected: one of " + known + ")");
             }
         }
     }
@@ -158,7 +189,8 @@ public final class SimulateCommand implements Callable<Integer> {
     @SuppressWarnings("serial")
     static final class FaultNames extends ArrayList<String> {
         FaultNames() {
-            super(Stream.concat(Stream.of(Fault.values()).map(Fault::toString), Stream.of("none")).toList());
+            super(Stream.concat(Stream.of(Fault.values()).map(Fault::toString), Stream.of("none"))
+                    .toList());
         }
     }
 }

@@ -1,17 +1,17 @@
 package io.gq.simulation;
 
-import io.gq.simulation.world.World;
-import io.gq.simulation.workload.Stage;
-import io.gq.simulation.world.SimulatedProcess;
-import java.util.random.RandomGenerator;
-import java.util.Map;
-import java.util.List;
-import java.util.LinkedHashMap;
-import java.util.HashMap;
-import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import io.gq.simulation.cluster.Cluster;
 import io.gq.simulation.workload.Client;
+import io.gq.simulation.workload.Stage;
+import io.gq.simulation.world.SimulatedProcess;
+import io.gq.simulation.world.World;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.random.RandomGenerator;
 
 /** Runs the actors of the workloads in one process, which no fault touches. */
 final class SimulatedStage implements Stage {
@@ -46,7 +46,8 @@ final class SimulatedStage implements Stage {
             process.await(actors.keySet().iterator().next(), Duration.ofNanos(deadline - world.nowNanos()));
         }
         if (!actors.isEmpty()) {
-            throw new AssertionError("No progress: " + actors.values() + " did not end within " + timeout.toSeconds() + " s without faults.");
+            throw new AssertionError("No progress: " + actors.values() + " did not end within " + timeout.toSeconds()
+                    + " s without faults.");
         }
     }
 

@@ -1,12 +1,12 @@
 package io.gq.simulation;
 
-import java.util.TreeMap;
 import java.io.PrintStream;
-import java.util.Map;
-import java.util.Locale;
-import java.util.List;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** Adds up the runs of one invocation. */
 final class Summary {

@@ -1,24 +1,20 @@
 package io.gq.simulation.cluster;
 
 import io.gq.simulation.workload.admin.Superuser;
-import java.security.cert.X509Certificate;
 import io.gq.testing.TestCertificates;
-import java.nio.file.Path;
-import org.jspecify.annotations.Nullable;
-import java.util.List;
 import java.io.IOException;
-import java.security.GeneralSecurityException;
-import java.util.ArrayList;
-import java.security.cert.CertificateFactory;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The certificates and the password file of a secured cluster. They are real files, which the brokers' settings name, and affect no history. */
 public final class ClusterCertificates {
 
-    
-
-private static final String BROKER = "broker";
-    
+    private static final String BROKER = "broker";
 
     private final Path directory;
     private @Nullable TestCertificates certificates;
@@ -32,13 +28,15 @@ private static final String BROKER = "broker";
         return certificates().files(BROKER).current().certificate();
     }
 
-    
     X509Certificate admin() {
         return certificates().files(Superuser.NAME).current().certificate();
     }
 
     List<String> settings() {
-        List<String> settings = new ArrayList<>(List.of("security.mode=enforced", "security.admin_password_file=" + passwordFile(), "peer_identities=" + BROKER));
+        List<String> settings = new ArrayList<>(List.of(
+                "security.mode=enforced",
+                "security.admin_password_file=" + passwordFile(),
+                "peer_identities=" + BROKER));
         for (String listener : List.of("grpc", "raft", "raft_replicated", "controller")) {
             String prefix = "listeners." + listener;
             settings.add(prefix + ".protocol=tls");
@@ -50,16 +48,16 @@ private static final String BROKER = "broker";
         return settings;
     }
 
-    
+    private Path passwordFile() {
+        return directory.resolve("admin.password");
+    }
 
-    private Path passwordFile() { return directory.resolve("admin.password"); }
-
-private TestCertificates certificates() {
+    private TestCertificates certificates() {
         if (certificates == null) {
             try {
-                
+
                 Files.writeString(passwordFile(), Superuser.PASSWORD);
-certificates = TestCertificates.make(directory, BROKER, Superuser.NAME);
+                certificates = TestCertificates.make(directory, BROKER, Superuser.NAME);
             } catch (IOException | InterruptedException | GeneralSecurityException e) {
                 throw new IllegalStateException("Cannot create certificates in " + directory + ".", e);
             }

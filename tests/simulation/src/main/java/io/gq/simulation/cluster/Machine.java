@@ -1,29 +1,29 @@
 package io.gq.simulation.cluster;
 
-import java.security.cert.X509Certificate;
+import io.gq.broker.Broker;
+import io.gq.broker.audit.AuditLog;
+import io.gq.broker.config.BrokerConfig;
+import io.gq.broker.config.LiveConfig;
+import io.gq.broker.metrics.BrokerMetrics;
+import io.gq.broker.node.BrokerRuntime;
+import io.gq.broker.node.NodeThreads;
+import io.gq.broker.tls.Certificates;
+import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
+import io.gq.core.NodeId;
+import io.gq.simulation.network.Host;
+import io.gq.simulation.raft.RaftWorld;
+import io.gq.simulation.world.SimulatedProcess;
 import io.gq.simulation.world.World;
 import java.nio.charset.StandardCharsets;
-import io.gq.simulation.world.SimulatedProcess;
-import java.util.random.RandomGenerator;
-import io.gq.simulation.raft.RaftWorld;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
-import io.gq.broker.node.NodeThreads;
-import io.gq.core.NodeId;
-import io.gq.broker.config.LiveConfig;
-import java.time.InstantSource;
-import java.time.Instant;
-import io.gq.simulation.network.Host;
-import io.gq.core.ErrorCode;
-import java.time.Duration;
-import io.gq.broker.node.BrokerRuntime;
-import io.gq.broker.metrics.BrokerMetrics;
-import io.gq.core.BrokerException;
-import io.gq.broker.config.BrokerConfig;
-import io.gq.broker.audit.AuditLog;
-import io.gq.broker.Broker;
-import io.gq.broker.tls.Certificates;
 
 /** A broker's machine. Like a service manager, it starts the broker again whenever that has exited, unless a fault keeps it down. */
 final class Machine {
@@ -66,8 +66,6 @@ final class Machine {
         return Optional.ofNullable(process).filter(SimulatedProcess::alive);
     }
 
-    
-
     void shiftClock(long ms) {
         clockOffsetMs += ms;
     }
@@ -89,12 +87,13 @@ final class Machine {
     /** Asks the broker to stop, as SIGTERM does. */
     void stop() {
         Broker running = broker;
-        process().ifPresent(stopping -> stopping.execute(() -> {
-            if (running != null) {
-                running.close();
-            }
-            stopping.kill();
-        }));
+        process()
+                .ifPresent(stopping -> stopping.execute(() -> {
+                    if (running != null) {
+                        running.close();
+                    }
+                    stopping.kill();
+                }));
     }
 
     void powerOff() {
@@ -102,7 +101,8 @@ final class Machine {
         kill();
     }
 
-    void replaceDisk() { kill();
+    void replaceDisk() {
+        kill();
         disk = new SimulatedDisk(world, this::powerOff);
         raft.erase(node());
     }
@@ -128,7 +128,9 @@ final class Machine {
         Broker starting = new Broker(runtime);
         own.invariant(new MetadataMovesForward(starting.state().images()));
         disk.files().setTimeMs(runtime.clock().millis());
-        own.every(Duration.ofSeconds(1), () -> disk.files().setTimeMs(runtime.clock().millis()));
+        own.every(
+                Duration.ofSeconds(1),
+                () -> disk.files().setTimeMs(runtime.clock().millis()));
         try {
             starting.start();
             broker = starting;

@@ -1,7 +1,7 @@
 package io.gq.simulation.cluster;
 
-import java.util.random.RandomGenerator;
 import java.security.SecureRandom;
+import java.util.random.RandomGenerator;
 
 /** Draws a broker's secrets and ids from the run's seed. */
 final class SeededSecureRandom extends SecureRandom {

@@ -1,10 +1,10 @@
 package io.gq.simulation.cluster;
 
-import io.gq.core.time.Waits;
-import io.gq.simulation.world.SimulatedProcess;
-import io.gq.simulation.world.SerialExecutor;
-import io.gq.core.time.Scheduler;
 import io.gq.broker.node.NodeThreads;
+import io.gq.core.time.Scheduler;
+import io.gq.core.time.Waits;
+import io.gq.simulation.world.SerialExecutor;
+import io.gq.simulation.world.SimulatedProcess;
 import java.util.concurrent.Executor;
 
 /** A broker's executors in a simulated process. Those with one thread keep their order; the pools are unbounded. */

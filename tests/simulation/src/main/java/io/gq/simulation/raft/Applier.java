@@ -1,18 +1,14 @@
 package io.gq.simulation.raft;
 
-import io.gq.core.replication.LogPosition;
-import java.util.List;
-import java.io.IOException;
-import io.gq.core.ErrorCode;
-import java.util.concurrent.CompletableFuture;
 import io.gq.core.BrokerException;
-import java.util.ArrayList;
-import io.gq.core.replication.Entry;
-import io.gq.core.replication.Leadership.Role;
-import io.gq.raft.GroupMembers;
+import io.gq.core.ErrorCode;
+import io.gq.core.replication.LogPosition;
 import io.gq.core.replication.Outcome;
 import io.gq.core.replication.StateMachine;
-import io.gq.core.NotLeaderException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /** Applies committed entries to the state machine, takes its checkpoints and purges the log. */
 final class Applier {
@@ -20,8 +16,8 @@ final class Applier {
     /** Other tasks get a turn after so many entries. */
     private static final int ENTRIES_PER_TASK = 8;
 
-/** A broker with many groups divides the configured entries by this much. A short run needs that to reach checkpoints. */
-private static final int CHECKPOINT_SHARE = 8;
+    /** A broker with many groups divides the configured entries by this much. A short run needs that to reach checkpoints. */
+    private static final int CHECKPOINT_SHARE = 8;
 
     private record Waiter(long index, CompletableFuture<Void> applied) {}
 
@@ -87,7 +83,8 @@ private static final int CHECKPOINT_SHARE = 8;
     void close() {
         List<Waiter> failed = List.copyOf(waiters);
         waiters.clear();
-        failed.forEach(waiter -> waiter.applied().completeExceptionally(new BrokerException(ErrorCode.NOT_READY, "The group is closing.")));
+        failed.forEach(waiter -> waiter.applied()
+                .completeExceptionally(new BrokerException(ErrorCode.NOT_READY, "The group is closing.")));
     }
 
     private boolean hasWork() {
@@ -103,7 +100,8 @@ private static final int CHECKPOINT_SHARE = 8;
             return;
         }
         completeWaiters();
-        if (appliedIndex - Math.max(checkpointIndex, requestedIndex) >= replica.config.checkpointEntries() / CHECKPOINT_SHARE) {
+        if (appliedIndex - Math.max(checkpointIndex, requestedIndex)
+                >= replica.config.checkpointEntries() / CHECKPOINT_SHARE) {
             requestedIndex = appliedIndex;
             if (!machine.requestCheckpoint()) {
                 var unused = checkpoint();
@@ -161,7 +159,9 @@ private static final int CHECKPOINT_SHARE = 8;
 
     private void completeWaiters() {
         if (!waiters.isEmpty()) {
-            List<Waiter> done = waiters.stream().filter(waiter -> waiter.index() <= appliedIndex).toList();
+            List<Waiter> done = waiters.stream()
+                    .filter(waiter -> waiter.index() <= appliedIndex)
+                    .toList();
             waiters.removeIf(waiter -> waiter.index() <= appliedIndex);
             done.forEach(waiter -> waiter.applied().complete(null));
         }

@@ -1,18 +1,12 @@
 package io.gq.simulation.raft;
 
-import java.util.Set;
-import io.gq.raft.RaftConfig;
 import io.gq.core.PeerId;
-import org.jspecify.annotations.Nullable;
 import io.gq.core.replication.LogPosition;
-import java.util.HashSet;
 import io.gq.raft.GroupFailure;
-import io.gq.core.replication.Entry;
-import io.gq.core.replication.Leadership.Role;
-import io.gq.raft.GroupMembers;
-import io.gq.core.replication.Outcome;
-import io.gq.core.replication.StateMachine;
-import io.gq.core.NotLeaderException;
+import io.gq.raft.RaftConfig;
+import java.util.HashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** A replica's election timeout, its campaigns and its votes. A campaign that a timeout starts asks for pre-votes first. */
 final class Elections {
@@ -117,7 +111,9 @@ final class Elections {
 
     private boolean grantsPreVote(Request request, int comparison) {
         boolean led = replica.leader != null
-                || (replica.knownLeader != null && now() - heardNanos < replica.config.electionTimeoutMin().toNanos());
+                || (replica.knownLeader != null
+                        && now() - heardNanos
+                                < replica.config.electionTimeoutMin().toNanos());
         return comparison >= 0 && request.term() > replica.stored.term && !led;
     }
 

@@ -1,30 +1,27 @@
 package io.gq.simulation.raft;
 
-import java.io.UncheckedIOException;
-import io.gq.core.replication.SnapshotReader;
-import org.jspecify.annotations.Nullable;
-import java.util.Map;
-import io.gq.core.replication.LogPosition;
-import java.util.List;
-import java.util.Iterator;
-import java.io.IOException;
-import java.nio.ByteBuffer;
 import io.gq.core.BrokerException;
-import io.gq.core.replication.Entry;
-import io.gq.core.replication.Leadership.Role;
+import io.gq.core.replication.LogPosition;
+import io.gq.core.replication.SnapshotReader;
 import io.gq.raft.GroupMembers;
-import io.gq.core.replication.Outcome;
-import io.gq.core.replication.StateMachine;
-import io.gq.core.NotLeaderException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Takes a leader's entries and snapshots. */
 final class Follower {
 
     /** @param round numbers the leader's confirmations of its leadership */
-    record Append(Progress sender, long epoch, LogPosition previous, List<LogItem> items, long commitIndex, long round) {}
+    record Append(
+            Progress sender, long epoch, LogPosition previous, List<LogItem> items, long commitIndex, long round) {}
 
     /** @param complete false if the copy broke off after these frames */
-    record Snapshot(LogPosition position, Map.Entry<Long, GroupMembers> members, List<ByteBuffer> frames, boolean complete) {}
+    record Snapshot(
+            LogPosition position, Map.Entry<Long, GroupMembers> members, List<ByteBuffer> frames, boolean complete) {}
 
     private final Replica replica;
     private final RaftLog log;
@@ -61,7 +58,8 @@ final class Follower {
             return;
         }
         if (!log.contains(append.previous())) {
-            long hint = append.previous().index() > log.last().index() ? log.last().index() : replica.applier.commitIndex();
+            long hint =
+                    append.previous().index() > log.last().index() ? log.last().index() : replica.applier.commitIndex();
             reply(sender, () -> sender.rejected(append, hint));
             return;
         }
@@ -72,7 +70,8 @@ final class Follower {
             }
         }
         latest = append;
-        agreedIndex = Math.max(agreedIndex, append.previous().index() + append.items().size());
+        agreedIndex =
+                Math.max(agreedIndex, append.previous().index() + append.items().size());
         replica.applier.commit(Math.min(append.commitIndex(), agreedIndex));
         if (append.items().isEmpty() || replica.writer.idle()) {
             acknowledge();
@@ -122,7 +121,8 @@ final class Follower {
     private void truncate(long fromIndex) {
         if (fromIndex <= log.last().index()) {
             if (fromIndex <= replica.applier.commitIndex()) {
-                throw new AssertionError("Group " + replica.id + " would truncate the committed entry " + fromIndex + ".");
+                throw new AssertionError(
+                        "Group " + replica.id + " would truncate the committed entry " + fromIndex + ".");
             }
             replica.writer.truncate(fromIndex);
         }

@@ -1,28 +1,24 @@
 package io.gq.simulation.raft;
 
-import java.util.stream.Stream;
-import java.util.function.Predicate;
-import io.gq.core.PeerId;
-import java.util.Optional;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
-import java.util.Map;
-import io.gq.core.replication.LogPosition;
-import java.util.List;
-import java.util.LinkedHashMap;
-import io.gq.core.ErrorCode;
-import java.time.Duration;
-import java.util.Deque;
-import java.util.concurrent.CompletableFuture;
-import java.nio.ByteBuffer;
 import io.gq.core.BrokerException;
-import java.util.ArrayDeque;
-import io.gq.core.replication.Entry;
-import io.gq.core.replication.Leadership.Role;
-import io.gq.raft.GroupMembers;
+import io.gq.core.ErrorCode;
+import io.gq.core.PeerId;
+import io.gq.core.replication.LogPosition;
 import io.gq.core.replication.Outcome;
-import io.gq.core.replication.StateMachine;
-import io.gq.core.NotLeaderException;
+import io.gq.raft.GroupMembers;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** One term of a leader: its proposals, the commit index, confirmations of its leadership, and its transfer. */
 final class Leader {
@@ -74,7 +70,10 @@ final class Leader {
     }
 
     long lowestMatchIndex() {
-        return followers.values().stream().mapToLong(follower -> follower.matchIndex).min().orElse(Long.MAX_VALUE);
+        return followers.values().stream()
+                .mapToLong(follower -> follower.matchIndex)
+                .min()
+                .orElse(Long.MAX_VALUE);
     }
 
     CompletableFuture<Outcome> propose(ByteBuffer command, @Nullable ByteBuffer payload) {
@@ -84,7 +83,9 @@ final class Leader {
             replica.reached("proposal throttled");
             throw new BrokerException(ErrorCode.THROTTLED, "The group has too many pending proposals.");
         }
-        String refusal = ready ? replica.machine.verify(replica.stored.term, command.asReadOnlyBuffer()) : "The leader is not ready.";
+        String refusal = ready
+                ? replica.machine.verify(replica.stored.term, command.asReadOnlyBuffer())
+                : "The leader is not ready.";
         if (refusal != null) {
             throw new BrokerException(ErrorCode.NOT_READY, refusal);
         }
@@ -93,21 +94,26 @@ final class Leader {
 
     /** Appends a configuration, and completes when it is applied. */
     CompletableFuture<Outcome> configure(GroupMembers members) {
-        List<PeerId> peers = Stream.concat(members.voters().stream(), members.learners().stream()).toList();
-        List.copyOf(followers.keySet()).stream().filter(peer -> !peers.contains(peer)).forEach(this::forget);
+        List<PeerId> peers = Stream.concat(members.voters().stream(), members.learners().stream())
+                .toList();
+        List.copyOf(followers.keySet()).stream()
+                .filter(peer -> !peers.contains(peer))
+                .forEach(this::forget);
         peers.stream().filter(peer -> !peer.equals(replica.self)).forEach(this::track);
         return append(null, null, members);
     }
 
     Progress track(PeerId peer) {
-        return followers.computeIfAbsent(peer, unused -> new Progress(replica, peer, log.last().index() + 1));
+        return followers.computeIfAbsent(
+                peer, unused -> new Progress(replica, peer, log.last().index() + 1));
     }
 
     void forget(PeerId peer) {
         Optional.ofNullable(followers.remove(peer)).ifPresent(Progress::end);
     }
 
-    private CompletableFuture<Outcome> append(@Nullable ByteBuffer command, @Nullable ByteBuffer payload, @Nullable GroupMembers members) {
+    private CompletableFuture<Outcome> append(
+            @Nullable ByteBuffer command, @Nullable ByteBuffer payload, @Nullable GroupMembers members) {
         LogPosition position = new LogPosition(replica.stored.term, log.last().index() + 1);
         Proposal proposal = new Proposal(position.index(), new CompletableFuture<>());
         proposals.add(proposal);
@@ -144,14 +150,16 @@ final class Leader {
                 }
             });
         }
-        while (!reads.isEmpty() && isQuorum(follower -> follower.round >= reads.element().round())) {
+        while (!reads.isEmpty()
+                && isQuorum(follower -> follower.round >= reads.element().round())) {
             Read read = reads.remove();
             read.confirmed().complete(read.index());
         }
     }
 
     private boolean isStored(long index) {
-        return replica.isQuorum(peer -> (peer.equals(replica.self) ? log.flushedIndex() : track(peer).matchIndex) >= index);
+        return replica.isQuorum(
+                peer -> (peer.equals(replica.self) ? log.flushedIndex() : track(peer).matchIndex) >= index);
     }
 
     private boolean isQuorum(Predicate<Progress> condition) {
@@ -189,10 +197,15 @@ final class Leader {
             replica.reached("proposal with an unknown outcome");
         }
         while (!proposals.isEmpty()) {
-            proposals.remove().outcome().completeExceptionally(new BrokerException(ErrorCode.OUTCOME_UNKNOWN, "The leadership ended."));
+            proposals
+                    .remove()
+                    .outcome()
+                    .completeExceptionally(new BrokerException(ErrorCode.OUTCOME_UNKNOWN, "The leadership ended."));
         }
         while (!reads.isEmpty()) {
-            reads.remove().confirmed().completeExceptionally(new BrokerException(ErrorCode.NOT_LEADER, "The leadership ended."));
+            reads.remove()
+                    .confirmed()
+                    .completeExceptionally(new BrokerException(ErrorCode.NOT_LEADER, "The leadership ended."));
         }
         changes.abort(admission -> true, ErrorCode.NOT_LEADER);
     }

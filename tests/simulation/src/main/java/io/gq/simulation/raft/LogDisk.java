@@ -1,12 +1,6 @@
 package io.gq.simulation.raft;
 
 import java.io.IOException;
-import io.gq.core.replication.Entry;
-import io.gq.core.replication.Leadership.Role;
-import io.gq.raft.GroupMembers;
-import io.gq.core.replication.Outcome;
-import io.gq.core.replication.StateMachine;
-import io.gq.core.NotLeaderException;
 
 /** The disk under the Raft logs of a machine. Their content is kept as objects, so only its speed and its failures are simulated. */
 public interface LogDisk {
@@ -17,6 +11,6 @@ public interface LogDisk {
     /** How long a sync takes that starts now. */
     long syncNanos();
 
-/** A replica found its files corrupt, which only certain faults of the disk may cause. */
-void damaged(String what);
+    /** A replica found its files corrupt, which only certain faults of the disk may cause. */
+    void damaged(String what);
 }

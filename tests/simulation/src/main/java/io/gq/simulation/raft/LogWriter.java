@@ -1,20 +1,14 @@
 package io.gq.simulation.raft;
 
-import io.gq.testing.SimulatedJournal;
 import io.gq.core.replication.PayloadStore;
-import org.jspecify.annotations.Nullable;
-import java.io.IOException;
 import io.gq.raft.GroupFailure;
-import java.util.Deque;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletableFuture;
+import io.gq.testing.SimulatedJournal;
+import java.io.IOException;
 import java.util.ArrayDeque;
-import io.gq.core.replication.Entry;
-import io.gq.core.replication.Leadership.Role;
-import io.gq.raft.GroupMembers;
-import io.gq.core.replication.Outcome;
-import io.gq.core.replication.StateMachine;
-import io.gq.core.NotLeaderException;
+import java.util.Deque;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
 
 /** Stores a replica's entries: payloads in the state machine's files or in the journal, and only then the entries themselves. */
 final class LogWriter {
@@ -41,7 +35,11 @@ final class LogWriter {
         CompletableFuture<Void> stored = CompletableFuture.completedFuture(null);
         if (payloads != null && item.payload() != null) {
             try {
-                stored = payloads.write(item.position().term(), item.index(), item.entry().command(), item.payload().asReadOnlyBuffer());
+                stored = payloads.write(
+                        item.position().term(),
+                        item.index(),
+                        item.entry().command(),
+                        item.payload().asReadOnlyBuffer());
             } catch (RuntimeException e) {
                 stored = CompletableFuture.failedFuture(e);
             }
@@ -74,7 +72,9 @@ final class LogWriter {
         if (!scheduled) {
             scheduled = true;
             replica.later(
-                    replica.config.syncedLog() ? replica.host.site.disk().syncNanos() : replica.process.world().latencyNanos(UNSYNCED_WRITE_NANOS),
+                    replica.config.syncedLog()
+                            ? replica.host.site.disk().syncNanos()
+                            : replica.process.world().latencyNanos(UNSYNCED_WRITE_NANOS),
                     this::flush);
         }
     }
@@ -107,7 +107,8 @@ final class LogWriter {
     }
 
     private void storePayloads() {
-        if (payloads == null || writes.stream().allMatch(write -> write.payload().isDone())) {
+        if (payloads == null
+                || writes.stream().allMatch(write -> write.payload().isDone())) {
             return;
         }
         SimulatedJournal journal = replica.stored.journal;

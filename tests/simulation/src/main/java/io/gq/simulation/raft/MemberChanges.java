@@ -1,21 +1,16 @@
 package io.gq.simulation.raft;
 
-import java.util.stream.Stream;
-import java.util.function.Predicate;
-import io.gq.core.PeerId;
-import org.jspecify.annotations.Nullable;
-import io.gq.core.NodeId;
-import io.gq.core.replication.LogPosition;
-import java.util.List;
-import io.gq.core.ErrorCode;
-import java.util.concurrent.CompletableFuture;
 import io.gq.core.BrokerException;
-import io.gq.core.replication.Entry;
-import io.gq.core.replication.Leadership.Role;
+import io.gq.core.ErrorCode;
+import io.gq.core.NodeId;
+import io.gq.core.PeerId;
+import io.gq.core.replication.LogPosition;
 import io.gq.raft.GroupMembers;
-import io.gq.core.replication.Outcome;
-import io.gq.core.replication.StateMachine;
-import io.gq.core.NotLeaderException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** A leader's changes of the configuration, one member at a time. A new voter catches up before it is added. */
 final class MemberChanges {
@@ -40,12 +35,16 @@ final class MemberChanges {
 
     /** Whether a candidate is known to have been removed, and has yet to find that out. */
     boolean hasRemoved(PeerId candidate, LogPosition last) {
-        return leader.ready() && !inProgress() && !leader.followers().containsKey(candidate) && last.index() < log.membersIndex();
+        return leader.ready()
+                && !inProgress()
+                && !leader.followers().containsKey(candidate)
+                && last.index() < log.membersIndex();
     }
 
     CompletableFuture<LogPosition> remove(NodeId node) {
         if (node.equals(replica.self.node())) {
-            throw new BrokerException(ErrorCode.INVALID_REQUEST, "Transfer the leadership before removing node " + node + ".");
+            throw new BrokerException(
+                    ErrorCode.INVALID_REQUEST, "Transfer the leadership before removing node " + node + ".");
         }
         abort(admission -> admission.move() || admission.peer().node().equals(node), ErrorCode.NOT_READY);
         GroupMembers members = log.members();
@@ -96,7 +95,9 @@ final class MemberChanges {
             staged = null;
             GroupMembers members = log.members();
             var unused = change(new GroupMembers(with(members.voters(), admission.peer()), members.learners()))
-                    .handle((done, failure) -> failure == null ? admission.result().complete(null) : admission.result().completeExceptionally(failure));
+                    .handle((done, failure) -> failure == null
+                            ? admission.result().complete(null)
+                            : admission.result().completeExceptionally(failure));
         } else if (!progress.heardWithin(replica.config.stagingTimeout())) {
             abort(any -> true, ErrorCode.NOT_READY);
         }

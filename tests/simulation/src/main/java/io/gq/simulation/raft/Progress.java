@@ -1,22 +1,16 @@
 package io.gq.simulation.raft;
 
-import io.gq.core.replication.SnapshotReader;
-import java.util.random.RandomGenerator;
-import io.gq.core.PeerId;
-import java.util.Objects;
-import io.gq.core.replication.LogPosition;
-import java.util.List;
-import java.io.IOException;
-import java.time.Duration;
-import java.nio.ByteBuffer;
 import io.gq.core.BrokerException;
+import io.gq.core.PeerId;
+import io.gq.core.replication.LogPosition;
+import io.gq.core.replication.SnapshotReader;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
-import io.gq.core.replication.Entry;
-import io.gq.core.replication.Leadership.Role;
-import io.gq.raft.GroupMembers;
-import io.gq.core.replication.Outcome;
-import io.gq.core.replication.StateMachine;
-import io.gq.core.NotLeaderException;
+import java.util.List;
+import java.util.Objects;
+import java.util.random.RandomGenerator;
 
 /** What a leader sends to one follower, and knows of it. A member that is added again gets a new one, so old responses count for nothing. */
 final class Progress {
@@ -67,7 +61,9 @@ final class Progress {
     }
 
     void sendIfNews() {
-        if (nextIndex <= replica.log.last().index() || sentCommitIndex < replica.applier.commitIndex() || sentRound < state().round()) {
+        if (nextIndex <= replica.log.last().index()
+                || sentCommitIndex < replica.applier.commitIndex()
+                || sentRound < state().round()) {
             send();
         }
     }
@@ -79,7 +75,12 @@ final class Progress {
         sentRound = state().round();
         do {
             Follower.Append append = new Follower.Append(
-                    this, epoch, log.position(nextIndex - 1), log.from(nextIndex, ENTRIES_PER_APPEND), sentCommitIndex, sentRound);
+                    this,
+                    epoch,
+                    log.position(nextIndex - 1),
+                    log.from(nextIndex, ENTRIES_PER_APPEND),
+                    sentCommitIndex,
+                    sentRound);
             nextIndex += append.items().size();
             replica.send(peer, other -> other.follower.append(append));
         } while (nextIndex <= log.last().index());

@@ -1,19 +1,15 @@
 package io.gq.simulation.raft;
 
-import java.util.TreeMap;
 import io.gq.core.PeerId;
-import java.util.NavigableMap;
-import java.util.Map;
-import io.gq.core.replication.LogTail;
-import io.gq.core.replication.LogPosition;
-import java.util.List;
-import java.util.ArrayList;
 import io.gq.core.replication.Entry;
-import io.gq.core.replication.Leadership.Role;
+import io.gq.core.replication.LogPosition;
+import io.gq.core.replication.LogTail;
 import io.gq.raft.GroupMembers;
-import io.gq.core.replication.Outcome;
-import io.gq.core.replication.StateMachine;
-import io.gq.core.NotLeaderException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 
 /** A replica's log. The entries up to {@link #flushedIndex} survive a crash. A configuration is in force as soon as it is appended. */
 final class RaftLog {
@@ -56,7 +52,8 @@ final class RaftLog {
     /** A position that was purged is committed, and so matches that of any leader. */
     boolean contains(LogPosition position) {
         return position.index() < before.index()
-                || (position.index() <= last().index() && position(position.index()).equals(position));
+                || (position.index() <= last().index()
+                        && position(position.index()).equals(position));
     }
 
     List<LogItem> from(long index, int countMax) {
@@ -105,7 +102,10 @@ final class RaftLog {
     }
 
     LogTail tail() {
-        List<Entry> commands = items.stream().filter(item -> item.command() != null).map(LogItem::entry).toList();
+        List<Entry> commands = items.stream()
+                .filter(item -> item.command() != null)
+                .map(LogItem::entry)
+                .toList();
         return new LogTail(before.index() + 1, last().index() + 1, commands);
     }
 

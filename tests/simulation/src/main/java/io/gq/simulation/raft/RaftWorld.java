@@ -1,26 +1,20 @@
 package io.gq.simulation.raft;
 
-import io.gq.simulation.world.SimulatedProcess;
-import io.gq.raft.RaftNode;
-import io.gq.raft.RaftHostKind;
-import io.gq.raft.RaftEnvironment;
-import io.gq.raft.RaftConfig;
-import io.gq.core.PeerId;
-import java.util.Optional;
-import io.gq.core.NodeId;
-import java.util.Map;
-import io.gq.core.replication.LogPosition;
-import java.util.LinkedHashMap;
-import io.gq.simulation.network.Host;
-import java.util.HashMap;
 import io.gq.core.GroupId;
+import io.gq.core.NodeId;
+import io.gq.core.PeerId;
+import io.gq.core.replication.LogPosition;
 import io.gq.raft.GroupHost;
-import io.gq.core.replication.Entry;
-import io.gq.core.replication.Leadership.Role;
-import io.gq.raft.GroupMembers;
-import io.gq.core.replication.Outcome;
-import io.gq.core.replication.StateMachine;
-import io.gq.core.NotLeaderException;
+import io.gq.raft.RaftConfig;
+import io.gq.raft.RaftEnvironment;
+import io.gq.raft.RaftHostKind;
+import io.gq.raft.RaftNode;
+import io.gq.simulation.network.Host;
+import io.gq.simulation.world.SimulatedProcess;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
 
 /** The Raft servers of all brokers. It checks that the simulated Raft itself is safe, so that its faults are not blamed on the broker. */
 public final class RaftWorld {
@@ -58,14 +52,16 @@ public final class RaftWorld {
     void elected(GroupId group, long term, PeerId leader) {
         PeerId other = leadersByTerm.put(new Place(group, term), leader);
         if (other != null) {
-            throw new AssertionError("Group " + group + " elected " + other + " and " + leader + " in term " + term + ".");
+            throw new AssertionError(
+                    "Group " + group + " elected " + other + " and " + leader + " in term " + term + ".");
         }
     }
 
     void applied(GroupId group, LogPosition position) {
         Long term = termsByIndex.putIfAbsent(new Place(group, position.index()), position.term());
         if (term != null && term != position.term()) {
-            throw new AssertionError("Group " + group + " applied " + position + " in place of an entry of term " + term + ".");
+            throw new AssertionError(
+                    "Group " + group + " applied " + position + " in place of an entry of term " + term + ".");
         }
     }
 }

@@ -1,27 +1,23 @@
 package io.gq.simulation.raft;
 
-import io.gq.simulation.world.SimulatedProcess;
-import io.gq.raft.RaftConfig;
-import java.util.function.Predicate;
-import io.gq.core.PeerId;
-import java.util.Optional;
-import org.jspecify.annotations.Nullable;
-import io.gq.core.replication.LogPosition;
-import java.util.List;
-import io.gq.core.replication.Leadership;
-import java.io.IOException;
-import io.gq.core.GroupId;
-import io.gq.raft.GroupFailure;
-import io.gq.core.ErrorCode;
-import java.util.function.Consumer;
 import io.gq.core.BrokerException;
-import java.util.ArrayList;
-import io.gq.core.replication.Entry;
+import io.gq.core.ErrorCode;
+import io.gq.core.GroupId;
+import io.gq.core.PeerId;
+import io.gq.core.replication.Leadership;
 import io.gq.core.replication.Leadership.Role;
-import io.gq.raft.GroupMembers;
-import io.gq.core.replication.Outcome;
+import io.gq.core.replication.LogPosition;
 import io.gq.core.replication.StateMachine;
-import io.gq.core.NotLeaderException;
+import io.gq.raft.GroupFailure;
+import io.gq.raft.RaftConfig;
+import io.gq.simulation.world.SimulatedProcess;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** An open replica: its term and role, and the parts that act in each role. */
 final class Replica {
@@ -40,10 +36,14 @@ final class Replica {
     final Elections elections;
 
     /** Set while this replica leads. */
-    @Nullable Leader leader;
+    @Nullable
+    Leader leader;
 
-    @Nullable PeerId knownLeader;
-    @Nullable String condemned;
+    @Nullable
+    PeerId knownLeader;
+
+    @Nullable
+    String condemned;
 
     private final List<Runnable> leaderListeners = new ArrayList<>();
     private boolean fenced;
@@ -188,7 +188,11 @@ final class Replica {
         } else {
             role = isVoter() ? Role.FOLLOWER : Role.LEARNER;
         }
-        return new Leadership(role, stored.term, Optional.ofNullable(knownLeader).map(PeerId::node), leader != null && leader.ready());
+        return new Leadership(
+                role,
+                stored.term,
+                Optional.ofNullable(knownLeader).map(PeerId::node),
+                leader != null && leader.ready());
     }
 
     /** Stops the replica. A defect of the state machine fails the run. */

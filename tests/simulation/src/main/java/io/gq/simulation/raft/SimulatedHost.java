@@ -1,46 +1,41 @@
 package io.gq.simulation.raft;
 
-import java.io.UncheckedIOException;
-import io.gq.raft.StateMachineFactory;
-import io.gq.testing.SimulatedJournal;
-import java.util.Set;
-import io.gq.raft.RaftNode;
-import io.gq.raft.RaftHostKind;
-import io.gq.raft.RaftEnvironment;
-import io.gq.raft.RaftConfig;
-import io.gq.raft.Presence;
-import io.gq.core.PeerId;
-import java.nio.file.Path;
-import java.util.OptionalLong;
-import java.util.Optional;
-import java.util.Objects;
-import io.gq.core.NodeId;
-import java.util.Map;
-import io.gq.core.replication.LogPosition;
-import java.util.List;
-import java.util.LinkedHashSet;
-import java.util.LinkedHashMap;
-import io.gq.simulation.network.Link;
-import java.io.IOException;
-import java.util.HashMap;
-import io.gq.raft.GroupTrust;
-import io.gq.raft.GroupReplica;
-import io.gq.core.GroupId;
-import io.gq.raft.GroupHost;
-import io.gq.raft.GroupFailure;
-import io.gq.core.Feature;
-import io.gq.core.ErrorCode;
-import io.gq.raft.Distrust;
-import io.gq.core.replication.DamagedReplicaException;
-import java.util.function.Consumer;
-import java.util.Collection;
 import io.gq.core.BrokerException;
-import io.gq.core.replication.Entry;
-import io.gq.core.replication.Leadership.Role;
-import io.gq.raft.GroupMembers;
-import io.gq.core.replication.Outcome;
+import io.gq.core.ErrorCode;
+import io.gq.core.Feature;
+import io.gq.core.GroupId;
+import io.gq.core.NodeId;
+import io.gq.core.PeerId;
+import io.gq.core.replication.DamagedReplicaException;
+import io.gq.core.replication.LogPosition;
 import io.gq.core.replication.StateMachine;
-import io.gq.core.NotLeaderException;
+import io.gq.raft.Distrust;
+import io.gq.raft.GroupFailure;
+import io.gq.raft.GroupHost;
+import io.gq.raft.GroupReplica;
+import io.gq.raft.GroupTrust;
+import io.gq.raft.Presence;
+import io.gq.raft.RaftConfig;
+import io.gq.raft.RaftEnvironment;
+import io.gq.raft.RaftHostKind;
+import io.gq.raft.RaftNode;
+import io.gq.raft.StateMachineFactory;
+import io.gq.simulation.network.Link;
+import io.gq.testing.SimulatedJournal;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Consumer;
 
 /** A Raft server: it opens, closes and deletes replicas, and carries their messages. */
 final class SimulatedHost implements GroupHost {
@@ -80,7 +75,8 @@ final class SimulatedHost implements GroupHost {
         }
         Link link = site.host().linkTo(target.site.host());
         if (link.open()) {
-            link.send(() -> target.site.process().dispatch(() -> target.replica(group).ifPresent(message)));
+            link.send(() ->
+                    target.site.process().dispatch(() -> target.replica(group).ifPresent(message)));
         }
     }
 
@@ -167,7 +163,9 @@ final class SimulatedHost implements GroupHost {
             String what = String.valueOf(e.getMessage());
             site.disk().damaged(group + ": " + what);
             trust.add(group, Distrust.damaged(what));
-            site.process().execute(() -> environment.listener().failed(group, new GroupFailure(GroupFailure.Kind.DAMAGED, what, e)));
+            site.process()
+                    .execute(() ->
+                            environment.listener().failed(group, new GroupFailure(GroupFailure.Kind.DAMAGED, what, e)));
             throw new BrokerException(ErrorCode.REPLICA_DAMAGED, "group: " + group + ": " + what, e);
         } catch (IOException | RuntimeException e) {
             machine.close();
@@ -214,7 +212,9 @@ final class SimulatedHost implements GroupHost {
     }
 
     private Optional<Replica> replica(GroupId group) {
-        return Optional.ofNullable(open.get(group)).map(SimulatedReplica::replica).filter(replica -> !replica.fenced());
+        return Optional.ofNullable(open.get(group))
+                .map(SimulatedReplica::replica)
+                .filter(replica -> !replica.fenced());
     }
 
     @Override
@@ -224,7 +224,8 @@ final class SimulatedHost implements GroupHost {
 
     @Override
     public void storageFailed(GroupId group, Exception cause) {
-        replica(group).ifPresent(replica -> replica.fail(GroupFailure.Kind.STORAGE, "write of the state machine", cause));
+        replica(group)
+                .ifPresent(replica -> replica.fail(GroupFailure.Kind.STORAGE, "write of the state machine", cause));
     }
 
     @Override
@@ -298,7 +299,9 @@ final class SimulatedHost implements GroupHost {
 
     @Override
     public boolean hears(NodeId from) {
-        return raft.server(node.kind(), from).filter(server -> server.site.process().alive()).isPresent();
+        return raft.server(node.kind(), from)
+                .filter(server -> server.site.process().alive())
+                .isPresent();
     }
 
     /** Messages need no connection here. */

@@ -1,38 +1,36 @@
 package io.gq.simulation.raft;
 
-import io.gq.raft.VoterPosition;
-import java.util.function.Supplier;
-import io.gq.core.replication.SnapshotReader;
-import java.util.Set;
-import io.gq.core.time.Scheduler;
-import io.gq.core.PeerId;
-import java.util.Optional;
-import org.jspecify.annotations.Nullable;
-import io.gq.core.NodeId;
-import java.util.Map;
-import io.gq.core.replication.LogPosition;
-import java.util.List;
-import io.gq.core.replication.Leadership;
-import java.io.IOException;
-import java.util.HashMap;
-import io.gq.raft.GroupStatus;
-import io.gq.raft.GroupReplica;
-import io.gq.core.GroupId;
-import io.gq.core.ErrorCode;
-import java.time.Duration;
-import io.gq.raft.leader.CopyThrottle;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
-import java.util.Collection;
-import java.nio.ByteBuffer;
 import io.gq.core.BrokerException;
-import io.gq.core.replication.Entry;
+import io.gq.core.ErrorCode;
+import io.gq.core.GroupId;
+import io.gq.core.NodeId;
+import io.gq.core.PeerId;
+import io.gq.core.replication.Leadership;
 import io.gq.core.replication.Leadership.Role;
-import io.gq.raft.GroupMembers;
+import io.gq.core.replication.LogPosition;
 import io.gq.core.replication.Outcome;
+import io.gq.core.replication.SnapshotReader;
 import io.gq.core.replication.StateMachine;
-import io.gq.core.NotLeaderException;
+import io.gq.core.time.Scheduler;
+import io.gq.raft.GroupMembers;
+import io.gq.raft.GroupReplica;
+import io.gq.raft.GroupStatus;
+import io.gq.raft.VoterPosition;
+import io.gq.raft.leader.CopyThrottle;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** A replica as the broker sees it, with the error codes that the adapter for Ratis returns. */
 final class SimulatedReplica implements GroupReplica {
@@ -112,7 +110,8 @@ final class SimulatedReplica implements GroupReplica {
             PeerId target = members().voters().stream()
                     .filter(peer -> peer.node().equals(to))
                     .findFirst()
-                    .orElseThrow(() -> new BrokerException(ErrorCode.INVALID_REQUEST, "node: " + to + " (expected: a voter)"));
+                    .orElseThrow(() ->
+                            new BrokerException(ErrorCode.INVALID_REQUEST, "node: " + to + " (expected: a voter)"));
             Leader leader = readyLeader();
             if (!target.equals(replica.self)) {
                 leader.transferTo(target, timeout);
@@ -171,7 +170,8 @@ final class SimulatedReplica implements GroupReplica {
     @Override
     public Optional<VoterPosition> standing() {
         Leadership leadership = leadership();
-        Set<NodeId> voters = replica.log.members().voters().stream().map(PeerId::node).collect(Collectors.toSet());
+        Set<NodeId> voters =
+                replica.log.members().voters().stream().map(PeerId::node).collect(Collectors.toSet());
         return leadership.role() == Role.FOLLOWER
                 ? Optional.of(new VoterPosition(leadership.leader(), leadership.term(), replica.log.last(), voters))
                 : Optional.empty();
@@ -206,7 +206,9 @@ final class SimulatedReplica implements GroupReplica {
 
     @Override
     public boolean isCommittedVoter(PeerId peer) {
-        return leadership().ready() && hasCommittedMembers() && members().voters().contains(peer);
+        return leadership().ready()
+                && hasCommittedMembers()
+                && members().voters().contains(peer);
     }
 
     @Override
@@ -227,7 +229,8 @@ final class SimulatedReplica implements GroupReplica {
     }
 
     @Override
-    public CompletableFuture<LogPosition> retire(NodeId node, Collection<NodeId> remaining, Runnable check, Duration timeout) {
+    public CompletableFuture<LogPosition> retire(
+            NodeId node, Collection<NodeId> remaining, Runnable check, Duration timeout) {
         return within(timeout, ErrorCode.NO_QUORUM, () -> {
             Leader leader = readyLeader();
             check.run();
@@ -236,7 +239,8 @@ final class SimulatedReplica implements GroupReplica {
                     .filter(peer -> peer.equals(replica.self) || isHealthy(leader.track(peer)))
                     .count();
             if (votes(node) && 2 * healthy <= remaining.size()) {
-                throw new BrokerException(ErrorCode.NO_QUORUM, "Too few of the remaining replicas are responsive voters.");
+                throw new BrokerException(
+                        ErrorCode.NO_QUORUM, "Too few of the remaining replicas are responsive voters.");
             }
             return leader.changes().remove(node);
         });
@@ -247,11 +251,13 @@ final class SimulatedReplica implements GroupReplica {
     }
 
     private boolean isHealthy(Progress follower) {
-        return follower.matchIndex >= replica.log.membersIndex() && follower.heardWithin(replica.config.electionTimeoutMax());
+        return follower.matchIndex >= replica.log.membersIndex()
+                && follower.heardWithin(replica.config.electionTimeoutMax());
     }
 
     @Override
-    public CompletableFuture<Void> admit(PeerId peer, @Nullable CopyThrottle throttle, Runnable check, Duration timeout) {
+    public CompletableFuture<Void> admit(
+            PeerId peer, @Nullable CopyThrottle throttle, Runnable check, Duration timeout) {
         return within(timeout, ErrorCode.TIMEOUT, () -> {
             Leader leader = readyLeader();
             check.run();
@@ -310,7 +316,14 @@ final class SimulatedReplica implements GroupReplica {
         }
         Applier applier = replica.applier;
         return new GroupStatus(
-                leadership(), members().voters(), members().learners(), lastIndex, applier.commitIndex(), applier.appliedIndex(), applier.checkpointIndex(), lags);
+                leadership(),
+                members().voters(),
+                members().learners(),
+                lastIndex,
+                applier.commitIndex(),
+                applier.appliedIndex(),
+                applier.checkpointIndex(),
+                lags);
     }
 
     private Leader leader() {
@@ -344,10 +357,13 @@ final class SimulatedReplica implements GroupReplica {
         }
     }
 
-    private <T extends @Nullable Object> CompletableFuture<T> within(Duration timeout, ErrorCode late, Supplier<CompletableFuture<T>> call) {
+    private <T extends @Nullable Object> CompletableFuture<T> within(
+            Duration timeout, ErrorCode late, Supplier<CompletableFuture<T>> call) {
         CompletableFuture<T> bounded = new CompletableFuture<>();
         Scheduler.Cancellable timer = replica.process.after(
-                timeout, () -> bounded.completeExceptionally(new BrokerException(late, "A call of group " + id() + " timed out.")));
+                timeout,
+                () -> bounded.completeExceptionally(
+                        new BrokerException(late, "A call of group " + id() + " timed out.")));
         var unused = call(call).whenComplete((value, failure) -> {
             timer.cancel();
             if (failure == null) {

@@ -1,21 +1,15 @@
 package io.gq.simulation.raft;
 
-import java.util.Set;
-import io.gq.raft.PayloadExamination;
-import java.util.Optional;
-import java.util.Map;
-import io.gq.core.replication.LogPosition;
-import io.gq.raft.GroupTrust;
 import io.gq.core.GroupId;
-import io.gq.raft.DistrustedHolding;
+import io.gq.core.replication.LogPosition;
 import io.gq.raft.Distrust;
+import io.gq.raft.DistrustedHolding;
+import io.gq.raft.GroupTrust;
+import io.gq.raft.PayloadExamination;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
-import io.gq.core.replication.Entry;
-import io.gq.core.replication.Leadership.Role;
-import io.gq.raft.GroupMembers;
-import io.gq.core.replication.Outcome;
-import io.gq.core.replication.StateMachine;
-import io.gq.core.NotLeaderException;
 
 /** The marks of a server's distrusted groups. */
 record SimulatedTrust(Map<GroupId, StoredGroup> stored) implements GroupTrust {

@@ -1,22 +1,18 @@
 package io.gq.simulation.raft;
 
-import io.gq.core.io.StorageFiles;
-import io.gq.testing.SimulatedJournal;
 import io.gq.core.PeerId;
+import io.gq.core.io.StorageFiles;
+import io.gq.core.replication.DamagedReplicaException;
+import io.gq.core.replication.LogPosition;
+import io.gq.core.replication.StateMachine;
+import io.gq.raft.Distrust;
+import io.gq.raft.GroupMembers;
+import io.gq.testing.SimulatedJournal;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import java.util.Map;
-import io.gq.core.replication.LogPosition;
-import java.util.List;
-import java.io.IOException;
-import io.gq.raft.Distrust;
-import io.gq.core.replication.DamagedReplicaException;
-import io.gq.core.replication.Entry;
-import io.gq.core.replication.Leadership.Role;
-import io.gq.raft.GroupMembers;
-import io.gq.core.replication.Outcome;
-import io.gq.core.replication.StateMachine;
-import io.gq.core.NotLeaderException;
 
 /** What a machine's disk holds of a Raft group, apart from the state machine's own files. It outlives the broker's process. */
 final class StoredGroup {
@@ -30,7 +26,9 @@ final class StoredGroup {
     final @Nullable SimulatedJournal journal;
 
     long term;
-    @Nullable PeerId votedFor;
+
+    @Nullable
+    PeerId votedFor;
 
     /** Stays -1 unless the server logs its commit index. */
     long commitIndex = -1;
@@ -38,7 +36,9 @@ final class StoredGroup {
     /** The configuration of a snapshot that may have been installed although the log was not reset. */
     Map.@Nullable Entry<Long, GroupMembers> snapshotMembers;
 
-    @Nullable Distrust distrust;
+    @Nullable
+    Distrust distrust;
+
     boolean deleting;
 
     StoredGroup(List<PeerId> founders, LogPosition dismissal, @Nullable SimulatedJournal journal) {
@@ -55,7 +55,8 @@ final class StoredGroup {
         }
         LogPosition position = machine.open(log.tail());
         if (position.index() < log.before().index()) {
-            throw new DamagedReplicaException("the checkpoint " + position + " precedes the log's start " + log.before());
+            throw new DamagedReplicaException(
+                    "the checkpoint " + position + " precedes the log's start " + log.before());
         }
         if (!log.contains(position)) {
             log.reset(position, Objects.requireNonNull(snapshotMembers, "the checkpoint is ahead of the log"));

@@ -1,32 +1,16 @@
 package io.gq.simulation.workload.admin;
 
-import static io.gq.simulation.workload.client.Checks.require;
-
-import io.gq.simulation.workload.Workload;
 import io.gq.simulation.workload.Stage;
-import java.util.Optional;
-import java.util.Map;
-import java.util.List;
-import java.time.Duration;
-import java.util.ArrayList;
-import io.gq.simulation.workload.client.Router;
-import io.gq.simulation.workload.client.Topic;
-import io.gq.simulation.workload.client.Log;
-import io.gq.simulation.workload.client.Producer;
+import io.gq.simulation.workload.Workload;
 import io.gq.simulation.workload.client.Checks;
 import io.gq.simulation.workload.client.Draw;
-import io.gq.simulation.workload.client.CallFailure;
-import io.gq.simulation.workload.client.NewRecord;
-import io.gq.simulation.workload.client.Produced;
-import io.gq.simulation.workload.client.StoredRecord;
-import io.gq.simulation.workload.client.Batch;
-import io.gq.simulation.workload.client.LogReader;
-import io.gq.proto.v1.TopicInfo;
-import io.gq.proto.v1.PartitionInfo;
-import io.gq.proto.v1.ReplicaVerification;
-import io.gq.proto.v1.AclBinding;
-import io.gq.proto.v1.MoveProgress;
-import io.grpc.StatusRuntimeException;
+import io.gq.simulation.workload.client.Router;
+import io.gq.simulation.workload.client.Topic;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /**
  * Grants access and withdraws it again, each time to a new user. Once a broker has seen a withdrawal, no request of that user may succeed
@@ -75,7 +59,8 @@ public final class AccessWorkload implements Workload {
 
     @Override
     public void verify() {
-        Grant fresh = Grant.create(stage, new Operator(stage), "user-last").orElseThrow(() -> new AssertionError("Access cannot be granted."));
+        Grant fresh = Grant.create(stage, new Operator(stage), "user-last")
+                .orElseThrow(() -> new AssertionError("Access cannot be granted."));
         for (int node : stage.brokers()) {
             Checks.eventually(stage, () -> "broker " + node + " admits a new user", () -> fresh.probe(node));
         }
@@ -83,7 +68,8 @@ public final class AccessWorkload implements Workload {
         grants.add(fresh);
         for (Grant grant : grants) {
             for (int node : stage.brokers()) {
-                Checks.eventually(stage, () -> "broker " + node + " rejects " + grant, () -> grant.hasSeenWithdrawal(node));
+                Checks.eventually(
+                        stage, () -> "broker " + node + " rejects " + grant, () -> grant.hasSeenWithdrawal(node));
                 grant.probe(node);
             }
         }

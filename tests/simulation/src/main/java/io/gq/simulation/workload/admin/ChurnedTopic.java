@@ -2,39 +2,32 @@ package io.gq.simulation.workload.admin;
 
 import static io.gq.simulation.workload.client.Checks.require;
 
-import io.gq.core.TopicPartition;
-import io.gq.simulation.workload.Stage;
-import io.gq.proto.v1.QueuesGrpc;
-import java.util.Optional;
-import io.gq.proto.v1.ListQueuesRequest;
 import io.gq.core.ErrorCode;
-import java.time.Duration;
-import io.gq.proto.v1.DeleteTopicRequest;
-import io.gq.proto.v1.DeleteQueueRequest;
-import io.gq.proto.v1.CreateTopicRequest;
-import io.gq.proto.v1.CreateQueueRequest;
-import io.gq.proto.v1.AlterTopicRequest;
-import io.gq.proto.v1.AlterQueueRequest;
-import io.gq.proto.v1.AdminGrpc;
+import io.gq.core.TopicPartition;
 import io.gq.proto.v1.AddPartitionsRequest;
-import io.gq.simulation.workload.client.Router;
-import io.gq.simulation.workload.client.Topic;
-import io.gq.simulation.workload.client.Log;
-import io.gq.simulation.workload.client.Producer;
+import io.gq.proto.v1.AdminGrpc;
+import io.gq.proto.v1.AlterQueueRequest;
+import io.gq.proto.v1.AlterTopicRequest;
+import io.gq.proto.v1.CreateQueueRequest;
+import io.gq.proto.v1.CreateTopicRequest;
+import io.gq.proto.v1.DeleteQueueRequest;
+import io.gq.proto.v1.DeleteTopicRequest;
+import io.gq.proto.v1.ListQueuesRequest;
+import io.gq.proto.v1.QueuesGrpc;
+import io.gq.proto.v1.TopicInfo;
+import io.gq.simulation.workload.Stage;
+import io.gq.simulation.workload.client.CallFailure;
 import io.gq.simulation.workload.client.Checks;
 import io.gq.simulation.workload.client.Draw;
-import io.gq.simulation.workload.client.CallFailure;
+import io.gq.simulation.workload.client.Log;
 import io.gq.simulation.workload.client.NewRecord;
 import io.gq.simulation.workload.client.Produced;
+import io.gq.simulation.workload.client.Producer;
+import io.gq.simulation.workload.client.Router;
 import io.gq.simulation.workload.client.StoredRecord;
-import io.gq.simulation.workload.client.Batch;
-import io.gq.simulation.workload.client.LogReader;
-import io.gq.proto.v1.TopicInfo;
-import io.gq.proto.v1.PartitionInfo;
-import io.gq.proto.v1.ReplicaVerification;
-import io.gq.proto.v1.AclBinding;
-import io.gq.proto.v1.MoveProgress;
-import io.grpc.StatusRuntimeException;
+import io.gq.simulation.workload.client.Topic;
+import java.time.Duration;
+import java.util.Optional;
 
 /** One topic name, with what its only operator knows of it. After a change with an unknown outcome the name is left alone. */
 final class ChurnedTopic {
@@ -73,35 +66,80 @@ final class ChurnedTopic {
             return;
         }
         certain = change(node, dice) == Operator.Outcome.DONE;
-        require(!certain || shows(node).orElse(true), "Broker %s does not show the change of %s that it has acknowledged.", node, name);
+        require(
+                !certain || shows(node).orElse(true),
+                "Broker %s does not show the change of %s that it has acknowledged.",
+                node,
+                name);
     }
 
     private Operator.Outcome change(int node, int dice) {
         if (partitions == 0) {
             generation++;
             partitions = Draw.between(stage.random(), 1, PARTITIONS_MAX - 1);
-            CreateTopicRequest.Builder request = CreateTopicRequest.newBuilder().setName(name).setPartitions(partitions).setReplicas(Topic.REPLICAS);
-            return operator.changeAt(node, AdminGrpc.getCreateTopicMethod(), request.putConfig(SETTING, String.valueOf(++setting)).build(), ErrorCode.INVALID_REPLICAS); } else if (dice < 5) {
+            CreateTopicRequest.Builder request = CreateTopicRequest.newBuilder()
+                    .setName(name)
+                    .setPartitions(partitions)
+                    .setReplicas(Topic.REPLICAS);
+            return operator.changeAt(
+                    node,
+                    AdminGrpc.getCreateTopicMethod(),
+                    request.putConfig(SETTING, String.valueOf(++setting)).build(),
+                    ErrorCode.INVALID_REPLICAS);
+        } else if (dice < 5) {
             return changeQueue(node);
         } else if (dice == 5 && partitions < PARTITIONS_MAX) {
-            return operator.changeAt(node, AdminGrpc.getAddPartitionsMethod(), AddPartitionsRequest.newBuilder().setName(name).setPartitions(++partitions).build(), ErrorCode.INVALID_REPLICAS);
+            return operator.changeAt(
+                    node,
+                    AdminGrpc.getAddPartitionsMethod(),
+                    AddPartitionsRequest.newBuilder()
+                            .setName(name)
+                            .setPartitions(++partitions)
+                            .build(),
+                    ErrorCode.INVALID_REPLICAS);
         } else if (dice < 8) {
-            return operator.changeAt(node, AdminGrpc.getAlterTopicMethod(), AlterTopicRequest.newBuilder().setName(name).putSet(SETTING, String.valueOf(++setting)).build());
+            return operator.changeAt(
+                    node,
+                    AdminGrpc.getAlterTopicMethod(),
+                    AlterTopicRequest.newBuilder()
+                            .setName(name)
+                            .putSet(SETTING, String.valueOf(++setting))
+                            .build());
         }
         partitions = 0;
         queue = false;
-        return operator.changeAt(node, AdminGrpc.getDeleteTopicMethod(), DeleteTopicRequest.newBuilder().setName(name).build());
+        return operator.changeAt(
+                node,
+                AdminGrpc.getDeleteTopicMethod(),
+                DeleteTopicRequest.newBuilder().setName(name).build());
     }
 
     private Operator.Outcome changeQueue(int node) {
         if (!queue) {
             queue = true;
-            return operator.changeAt(node, QueuesGrpc.getCreateMethod(), CreateQueueRequest.newBuilder().setName(name).setTopic(name).setDeadLetterTopic("churn-dead").build(), ErrorCode.INVALID_REPLICAS);
+            return operator.changeAt(
+                    node,
+                    QueuesGrpc.getCreateMethod(),
+                    CreateQueueRequest.newBuilder()
+                            .setName(name)
+                            .setTopic(name)
+                            .setDeadLetterTopic("churn-dead")
+                            .build(),
+                    ErrorCode.INVALID_REPLICAS);
         } else if (stage.random().nextBoolean()) {
-            return operator.changeAt(node, QueuesGrpc.getAlterMethod(), AlterQueueRequest.newBuilder().setName(name).setPaused(stage.random().nextBoolean()).build());
+            return operator.changeAt(
+                    node,
+                    QueuesGrpc.getAlterMethod(),
+                    AlterQueueRequest.newBuilder()
+                            .setName(name)
+                            .setPaused(stage.random().nextBoolean())
+                            .build());
         }
         queue = false;
-        return operator.changeAt(node, QueuesGrpc.getDeleteMethod(), DeleteQueueRequest.newBuilder().setName(name).build());
+        return operator.changeAt(
+                node,
+                QueuesGrpc.getDeleteMethod(),
+                DeleteQueueRequest.newBuilder().setName(name).build());
     }
 
     private void write() {
@@ -121,11 +159,17 @@ final class ChurnedTopic {
     /** Whether the broker's metadata matches; empty if it does not respond. */
     private Optional<Boolean> shows(int node) {
         return operator.read(() -> {
-            boolean queueListed = operator.router().call(node, QueuesGrpc.getListMethod(), ListQueuesRequest.getDefaultInstance()).getQueuesList().stream()
+            boolean queueListed = operator
+                    .router()
+                    .call(node, QueuesGrpc.getListMethod(), ListQueuesRequest.getDefaultInstance())
+                    .getQueuesList()
+                    .stream()
                     .anyMatch(listed -> listed.getName().equals(name));
             try {
                 TopicInfo topic = operator.router().lookUp(node, name);
-                return topic.getPartitionsCount() == partitions && String.valueOf(setting).equals(topic.getConfigMap().get(SETTING)) && queueListed == queue;
+                return topic.getPartitionsCount() == partitions
+                        && String.valueOf(setting).equals(topic.getConfigMap().get(SETTING))
+                        && queueListed == queue;
             } catch (CallFailure e) {
                 if (!e.is(ErrorCode.UNKNOWN_TOPIC)) {
                     throw e;
@@ -138,16 +182,29 @@ final class ChurnedTopic {
     void verifyAndDelete(Router router) {
         if (certain) {
             for (int node : stage.brokers()) {
-                Checks.eventually(stage, () -> "broker " + node + " shows the last change of " + name, () -> shows(node).orElse(false));
+                Checks.eventually(
+                        stage,
+                        () -> "broker " + node + " shows the last change of " + name,
+                        () -> shows(node).orElse(false));
             }
         }
         if (certain && partitions > 0) {
-            for (StoredRecord record : Log.read(router, new TopicPartition(name, 0)).records()) {
-                require(record.value().equals(value()), "Topic %s holds a record of a deleted one: %s", value(), record);
+            for (StoredRecord record :
+                    Log.read(router, new TopicPartition(name, 0)).records()) {
+                require(
+                        record.value().equals(value()),
+                        "Topic %s holds a record of a deleted one: %s",
+                        value(),
+                        record);
             }
         }
         try {
-            router.atAny(AdminGrpc.getDeleteTopicMethod(), DeleteTopicRequest.newBuilder().setName(name).setWaitMs(3_000).build());
+            router.atAny(
+                    AdminGrpc.getDeleteTopicMethod(),
+                    DeleteTopicRequest.newBuilder()
+                            .setName(name)
+                            .setWaitMs(3_000)
+                            .build());
         } catch (CallFailure e) {
             require(e.is(ErrorCode.UNKNOWN_TOPIC), "Topic %s cannot be deleted: %s", name, e.getMessage());
         }

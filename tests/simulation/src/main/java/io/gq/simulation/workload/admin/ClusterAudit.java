@@ -2,36 +2,24 @@ package io.gq.simulation.workload.admin;
 
 import static io.gq.simulation.workload.client.Checks.require;
 
-import io.gq.proto.v1.VerifyPartitionResponse;
-import io.gq.proto.v1.VerifyPartitionRequest;
-import io.gq.core.TopicPartition;
-import io.gq.simulation.workload.Stage;
-import io.gq.proto.v1.ListTopicsRequest;
-import java.util.List;
-import java.util.function.Function;
-import io.gq.core.ErrorCode;
-import java.time.Duration;
 import io.gq.core.CoordinatorTopic;
-import java.util.ArrayList;
+import io.gq.core.ErrorCode;
+import io.gq.core.TopicPartition;
 import io.gq.proto.v1.AdminGrpc;
-import io.gq.simulation.workload.client.Router;
-import io.gq.simulation.workload.client.Topic;
-import io.gq.simulation.workload.client.Log;
-import io.gq.simulation.workload.client.Producer;
-import io.gq.simulation.workload.client.Checks;
-import io.gq.simulation.workload.client.Draw;
-import io.gq.simulation.workload.client.CallFailure;
-import io.gq.simulation.workload.client.NewRecord;
-import io.gq.simulation.workload.client.Produced;
-import io.gq.simulation.workload.client.StoredRecord;
-import io.gq.simulation.workload.client.Batch;
-import io.gq.simulation.workload.client.LogReader;
-import io.gq.proto.v1.TopicInfo;
+import io.gq.proto.v1.ListTopicsRequest;
 import io.gq.proto.v1.PartitionInfo;
 import io.gq.proto.v1.ReplicaVerification;
-import io.gq.proto.v1.AclBinding;
-import io.gq.proto.v1.MoveProgress;
-import io.grpc.StatusRuntimeException;
+import io.gq.proto.v1.TopicInfo;
+import io.gq.proto.v1.VerifyPartitionRequest;
+import io.gq.proto.v1.VerifyPartitionResponse;
+import io.gq.simulation.workload.Stage;
+import io.gq.simulation.workload.client.CallFailure;
+import io.gq.simulation.workload.client.Checks;
+import io.gq.simulation.workload.client.Router;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
 
 /** The last check of every run: each partition has a leader, and its replicas hold the same log and the same tables. */
 public final class ClusterAudit implements Runnable {
@@ -49,8 +37,9 @@ public final class ClusterAudit implements Runnable {
 
     /** Includes the coordinator's topic, which a listing leaves out. */
     static List<TopicInfo> topics(Router router) {
-        List<TopicInfo> topics = new ArrayList<>(
-                router.atAny(AdminGrpc.getListTopicsMethod(), ListTopicsRequest.getDefaultInstance()).getTopicsList());
+        List<TopicInfo> topics =
+                new ArrayList<>(router.atAny(AdminGrpc.getListTopicsMethod(), ListTopicsRequest.getDefaultInstance())
+                        .getTopicsList());
         topics.removeIf(topic -> topic.getName().equals(CoordinatorTopic.NAME));
         try {
             topics.add(router.lookUp(router.anyBroker(), CoordinatorTopic.NAME));
@@ -65,7 +54,8 @@ public final class ClusterAudit implements Runnable {
         for (TopicInfo topic : topics(router)) {
             for (PartitionInfo partition : topic.getPartitionsList()) {
                 TopicPartition name = new TopicPartition(topic.getName(), partition.getPartition());
-                Checks.eventually(stage, () -> "the replicas of " + name + " can be compared: " + obstacle, () -> compare(name));
+                Checks.eventually(
+                        stage, () -> "the replicas of " + name + " can be compared: " + obstacle, () -> compare(name));
             }
         }
     }
@@ -79,7 +69,8 @@ public final class ClusterAudit implements Runnable {
                 .build();
         VerifyPartitionResponse response;
         try {
-            response = router.call(router.anyBroker(), AdminGrpc.getVerifyPartitionMethod(), request, VERIFY_TIMEOUT.multipliedBy(2));
+            response = router.call(
+                    router.anyBroker(), AdminGrpc.getVerifyPartitionMethod(), request, VERIFY_TIMEOUT.multipliedBy(2));
         } catch (CallFailure e) {
             e.expect();
             obstacle = e.getMessage();
@@ -88,12 +79,30 @@ public final class ClusterAudit implements Runnable {
         List<ReplicaVerification> replicas = response.getReplicasList();
         obstacle = replicas.toString();
         if (replicas.stream().noneMatch(replica -> replica.getRole().equals("LEADER"))
-                || replicas.stream().anyMatch(replica -> !replica.getError().isEmpty() || replica.getDamageCount() > 0 || replica.getCompacting())
-                || distinct(replicas, replica -> List.of(replica.getStartOffset(), replica.getEndOffset(), replica.getCleanTo(), replica.getTableIndex())) > 1) {
+                || replicas.stream()
+                        .anyMatch(replica -> !replica.getError().isEmpty()
+                                || replica.getDamageCount() > 0
+                                || replica.getCompacting())
+                || distinct(
+                                replicas,
+                                replica -> List.of(
+                                        replica.getStartOffset(),
+                                        replica.getEndOffset(),
+                                        replica.getCleanTo(),
+                                        replica.getTableIndex()))
+                        > 1) {
             return false;
         }
-        require(distinct(replicas, ReplicaVerification::getDigest) == 1, "The logs of %s differ: %s", partition, replicas);
-        require(distinct(replicas, ReplicaVerification::getTableDigest) == 1, "The tables of %s differ: %s", partition, replicas);
+        require(
+                distinct(replicas, ReplicaVerification::getDigest) == 1,
+                "The logs of %s differ: %s",
+                partition,
+                replicas);
+        require(
+                distinct(replicas, ReplicaVerification::getTableDigest) == 1,
+                "The tables of %s differ: %s",
+                partition,
+                replicas);
         return true;
     }
 

@@ -2,36 +2,22 @@ package io.gq.simulation.workload.admin;
 
 import static io.gq.simulation.workload.client.Checks.require;
 
-import io.gq.simulation.workload.Workload;
+import io.gq.core.ErrorCode;
+import io.gq.proto.v1.CancelRebalanceRequest;
+import io.gq.proto.v1.DescribeScalingRequest;
+import io.gq.proto.v1.DrainRequest;
+import io.gq.proto.v1.RebalanceRequest;
+import io.gq.proto.v1.ScalingGrpc;
+import io.gq.proto.v1.ScalingMember;
 import io.gq.proto.v1.UndrainRequest;
 import io.gq.simulation.workload.Stage;
-import io.gq.proto.v1.ScalingMember;
-import io.gq.proto.v1.ScalingGrpc;
-import io.gq.proto.v1.RebalanceRequest;
-import java.util.Map;
-import io.gq.core.ErrorCode;
-import java.time.Duration;
-import io.gq.proto.v1.DrainRequest;
-import io.gq.proto.v1.DescribeScalingRequest;
-import io.gq.proto.v1.CancelRebalanceRequest;
-import io.gq.simulation.workload.client.Router;
-import io.gq.simulation.workload.client.Topic;
-import io.gq.simulation.workload.client.Log;
-import io.gq.simulation.workload.client.Producer;
+import io.gq.simulation.workload.Workload;
 import io.gq.simulation.workload.client.Checks;
 import io.gq.simulation.workload.client.Draw;
-import io.gq.simulation.workload.client.CallFailure;
-import io.gq.simulation.workload.client.NewRecord;
-import io.gq.simulation.workload.client.Produced;
-import io.gq.simulation.workload.client.StoredRecord;
-import io.gq.simulation.workload.client.Batch;
-import io.gq.simulation.workload.client.LogReader;
-import io.gq.proto.v1.TopicInfo;
-import io.gq.proto.v1.PartitionInfo;
-import io.gq.proto.v1.ReplicaVerification;
-import io.gq.proto.v1.AclBinding;
-import io.gq.proto.v1.MoveProgress;
-import io.grpc.StatusRuntimeException;
+import io.gq.simulation.workload.client.Router;
+import io.gq.simulation.workload.client.Topic;
+import java.time.Duration;
+import java.util.Map;
 
 /** Drains a broker, takes that back and rebalances. Once the faults are over, a drain must leave it without replicas and without a vote. */
 public final class DrainWorkload implements Workload {
@@ -68,17 +54,26 @@ public final class DrainWorkload implements Workload {
     private void change() {
         switch (stage.random().nextInt(8)) {
             case 0, 1, 2 -> drain();
-            case 3, 4 -> operator.change(ScalingGrpc.getUndrainMethod(), UndrainRequest.newBuilder().setNodeId(node).build());
+            case 3, 4 ->
+                operator.change(
+                        ScalingGrpc.getUndrainMethod(),
+                        UndrainRequest.newBuilder().setNodeId(node).build());
             case 5 -> operator.change(ScalingGrpc.getRebalanceMethod(), RebalanceRequest.getDefaultInstance());
-            case 6 -> operator.change(ScalingGrpc.getCancelRebalanceMethod(), CancelRebalanceRequest.getDefaultInstance());
+            case 6 ->
+                operator.change(ScalingGrpc.getCancelRebalanceMethod(), CancelRebalanceRequest.getDefaultInstance());
             default -> operator.change(ScalingGrpc.getDescribeMethod(), DescribeScalingRequest.getDefaultInstance());
         }
     }
 
     private void drain() {
         Operator.Outcome outcome = operator.change(
-                ScalingGrpc.getDrainMethod(), DrainRequest.newBuilder().setNodeId(node).build(), ErrorCode.SCALING_REJECTED);
-        require(possible || outcome != Operator.Outcome.DONE, "Broker %s was drained although no broker can take its replicas.", node);
+                ScalingGrpc.getDrainMethod(),
+                DrainRequest.newBuilder().setNodeId(node).build(),
+                ErrorCode.SCALING_REJECTED);
+        require(
+                possible || outcome != Operator.Outcome.DONE,
+                "Broker %s was drained although no broker can take its replicas.",
+                node);
     }
 
     @Override
@@ -89,7 +84,10 @@ public final class DrainWorkload implements Workload {
         Router router = Router.patient(stage);
         Checks.eventually(stage, () -> "the drain ends: " + progress, () -> {
             drain();
-            progress = router.atAny(ScalingGrpc.getDescribeMethod(), DescribeScalingRequest.getDefaultInstance()).getBrokersList().stream()
+            progress = router
+                    .atAny(ScalingGrpc.getDescribeMethod(), DescribeScalingRequest.getDefaultInstance())
+                    .getBrokersList()
+                    .stream()
                     .filter(broker -> broker.getNodeId() == node)
                     .findFirst()
                     .orElseThrow();

@@ -2,49 +2,38 @@ package io.gq.simulation.workload.admin;
 
 import static io.gq.simulation.workload.client.Checks.require;
 
-import io.gq.proto.v1.UserInfo;
-import io.gq.core.TopicPartition;
-import io.gq.simulation.workload.Stage;
-import java.util.Set;
-import io.gq.proto.v1.SecurityGrpc;
-import io.gq.proto.v1.RevokeTokenRequest;
-import io.gq.proto.v1.ProduceResponse;
-import io.gq.proto.v1.ProduceRequest;
-import java.util.Optional;
-import io.gq.proto.v1.MetadataRequest;
-import java.util.Map;
-import java.util.HashSet;
-import java.util.HashMap;
-import io.gq.core.ErrorCode;
-import java.time.Duration;
-import io.gq.proto.v1.DeleteUserRequest;
-import io.gq.proto.v1.DeleteAclsRequest;
-import io.gq.proto.v1.CreateUserRequest;
-import io.gq.proto.v1.CreateTokenResponse;
-import io.gq.proto.v1.CreateTokenRequest;
-import io.gq.simulation.workload.Client;
 import com.google.protobuf.ByteString;
-import io.gq.proto.v1.BrokerGrpc;
-import io.gq.proto.v1.AlterUserRequest;
+import io.gq.core.ErrorCode;
+import io.gq.core.TopicPartition;
+import io.gq.proto.v1.AclBinding;
 import io.gq.proto.v1.AclList;
-import io.gq.simulation.workload.client.Router;
-import io.gq.simulation.workload.client.Topic;
-import io.gq.simulation.workload.client.Log;
-import io.gq.simulation.workload.client.Producer;
-import io.gq.simulation.workload.client.Checks;
-import io.gq.simulation.workload.client.Draw;
+import io.gq.proto.v1.AlterUserRequest;
+import io.gq.proto.v1.BrokerGrpc;
+import io.gq.proto.v1.CreateTokenRequest;
+import io.gq.proto.v1.CreateTokenResponse;
+import io.gq.proto.v1.CreateUserRequest;
+import io.gq.proto.v1.DeleteAclsRequest;
+import io.gq.proto.v1.DeleteUserRequest;
+import io.gq.proto.v1.MetadataRequest;
+import io.gq.proto.v1.ProduceRequest;
+import io.gq.proto.v1.ProduceResponse;
+import io.gq.proto.v1.RevokeTokenRequest;
+import io.gq.proto.v1.SecurityGrpc;
+import io.gq.proto.v1.UserInfo;
+import io.gq.simulation.workload.Client;
+import io.gq.simulation.workload.Stage;
+import io.gq.simulation.workload.client.Batch;
 import io.gq.simulation.workload.client.CallFailure;
 import io.gq.simulation.workload.client.NewRecord;
-import io.gq.simulation.workload.client.Produced;
-import io.gq.simulation.workload.client.StoredRecord;
-import io.gq.simulation.workload.client.Batch;
-import io.gq.simulation.workload.client.LogReader;
-import io.gq.proto.v1.TopicInfo;
-import io.gq.proto.v1.PartitionInfo;
-import io.gq.proto.v1.ReplicaVerification;
-import io.gq.proto.v1.AclBinding;
-import io.gq.proto.v1.MoveProgress;
+import io.gq.simulation.workload.client.Router;
+import io.gq.simulation.workload.client.Topic;
 import io.grpc.StatusRuntimeException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 
 /** A user whose token may write to the topic, until that is withdrawn for good. */
 final class Grant {
@@ -77,12 +66,19 @@ final class Grant {
     /** Returns empty unless every step was acknowledged. */
     static Optional<Grant> create(Stage stage, Operator operator, String user) {
         int node = operator.router().anyBroker();
-        CreateUserRequest create = CreateUserRequest.newBuilder().setUser(UserInfo.newBuilder().setName(user)).build();
+        CreateUserRequest create = CreateUserRequest.newBuilder()
+                .setUser(UserInfo.newBuilder().setName(user))
+                .build();
         if (operator.changeAt(node, SecurityGrpc.getCreateUserMethod(), create) != Operator.Outcome.DONE
-                || operator.changeAt(node, SecurityGrpc.getCreateAclsMethod(), AclList.newBuilder().addAcls(acl(user, ALLOW)).build()) != Operator.Outcome.DONE) {
+                || operator.changeAt(
+                                node,
+                                SecurityGrpc.getCreateAclsMethod(),
+                                AclList.newBuilder().addAcls(acl(user, ALLOW)).build())
+                        != Operator.Outcome.DONE) {
             return Optional.empty();
         }
-        CreateTokenRequest request = CreateTokenRequest.newBuilder().setOwner(user).build();
+        CreateTokenRequest request =
+                CreateTokenRequest.newBuilder().setOwner(user).build();
         return operator.read(() -> operator.router().call(node, SecurityGrpc.getCreateTokenMethod(), request))
                 .map(token -> new Grant(stage, operator, user, token));
     }
@@ -117,21 +113,56 @@ final class Grant {
     private Operator.Outcome withdrawAt(int node, int way) {
         ErrorCode[] lagging = {ErrorCode.UNKNOWN_USER, ErrorCode.UNKNOWN_TOKEN};
         return switch (way) {
-            case 0 -> operator.changeAt(node, SecurityGrpc.getCreateAclsMethod(), AclList.newBuilder().addAcls(acl(user, DENY)).build());
-            case 1 -> operator.changeAt(node, SecurityGrpc.getDeleteAclsMethod(), DeleteAclsRequest.newBuilder().addFilters(acl(user, ALLOW)).build());
-            case 2 -> operator.changeAt(node, SecurityGrpc.getAlterUserMethod(), AlterUserRequest.newBuilder().setName(user).setDisabled(true).build(), lagging);
-            case 3 -> operator.changeAt(node, SecurityGrpc.getDeleteUserMethod(), DeleteUserRequest.newBuilder().setName(user).build(), lagging);
-            default -> operator.changeAt(node, SecurityGrpc.getRevokeTokenMethod(), RevokeTokenRequest.newBuilder().setId(token.getToken().getId()).build(), lagging);
+            case 0 ->
+                operator.changeAt(
+                        node,
+                        SecurityGrpc.getCreateAclsMethod(),
+                        AclList.newBuilder().addAcls(acl(user, DENY)).build());
+            case 1 ->
+                operator.changeAt(
+                        node,
+                        SecurityGrpc.getDeleteAclsMethod(),
+                        DeleteAclsRequest.newBuilder()
+                                .addFilters(acl(user, ALLOW))
+                                .build());
+            case 2 ->
+                operator.changeAt(
+                        node,
+                        SecurityGrpc.getAlterUserMethod(),
+                        AlterUserRequest.newBuilder()
+                                .setName(user)
+                                .setDisabled(true)
+                                .build(),
+                        lagging);
+            case 3 ->
+                operator.changeAt(
+                        node,
+                        SecurityGrpc.getDeleteUserMethod(),
+                        DeleteUserRequest.newBuilder().setName(user).build(),
+                        lagging);
+            default ->
+                operator.changeAt(
+                        node,
+                        SecurityGrpc.getRevokeTokenMethod(),
+                        RevokeTokenRequest.newBuilder()
+                                .setId(token.getToken().getId())
+                                .build(),
+                        lagging);
         };
     }
 
     private Optional<Long> versionAt(int node) {
-        MetadataRequest request = MetadataRequest.newBuilder().addTopics(AccessWorkload.TOPIC).build();
-        return operator.read(() -> operator.router().call(node, BrokerGrpc.getMetadataMethod(), request).getImageVersion());
+        MetadataRequest request =
+                MetadataRequest.newBuilder().addTopics(AccessWorkload.TOPIC).build();
+        return operator.read(() -> operator.router()
+                .call(node, BrokerGrpc.getMetadataMethod(), request)
+                .getImageVersion());
     }
 
     boolean hasSeenWithdrawal(int node) {
-        if (!informed.contains(node) && withdrawnVersion != Long.MAX_VALUE && versionAt(node).orElse(-1L) >= withdrawnVersion) {
+        if (!informed.contains(node)
+                && withdrawnVersion != Long.MAX_VALUE
+                && versionAt(node).orElse(-1L) >= withdrawnVersion) {
             informed.add(node);
         }
         return informed.contains(node);

@@ -1,42 +1,29 @@
 package io.gq.simulation.workload.admin;
 
-import static io.gq.simulation.workload.client.Checks.require;
-
-import io.gq.simulation.workload.Workload;
+import io.gq.core.ErrorCode;
+import io.gq.proto.v1.AdminGrpc;
+import io.gq.proto.v1.BalanceLeadersRequest;
+import io.gq.proto.v1.CancelMovesRequest;
+import io.gq.proto.v1.ListMovesRequest;
+import io.gq.proto.v1.MoveProgress;
+import io.gq.proto.v1.MoveReplicaRequest;
+import io.gq.proto.v1.MovesGrpc;
+import io.gq.proto.v1.PartitionInfo;
+import io.gq.proto.v1.PartitionTarget;
+import io.gq.proto.v1.ReassignRequest;
+import io.gq.proto.v1.TopicInfo;
 import io.gq.proto.v1.TransferLeaderRequest;
 import io.gq.simulation.workload.Stage;
-import io.gq.proto.v1.ReassignRequest;
-import java.util.random.RandomGenerator;
-import io.gq.proto.v1.PartitionTarget;
-import io.gq.proto.v1.MovesGrpc;
-import io.gq.proto.v1.MoveReplicaRequest;
-import java.util.Map;
-import io.gq.proto.v1.ListMovesRequest;
-import java.util.List;
-import io.gq.core.ErrorCode;
-import java.time.Duration;
-import io.gq.proto.v1.CancelMovesRequest;
-import io.gq.proto.v1.BalanceLeadersRequest;
-import java.util.ArrayList;
-import io.gq.proto.v1.AdminGrpc;
-import io.gq.simulation.workload.client.Router;
-import io.gq.simulation.workload.client.Topic;
-import io.gq.simulation.workload.client.Log;
-import io.gq.simulation.workload.client.Producer;
+import io.gq.simulation.workload.Workload;
 import io.gq.simulation.workload.client.Checks;
 import io.gq.simulation.workload.client.Draw;
-import io.gq.simulation.workload.client.CallFailure;
-import io.gq.simulation.workload.client.NewRecord;
-import io.gq.simulation.workload.client.Produced;
-import io.gq.simulation.workload.client.StoredRecord;
-import io.gq.simulation.workload.client.Batch;
-import io.gq.simulation.workload.client.LogReader;
-import io.gq.proto.v1.TopicInfo;
-import io.gq.proto.v1.PartitionInfo;
-import io.gq.proto.v1.ReplicaVerification;
-import io.gq.proto.v1.AclBinding;
-import io.gq.proto.v1.MoveProgress;
-import io.grpc.StatusRuntimeException;
+import io.gq.simulation.workload.client.Router;
+import io.gq.simulation.workload.client.Topic;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.random.RandomGenerator;
 
 /** Moves the replicas and leaders of the other workloads' partitions, and cancels moves. Every move must end once the faults are over. */
 public final class MoveWorkload implements Workload {
@@ -66,7 +53,8 @@ public final class MoveWorkload implements Workload {
         Duration pace = Draw.millis(random, 500, 5_000);
         stage.spawn("mover", () -> {
             while (stage.running()) {
-                operator.read(() -> Draw.oneOf(random, ClusterAudit.topics(operator.router()))).ifPresent(this::change);
+                operator.read(() -> Draw.oneOf(random, ClusterAudit.topics(operator.router())))
+                        .ifPresent(this::change);
                 stage.think(pace);
             }
         });
@@ -78,21 +66,40 @@ public final class MoveWorkload implements Workload {
         int number = partition.getPartition();
         int replica = Draw.oneOf(random, partition.getReplicasList());
         switch (random.nextInt(10)) {
-            case 0, 1, 2 -> operator.change(
-                    MovesGrpc.getMoveReplicaMethod(),
-                    MoveReplicaRequest.newBuilder().setTopic(name).setPartition(number).setFromNode(replica).setToNode(operator.router().anyBroker()).build(),
-                    REJECTIONS);
-            case 3, 4, 5 -> operator.change(
-                    MovesGrpc.getReassignMethod(),
-                    ReassignRequest.newBuilder()
-                            .addTargets(PartitionTarget.newBuilder().setTopic(name).setPartition(number).addAllReplicas(anyBrokers()))
-                            .build(),
-                    REJECTIONS);
-            case 6 -> operator.change(MovesGrpc.getCancelMethod(), CancelMovesRequest.newBuilder().setTopic(name).build(), REJECTIONS);
-            case 7 -> operator.change(
-                    AdminGrpc.getTransferLeaderMethod(),
-                    TransferLeaderRequest.newBuilder().setTopic(name).setPartition(number).setToNode(replica).build(),
-                    REJECTIONS);
+            case 0, 1, 2 ->
+                operator.change(
+                        MovesGrpc.getMoveReplicaMethod(),
+                        MoveReplicaRequest.newBuilder()
+                                .setTopic(name)
+                                .setPartition(number)
+                                .setFromNode(replica)
+                                .setToNode(operator.router().anyBroker())
+                                .build(),
+                        REJECTIONS);
+            case 3, 4, 5 ->
+                operator.change(
+                        MovesGrpc.getReassignMethod(),
+                        ReassignRequest.newBuilder()
+                                .addTargets(PartitionTarget.newBuilder()
+                                        .setTopic(name)
+                                        .setPartition(number)
+                                        .addAllReplicas(anyBrokers()))
+                                .build(),
+                        REJECTIONS);
+            case 6 ->
+                operator.change(
+                        MovesGrpc.getCancelMethod(),
+                        CancelMovesRequest.newBuilder().setTopic(name).build(),
+                        REJECTIONS);
+            case 7 ->
+                operator.change(
+                        AdminGrpc.getTransferLeaderMethod(),
+                        TransferLeaderRequest.newBuilder()
+                                .setTopic(name)
+                                .setPartition(number)
+                                .setToNode(replica)
+                                .build(),
+                        REJECTIONS);
             case 8 -> operator.change(AdminGrpc.getBalanceLeadersMethod(), BalanceLeadersRequest.getDefaultInstance());
             default -> operator.change(MovesGrpc.getListMethod(), ListMovesRequest.getDefaultInstance());
         }
@@ -111,7 +118,8 @@ public final class MoveWorkload implements Workload {
     public void verify() {
         Router router = Router.patient(stage);
         Checks.eventually(stage, () -> "these moves end: " + open, () -> {
-            open = router.atAny(MovesGrpc.getListMethod(), ListMovesRequest.getDefaultInstance()).getMovesList();
+            open = router.atAny(MovesGrpc.getListMethod(), ListMovesRequest.getDefaultInstance())
+                    .getMovesList();
             return open.isEmpty();
         });
     }

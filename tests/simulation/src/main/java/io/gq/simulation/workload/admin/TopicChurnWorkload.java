@@ -1,30 +1,12 @@
 package io.gq.simulation.workload.admin;
 
-import static io.gq.simulation.workload.client.Checks.require;
-
-import io.gq.simulation.workload.Workload;
 import io.gq.simulation.workload.Stage;
-import java.util.List;
+import io.gq.simulation.workload.Workload;
+import io.gq.simulation.workload.client.Draw;
+import io.gq.simulation.workload.client.Router;
 import java.time.Duration;
 import java.util.ArrayList;
-import io.gq.simulation.workload.client.Router;
-import io.gq.simulation.workload.client.Topic;
-import io.gq.simulation.workload.client.Log;
-import io.gq.simulation.workload.client.Producer;
-import io.gq.simulation.workload.client.Checks;
-import io.gq.simulation.workload.client.Draw;
-import io.gq.simulation.workload.client.CallFailure;
-import io.gq.simulation.workload.client.NewRecord;
-import io.gq.simulation.workload.client.Produced;
-import io.gq.simulation.workload.client.StoredRecord;
-import io.gq.simulation.workload.client.Batch;
-import io.gq.simulation.workload.client.LogReader;
-import io.gq.proto.v1.TopicInfo;
-import io.gq.proto.v1.PartitionInfo;
-import io.gq.proto.v1.ReplicaVerification;
-import io.gq.proto.v1.AclBinding;
-import io.gq.proto.v1.MoveProgress;
-import io.grpc.StatusRuntimeException;
+import java.util.List;
 
 /**
  * Creates, alters and deletes topics and their queues, and uses their names again. A broker must show the changes that it has acknowledged,
