@@ -24,7 +24,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Consumer groups, a queue, jobs, delayed records, a compacted topic and Kafka's clients. */
-@SuppressWarnings("NullAway.Init") // start() sets the workloads, so that close() can end those of a start that fails
 final class AllSideWorkloads implements SideWorkloads {
 
     private static final Duration GROUP_DONE = Duration.ofSeconds(60);
@@ -38,6 +37,7 @@ final class AllSideWorkloads implements SideWorkloads {
     private final PrintStream out;
     private final Consumer<String> troubles;
     private final Deque<Runnable> closers = new ArrayDeque<>();
+    // start() sets these instead of the constructor, so that close() can end the workloads of a start that fails.
     private QueueWorkers queue;
     private DelayedLoad delayed;
     private CompactedLoad compacted;

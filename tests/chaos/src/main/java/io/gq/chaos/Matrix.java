@@ -105,7 +105,6 @@ final class Matrix {
                 seconds,
                 "routes,half-messages,kafka-transactions,backup,lean",
                 "kill,pause,power-loss,disk-full"));
-        cells.add(with("secure-backup", seconds, "secure,kafka-transactions,backup,lean", "pause"));
         return cells;
     }
 

@@ -53,7 +53,7 @@ final class OptionalWorkloads implements AutoCloseable {
             add(new MetadataWatch(cluster, ChaosRun.TOPIC));
         }
         if (plan.has(RunOption.BACKUP)) { // last, because it kills the cluster when it finishes
-            add(new BackupWorkload(cluster, new RestoreTarget(plan.dir(), testbed.loadToken()), backedUp, pace, seed));
+            add(new BackupWorkload(cluster, new RestoreTarget(plan.dir()), backedUp, pace, seed));
         }
     }
 

@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
-/** How a run can differ from three open brokers under the standard workloads. Any of these can be combined. */
+/** How a run can differ from three open brokers under the standard workloads. */
 enum RunOption {
     SECURE("TLS and enforced security, on loopback; users, tokens and ACLs change all the time"),
     SETTINGS("settings of a topic and the brokers change all the time"),
@@ -42,13 +42,17 @@ enum RunOption {
     /**
      * Returns the named options and those that they include.
      *
-     * @throws IllegalArgumentException if a label is unknown
+     * @throws IllegalArgumentException if a label is unknown, or the options conflict
      */
     static Set<RunOption> of(Collection<String> labels) {
         Set<RunOption> options = EnumSet.noneOf(RunOption.class);
         labels.forEach(label -> options.add(of(label)));
         if (options.contains(CHECKPOINTS)) {
             options.add(SETTINGS); // otherwise the controller's log hardly grows
+        }
+        if (options.contains(BACKUP) && (options.contains(SETTINGS) || options.contains(SECURE))) {
+            throw new IllegalArgumentException(
+                    "The option backup cannot be combined with secure, settings or checkpoints, because each change of the metadata restarts a backup's capture.");
         }
         return options;
     }

@@ -1,7 +1,6 @@
 package io.gq.chaos;
 
 import io.gq.chaos.workload.LoadUser;
-import io.gq.core.security.Token;
 import io.gq.it.cluster.BrokerPorts;
 import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
@@ -38,7 +37,6 @@ final class Testbed implements AutoCloseable {
     private final Map<Need, String> missing;
     private final Pace pace;
     private final Thread lastResort = new Thread(this::takeAway);
-    private Token.@Nullable Issued loadToken;
     private boolean closed;
 
     private Testbed(Builder parts, ClusterFixture cluster) {
@@ -210,13 +208,8 @@ final class Testbed implements AutoCloseable {
         cluster.startAll();
         if (secure != null) {
             secure.awaitPropagation();
-            loadToken = LoadUser.create(secure);
+            LoadUser.create(secure);
         }
-    }
-
-    /** Is null unless the cluster enforces security and has started. */
-    Token.@Nullable Issued loadToken() {
-        return loadToken;
     }
 
     /** Of the load on the cluster. */

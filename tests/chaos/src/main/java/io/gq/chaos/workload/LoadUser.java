@@ -26,10 +26,10 @@ public final class LoadUser {
     }
 
     /**
-     * Creates the user, and returns the token with which the cluster's clients log in from now on. They reconnect so often that
+     * Creates the user, and the token with which the cluster's clients log in from now on. They reconnect so often that
      * hashing a password for each connection would starve the brokers.
      */
-    public static Token.Issued create(SecureCluster secure) {
+    public static void create(SecureCluster secure) {
         secure.createUser(
                 NAME,
                 Stream.of(
@@ -42,6 +42,5 @@ public final class LoadUser {
         Token.Issued token = secure.admin().security().createToken(NAME, "", Duration.ZERO);
         secure.awaitPropagation();
         secure.logInWith(token);
-        return token;
     }
 }

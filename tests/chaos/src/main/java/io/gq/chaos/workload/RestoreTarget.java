@@ -3,23 +3,19 @@ package io.gq.chaos.workload;
 import io.gq.cli.Tool;
 import io.gq.client.GqClient;
 import io.gq.core.TopicPartition;
-import io.gq.core.security.Token;
 import io.gq.it.cluster.AdminTool;
 import io.gq.it.cluster.ClusterFixture;
-import io.gq.it.cluster.SecureCluster;
 import io.gq.testing.history.CheckResult;
 import io.gq.testing.history.FindingKind;
 import java.nio.file.Path;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Restores a backup into a new cluster of one broker on loopback.
  *
  * @param dir of the run
- * @param token of the workloads if the original enforces security. The new cluster then does too, and is read with the restored token
  */
-public record RestoreTarget(Path dir, Token.@Nullable Issued token) {
+public record RestoreTarget(Path dir) {
 
     /** Returns the result of the inspection, or a finding if the point cannot be restored. */
     CheckResult restore(Path location, long point, Function<GqClient, CheckResult> inspection) {
@@ -27,15 +23,8 @@ public record RestoreTarget(Path dir, Token.@Nullable Issued token) {
                 .dir(dir.resolve("restored-" + point))
                 .nodes(1)
                 .set("groups.shards", "4");
-        if (token == null) {
-            try (ClusterFixture cluster = builder.start()) {
-                return restoreInto(cluster, location, point, inspection);
-            }
-        }
-        try (SecureCluster secured = LoadUser.secure(builder)) {
-            secured.startAll();
-            secured.logInWith(token);
-            return restoreInto(secured.cluster(), location, point, inspection);
+        try (ClusterFixture cluster = builder.start()) {
+            return restoreInto(cluster, location, point, inspection);
         }
     }
 
