@@ -137,6 +137,7 @@ final class NodeServices {
         changes = new MetadataChanges(
                 controller,
                 state.images(),
+                state.member()::latestImage,
                 state.leaders(),
                 runtime.scheduler(),
                 config.cluster().requestTimeout());

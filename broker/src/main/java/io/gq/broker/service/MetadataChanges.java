@@ -15,18 +15,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Proposes changes of the cluster's metadata to the controller's leader, and waits until this node's image shows them. Safe for use by many
  * threads.
  */
 public final class MetadataChanges {
-
-    private static final Duration IMAGE_LAG = Duration.ofMillis(500);
     private static final Duration LOOK_INTERVAL = Duration.ofMillis(50);
 
     private final ControllerClient controller;
     private final ImageHolder images;
+    private final Supplier<CompletableFuture<ClusterImage>> latest;
     private final LeaderTable leaders;
     private final Scheduler scheduler;
     private final Duration timeout;
@@ -35,11 +35,13 @@ public final class MetadataChanges {
     public MetadataChanges(
             ControllerClient controller,
             ImageHolder images,
+            Supplier<CompletableFuture<ClusterImage>> latest,
             LeaderTable leaders,
             Scheduler scheduler,
             Duration timeout) {
         this.controller = controller;
         this.images = images;
+        this.latest = latest;
         this.leaders = leaders;
         this.scheduler = scheduler;
         this.timeout = timeout;
@@ -54,7 +56,7 @@ public final class MetadataChanges {
 
     /**
      * The answer to a proposal may be lost, and the proposal then be refused when it is repeated because it had worked before. So if this very
-     * refusal comes, the image of this node, which may lag, is given a moment to show what was wanted.
+     * refusal comes, the controller's latest image decides, because this broker's may lag for any time.
      *
      * @param repeated how a proposal is refused that had worked before
      */
@@ -66,11 +68,14 @@ public final class MetadataChanges {
                     && !(failure.getCause() instanceof BrokerException last && last.code() == repeated)) {
                 return CompletableFuture.failedFuture(refusal);
             }
-            return shows(wanted, IMAGE_LAG).thenApply(worked -> {
-                if (!worked) {
+            return latest.get().handle((image, unconfirmed) -> {
+                if (unconfirmed != null && failure.code() == repeated) {
+                    throw ErrorMapping.toBrokerException(unconfirmed);
+                }
+                if (unconfirmed != null || !wanted.test(image)) {
                     throw failure;
                 }
-                return images.image();
+                return image;
             });
         });
     }
