@@ -1,7 +1,25 @@
 #!/usr/bin/env bash
-# Runs a cluster of real brokers in one process, deterministically. See docs/simulation.md, or --help.
+# Runs a cluster of real brokers in one process, deterministically. See docs/simulation.md.
 set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
+
+case ${1:---help} in
+  -h | --help)
+    cat <<'U'
+usage: simulate.sh --seed N [--trace] [--only WORKLOAD,...] [--faults FAULT,...]
+       simulate.sh --seeds A-B [--minutes M] [--fail-fast] [--states] [...]
+
+Runs three to five brokers in one process, on simulated clocks, disks and networks, under faults. The same seed and options give the same
+history. The first run builds the project.
+
+  --help-all   Describe all options, and list the workloads and faults.
+
+Exit codes: 0 every seed passed; 1 a seed failed; 2 usage error; 4 the build or the tool failed.
+U
+    exit 0
+    ;;
+  --help-all) set -- --help ;;
+esac
 
 built=$GQ_ROOT/tests/simulation/target
 mark=$built/built

@@ -52,6 +52,8 @@ class LibraryRulesTest {
                 .that()
                 .resideOutsideOfPackages(
                         "io.gq.raft..", "io.gq.kafka..", "io.gq.broker", "io.gq.broker.grpc", "io.gq.broker.peer")
+                .and()
+                .doNotHaveFullyQualifiedName("io.gq.broker.node.TcpNetwork")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.netty..")

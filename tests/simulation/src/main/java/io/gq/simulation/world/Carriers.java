@@ -38,18 +38,24 @@ final class Carriers {
         handTo(newCarrier());
         for (long before = -1; steps != before || isRunnable(); ) {
             before = steps;
-            try {
-                ended.get(STUCK_AFTER.toSeconds(), TimeUnit.SECONDS);
+            if (endsSoon()) {
                 return;
-            } catch (TimeoutException stillRunning) {
-                continue;
-            } catch (InterruptedException | ExecutionException e) {
-                throw new IllegalStateException(e);
             }
         }
         AssertionError stuck = new AssertionError("A task neither returns nor blocks through Waits.");
         stuck.setStackTrace(Objects.requireNonNull(running).getStackTrace());
         throw stuck;
+    }
+
+    private boolean endsSoon() {
+        try {
+            ended.get(STUCK_AFTER.toSeconds(), TimeUnit.SECONDS);
+            return true;
+        } catch (TimeoutException e) {
+            return false;
+        } catch (InterruptedException | ExecutionException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     /** On an overloaded machine a task may be slow, which is no failure. */
