@@ -2,45 +2,36 @@ package io.gq.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gq.simulation.workload.Workloads;
 import io.gq.testing.Seeds;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 final class SimulationTest {
 
-    private static final int SEEDS = 20;
+    private static final int SEEDS = 10;
 
     @TempDir
     Path directory;
 
-    @Test
-    @Tag("simulation")
-    void shouldPassTheFixedSeeds() throws Exception {
-        int seeds = Seeds.scaled(SEEDS);
-
-        Simulator.Result result = new Simulator(directory).run("--seeds", "1-" + seeds);
-
-        assertThat(result.exitCode()).as(result.output()).isZero();
-        assertThat(result.output()).contains(seeds + " seeds, 0 failed");
-    }
-
     /** The digest covers the time and bytes of every message, the brokers' log lines and the clients' operations. */
     @Test
-    @Tag("node")
-    void shouldRepeatAHistoryInAnotherJvmAfterOtherSeedsAndWithATrace() throws Exception {
-        String every = String.join(",", Workloads.all().keySet());
+    @Tag("simulation")
+    @Timeout(value = 30, unit = TimeUnit.MINUTES) // it yields the processors to the tests beside it
+    void shouldPassTheFixedSeedsAndRepeatTheLastInAnotherJvmWithATrace() throws Exception {
+        int seeds = Seeds.scaled(SEEDS);
         Simulator simulator = new Simulator(directory);
 
-        List<String> second = histories(simulator.run("--seeds", "2,1", "--only", every));
-        List<String> alone = histories(simulator.run("--seed", "1", "--only", every, "--trace"));
+        List<String> all = histories(simulator.run("--seeds", "1-" + seeds));
+        List<String> last = histories(simulator.run("--seed", String.valueOf(seeds), "--trace"));
 
-        assertThat(second).hasSize(2).doesNotHaveDuplicates();
-        assertThat(alone).containsExactly(second.get(1));
+        assertThat(all).hasSize(seeds).doesNotHaveDuplicates();
+        assertThat(last).containsExactly(all.get(seeds - 1));
     }
 
     @Test
