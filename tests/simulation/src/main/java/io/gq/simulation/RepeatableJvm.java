@@ -15,7 +15,7 @@ final class RepeatableJvm {
 
     /** Must run first in {@code main}. */
     static void require() {
-        if (System.identityHashCode(new Object()) != System.identityHashCode(new Object())) {
+        if (System.identityHashCode(new Object()) != 1) {
             throw new IllegalStateException(
                     "Start the JVM with @tests/simulation/jvm.options, as scripts/simulate.sh does.");
         }

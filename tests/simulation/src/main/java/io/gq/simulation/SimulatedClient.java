@@ -44,9 +44,9 @@ record SimulatedClient(Caller caller, Map<Integer, ManagedChannel> channels, Str
         Call<Q, R> call = start(node, method, CallOptions.DEFAULT.withDeadline(caller.deadline(timeout.toMillis())));
         call.send(request);
         call.halfClose();
-        StatusRuntimeException end = caller.process().join(call.ended);
-        if (!end.getStatus().isOk()) {
-            throw end;
+        End end = caller.process().join(call.ended);
+        if (!end.status().isOk()) {
+            throw end.exception();
         }
         return call.responses.remove();
     }
@@ -88,15 +88,18 @@ record SimulatedClient(Caller caller, Map<Integer, ManagedChannel> channels, Str
         return call;
     }
 
-    private static final class Call<Q, R> extends ClientCall.Listener<R> implements Stream<Q, R> {
+    private record End(Status status, Metadata trailers) {
+        StatusRuntimeException exception() {
+            return status.asRuntimeException(trailers);
+        }
+    }
 
-        /** Most calls succeed, and a stack trace for each would dominate the client's cost. */
-        private static final StatusRuntimeException OK = Status.OK.asRuntimeException();
+    private static final class Call<Q, R> extends ClientCall.Listener<R> implements Stream<Q, R> {
 
         private final SimulatedProcess process;
         private final ClientCall<Q, R> call;
         private final Deque<R> responses = new ArrayDeque<>();
-        private final CompletableFuture<StatusRuntimeException> ended = new CompletableFuture<>();
+        private final CompletableFuture<End> ended = new CompletableFuture<>();
         private CompletableFuture<Void> news = new CompletableFuture<>();
 
         Call(SimulatedProcess process, ClientCall<Q, R> call) {
@@ -112,7 +115,7 @@ record SimulatedClient(Caller caller, Map<Integer, ManagedChannel> channels, Str
 
         @Override
         public void onClose(Status status, Metadata trailers) {
-            ended.complete(status.isOk() ? OK : status.asRuntimeException(trailers));
+            ended.complete(new End(status, trailers));
             news.complete(null);
         }
 
@@ -133,7 +136,7 @@ record SimulatedClient(Caller caller, Map<Integer, ManagedChannel> channels, Str
                 process.await(news, timeout);
             }
             if (responses.isEmpty() && ended.isDone()) {
-                throw ended.join();
+                throw ended.join().exception();
             }
             return Optional.ofNullable(responses.poll());
         }

@@ -6,8 +6,8 @@ import io.gq.simulation.workload.Stage;
 import io.gq.simulation.world.SimulatedProcess;
 import io.gq.simulation.world.World;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -16,11 +16,13 @@ import java.util.random.RandomGenerator;
 /** Runs the actors of the workloads in one process, which no fault touches. */
 final class SimulatedStage implements Stage {
 
+    private record Actor(String name, CompletableFuture<Void> ended) {}
+
     private final World world;
     private final SimulatedProcess process;
     private final Cluster cluster;
     private final Map<Thread, String> names = new HashMap<>();
-    private final Map<CompletableFuture<Void>, String> actors = new LinkedHashMap<>();
+    private final List<Actor> actors = new ArrayList<>();
     private long idleUntilNanos;
     private boolean running = true;
 
@@ -43,24 +45,25 @@ final class SimulatedStage implements Stage {
     void awaitActors(Duration timeout) {
         long deadline = world.nowNanos() + timeout.toNanos();
         while (!actors.isEmpty() && world.nowNanos() < deadline) {
-            process.await(actors.keySet().iterator().next(), Duration.ofNanos(deadline - world.nowNanos()));
+            process.await(actors.get(0).ended(), Duration.ofNanos(deadline - world.nowNanos()));
         }
         if (!actors.isEmpty()) {
-            throw new AssertionError("No progress: " + actors.values() + " did not end within " + timeout.toSeconds()
-                    + " s without faults.");
+            throw new AssertionError(
+                    "No progress: " + actors.stream().map(Actor::name).toList() + " did not end within "
+                            + timeout.toSeconds() + " s without faults.");
         }
     }
 
     @Override
     public void spawn(String name, Runnable actor) {
-        CompletableFuture<Void> ended = new CompletableFuture<>();
-        actors.put(ended, name);
+        Actor started = new Actor(name, new CompletableFuture<>());
+        actors.add(started);
         process.execute(() -> {
             names.put(Thread.currentThread(), name);
             actor.run();
             names.remove(Thread.currentThread());
-            actors.remove(ended);
-            ended.complete(null);
+            actors.remove(started);
+            started.ended().complete(null);
         });
     }
 

@@ -1,5 +1,6 @@
 package io.gq.simulation.network;
 
+import io.gq.proto.v1.ConfigGrpc;
 import io.gq.simulation.world.Trace;
 import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor;
@@ -28,10 +29,11 @@ final class Inbox<T> {
     }
 
     /** Messages travel as bytes, so that the two sides share no buffer. They are part of the history's digest. */
-    static byte[] encode(InputStream message, Trace trace) {
+    static byte[] encode(MethodDescriptor<?, ?> method, InputStream message, Trace trace) {
         try (message) {
             byte[] bytes = message.readNBytes(message.available());
-            trace.mix(Arrays.hashCode(bytes));
+            // The settings name the temporary directory of the certificates, which differs in each JVM.
+            trace.mix(ConfigGrpc.SERVICE_NAME.equals(method.getServiceName()) ? 0 : Arrays.hashCode(bytes));
             return bytes;
         } catch (IOException e) {
             throw new UncheckedIOException(e);

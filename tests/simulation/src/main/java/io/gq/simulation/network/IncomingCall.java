@@ -80,7 +80,9 @@ final class IncomingCall<Q, R> extends ServerCall<Q, R> {
     public void sendMessage(R message) {
         checkOpen();
         byte[] bytes = Inbox.encode(
-                getMethodDescriptor().streamResponse(message), process.world().trace());
+                getMethodDescriptor(),
+                getMethodDescriptor().streamResponse(message),
+                process.world().trace());
         reply(() -> remote.received(bytes));
     }
 

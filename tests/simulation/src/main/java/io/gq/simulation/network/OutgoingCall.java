@@ -71,8 +71,8 @@ final class OutgoingCall<Q, R> extends ClientCall<Q, R> {
 
     @Override
     public void sendMessage(Q message) {
-        byte[] bytes =
-                Inbox.encode(method.streamRequest(message), process.world().trace());
+        byte[] bytes = Inbox.encode(
+                method, method.streamRequest(message), process.world().trace());
         send(call -> call.received(bytes));
     }
 

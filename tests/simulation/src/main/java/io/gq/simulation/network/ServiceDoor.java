@@ -35,12 +35,12 @@ public record ServiceDoor(SimulatedProcess process, Host host, Services services
             }
             door.process.dispatch(() -> {
                 CompletableFuture<T> served = door.serve(call);
-                var responded = served.whenComplete((value, failure) -> {
+                var unusedResponse = served.whenComplete((value, failure) -> {
                     if (door.process.alive()) {
                         reply.accept(value, failure == null ? null : ErrorMapping.toStatus(failure));
                     }
                 });
-                var cancelled = result.whenComplete((value, failure) -> {
+                var unusedCancellation = result.whenComplete((value, failure) -> {
                     if (result.isCancelled()) {
                         up.send(() -> door.process.dispatch(() -> served.cancel(false)));
                     }

@@ -49,7 +49,7 @@ final class Leader {
     }
 
     void start() {
-        configure(log.members());
+        var unused = configure(log.members());
         replica.later(heartbeatNanos(), this::heartbeat);
     }
 
