@@ -19,7 +19,7 @@ final class SimulationTest {
     @TempDir
     Path directory;
 
-    /** The digest covers the time and bytes of every message, the brokers' log lines and the clients' operations. */
+    /** The digest covers the time of every gRPC message, its bytes (except for settings), log lines and the clients' operations. */
     @Test
     @Tag("simulation")
     @Timeout(value = 30, unit = TimeUnit.MINUTES) // it yields the processors to the tests beside it
