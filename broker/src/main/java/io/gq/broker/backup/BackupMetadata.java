@@ -10,19 +10,17 @@ import io.gq.proto.v1.ClusterImageRecord;
 import io.gq.proto.v1.PartitionAssignment;
 import java.util.Map;
 
-/**
- * The part of the cluster's metadata that a backup holds. A restore point is discarded if it changes during the capture.
- *
- * @param hasCoordinator whether the coordinator's topic exists, which the first group or transaction creates
- */
-record BackupMetadata(ClusterImageRecord stored, boolean hasCoordinator) {
+/** The part of the cluster's metadata that a backup holds. */
+final class BackupMetadata {
+
+    private BackupMetadata() {}
 
     static boolean includes(TopicImage topic) {
         return !topic.name().equals(CoordinatorTopic.NAME) && !topic.loading();
     }
 
-    /** Leaves out brokers, placement, counters and the cluster's secret, so the result changes only when an operator's data do. */
-    static BackupMetadata of(ClusterImage image, Map<String, String> topicDefaults) {
+    /** Leaves out brokers, placement, counters and the cluster's secret. */
+    static ClusterImageRecord of(ClusterImage image, Map<String, String> topicDefaults) {
         ClusterImageRecord whole = ClusterImageCodec.toRecord(image);
         ClusterImageRecord.Builder kept = whole.toBuilder()
                 .clearVersion()
@@ -52,8 +50,7 @@ record BackupMetadata(ClusterImageRecord stored, boolean hasCoordinator) {
                 });
             }
         });
-        return new BackupMetadata(
-                kept.build(), image.topic(CoordinatorTopic.NAME).isPresent());
+        return kept.build();
     }
 
     /** Lists the Raft groups that a restore point must cover. */

@@ -117,7 +117,7 @@ final class BackupService {
                 env.source(),
                 without(excluded, image, partitions),
                 env.source().shards(),
-                withMetadata ? BackupMetadata.of(image, env.source().topicDefaults()) : null);
+                withMetadata ? BackupContents.of(image) : null);
         String id = new UUID(env.random().nextLong(), env.random().nextLong()).toString();
         sessions.put(id, new Open(session, principal.toString(), env.nanoTime().getAsLong()));
         BeginBackupResponse.Builder response = BeginBackupResponse.newBuilder().setSession(id);

@@ -50,26 +50,24 @@ final class BackupSession {
     private final BackupSource source;
     private final List<BackupSource.Partition> partitions;
     private final List<BackupSource.Shard> shards;
-    private final @Nullable BackupMetadata metadata;
-    private final ByteString metadataBytes;
+    private final @Nullable BackupContents contents;
     private final Map<String, PartitionExport> exports = new ConcurrentHashMap<>();
     private final List<Offset> offsets = new ArrayList<>();
     private volatile Phase phase = Phase.BEGUN;
+    private volatile ByteString metadataBytes = ByteString.EMPTY;
     private @Nullable TimedPause pause;
     private long timeMs;
 
-    /** @param metadata null unless this session serves them */
+    /** @param contents null unless this session serves the metadata */
     BackupSession(
             BackupSource source,
             List<BackupSource.Partition> partitions,
             List<BackupSource.Shard> shards,
-            @Nullable BackupMetadata metadata) {
+            @Nullable BackupContents contents) {
         this.source = source;
         this.partitions = partitions;
         this.shards = shards;
-        this.metadata = metadata;
-        this.metadataBytes =
-                metadata == null ? ByteString.EMPTY : metadata.stored().toByteString();
+        this.contents = contents;
     }
 
     Stream<BackupSource.Led> led() {
@@ -108,21 +106,25 @@ final class BackupSession {
                 ResumeBackupResponse.newBuilder().setTimeMs(timeMs).setPausedUs(paused.toNanos() / 1000);
         exports.forEach((group, export) -> response.addPartitions(info(group, export.state())));
         Stream<CompletableFuture<Void>> checks =
-                Stream.concat(led().map(BackupSource.Led::confirm), Stream.of(confirmMetadata()));
+                Stream.concat(led().map(BackupSource.Led::confirm), Stream.of(captureMetadata()));
         return CompletableFuture.allOf(checks.toArray(CompletableFuture[]::new)).thenApply(done -> {
             confirmed();
             return response.build();
         });
     }
 
-    private CompletableFuture<Void> confirmMetadata() {
-        if (metadata == null) {
+    /** After the partitions, so that no record is restored under settings that are older than it is, such as a shorter retention. */
+    private CompletableFuture<Void> captureMetadata() {
+        if (contents == null) {
             return CompletableFuture.completedFuture(null);
         }
         return source.latestImage().thenAccept(image -> {
-            if (!BackupMetadata.of(image, source.topicDefaults()).equals(metadata)) {
-                throw new BrokerException(ErrorCode.NOT_READY, "Topics or other metadata changed during the capture.");
+            if (!BackupContents.of(image).equals(contents)) {
+                throw new BrokerException(
+                        ErrorCode.NOT_READY,
+                        "The set of topics, partitions, queues or routes changed during the capture.");
             }
+            metadataBytes = BackupMetadata.of(image, source.topicDefaults()).toByteString();
         });
     }
 

@@ -5,36 +5,57 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.gq.broker.wire.ErrorMapping;
 import io.gq.controller.image.ClusterImage;
+import io.gq.controller.image.ClusterImageDelta;
+import io.gq.controller.image.PartitionImage;
+import io.gq.controller.image.QueueImage;
+import io.gq.controller.image.TopicImage;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.Feature;
 import io.gq.core.GroupId;
 import io.gq.core.GroupSettings;
 import io.gq.core.NameGlobs;
+import io.gq.core.NodeId;
+import io.gq.core.PeerId;
+import io.gq.core.QueueId;
 import io.gq.core.TopicId;
 import io.gq.core.backup.PauseGate;
+import io.gq.core.queue.QueuePolicy;
+import io.gq.core.route.Route;
+import io.gq.core.route.RouteDefinition;
+import io.gq.core.route.RouteId;
 import io.gq.core.security.AuditEvent;
 import io.gq.core.service.GroupService;
 import io.gq.core.service.Principal;
+import io.gq.core.service.ShareGroupService.Partition;
 import io.gq.proto.v1.BackupOffsets;
 import io.gq.proto.v1.BackupPageRequest;
+import io.gq.proto.v1.ClusterImageRecord;
 import io.gq.proto.v1.ReleaseBackupRequest;
 import io.gq.testing.ManualScheduler;
 import io.gq.testing.Seeds;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class BackupServiceTest {
 
     private static final Principal OPERATOR = new Principal(Principal.USER, "operator");
+    private static final TopicImage ORDERS =
+            new TopicImage(new TopicId(new UUID(5, 5)), "orders", 0, Map.of(), List.of(partition(0)));
 
     private final ManualScheduler scheduler = new ManualScheduler();
     private final PauseGate gate = new PauseGate();
@@ -142,19 +163,50 @@ class BackupServiceTest {
     }
 
     @Test
-    void shouldDiscardACaptureOnlyAfterAChangeOfTheMetadataThatItHolds() {
-        String kept = capture();
+    void shouldServeTheSettingsOfTheEndOfACaptureDuringWhichTheyChanged() throws IOException {
         source.image =
-                source.image.change(1).nextProducerId(1000).lastBackupMs(5).build();
-        service.resume(OPERATOR, kept).join();
-
-        String discarded = capture();
+                source.image.change(1).topic(ORDERS).route(route(1, false)).build();
+        String id = capture();
         source.image = source.image
                 .change(2)
+                .nextProducerId(1000)
                 .groupSettings("g", new GroupSettings(Map.of("share.auto.offset.reset", "earliest")))
+                .topic(ORDERS.withConfig(new TreeMap<>(Map.of("retention_ms", "-1"))))
+                .route(route(1, true))
                 .build();
 
-        assertThat(failure(() -> service.resume(OPERATOR, discarded))).hasMessageContaining("metadata changed");
+        service.resume(OPERATOR, id).join();
+
+        ClusterImageRecord served = ClusterImageRecord.parseFrom(service.metadata(
+                        OPERATOR, BackupPageRequest.newBuilder().setSession(id).build())
+                .join()
+                .getContent());
+        assertThat(served.getTopics(0).getConfigMap()).containsEntry("retention_ms", "-1");
+        assertThat(served.getRoutes(0).getPaused()).isTrue();
+        assertThat(served.getGroupSettingsCount()).isOne();
+    }
+
+    static Stream<UnaryOperator<ClusterImageDelta>> changesOfTheContents() {
+        QueueImage queue = new QueueImage(new QueueId(new UUID(7, 7)), "q", 1, true, QueuePolicy.DEFAULT);
+        return Stream.of(
+                change -> change.topic(new TopicImage(new TopicId(new UUID(8, 8)), "new", 0, Map.of(), List.of())),
+                change -> change.deleteTopic(ORDERS.id()),
+                change -> change.topic(ORDERS.withPartitions(List.of(partition(0), partition(1)))),
+                change -> change.topic(ORDERS.withQueues(List.of(queue))),
+                change -> change.topic(ORDERS.withAnnotations(Map.of("promoted", "7"))),
+                change -> change.deleteRoute("r"),
+                change -> change.route(route(2, false)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("changesOfTheContents")
+    void shouldDiscardACaptureDuringWhichItsContentsChanged(UnaryOperator<ClusterImageDelta> change) {
+        source.image =
+                source.image.change(1).topic(ORDERS).route(route(1, false)).build();
+        String id = capture();
+        source.image = change.apply(source.image.change(2)).build();
+
+        assertThat(failure(() -> service.resume(OPERATOR, id))).hasMessageContaining("changed during the capture");
     }
 
     @Test
@@ -210,6 +262,17 @@ class BackupServiceTest {
                 ClusterImage.EMPTY.change(0).clusterId("c").featureLevel(2).build();
         assertThat(failure(() -> service.begin(OPERATOR, true, new NameGlobs(List.of()))))
                 .hasMessageContaining("finalize-upgrade");
+    }
+
+    private static PartitionImage partition(int number) {
+        return new PartitionImage(
+                number, new GroupId(new UUID(6, number)), List.of(new PeerId(new NodeId(1), "0000000000000001")));
+    }
+
+    private static Route route(int id, boolean paused) {
+        RouteDefinition definition =
+                new RouteDefinition(List.of(new RouteDefinition.Rule("key exists", "copies")), false, "", "dead");
+        return new Route(new RouteId(new UUID(9, id)), "r", "orders", definition, false, 1, 1, paused);
     }
 
     private String begin() {

@@ -42,17 +42,13 @@ enum RunOption {
     /**
      * Returns the named options and those that they include.
      *
-     * @throws IllegalArgumentException if a label is unknown, or the options conflict
+     * @throws IllegalArgumentException if a label is unknown
      */
     static Set<RunOption> of(Collection<String> labels) {
         Set<RunOption> options = EnumSet.noneOf(RunOption.class);
         labels.forEach(label -> options.add(of(label)));
         if (options.contains(CHECKPOINTS)) {
             options.add(SETTINGS); // otherwise the controller's log hardly grows
-        }
-        if (options.contains(BACKUP) && (options.contains(SETTINGS) || options.contains(SECURE))) {
-            throw new IllegalArgumentException(
-                    "The option backup cannot be combined with secure, settings or checkpoints, because each change of the metadata restarts a backup's capture.");
         }
         return options;
     }

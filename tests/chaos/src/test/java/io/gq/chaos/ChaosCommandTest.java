@@ -31,7 +31,6 @@ class ChaosCommandTest {
         "routes, controller-quorum, needs --with five-brokers",
         "five-brokers, restore, needs three brokers",
         "secure, replace, cannot be combined with --with",
-        "'secure,backup', kill, restarts a backup",
         "checkpoints, torn-logs, can recover the controller"
     })
     void shouldRejectAnOptionThatIsUnknownOrConflictsWithAFault(
