@@ -199,12 +199,15 @@ final class LongPoll {
         return slice;
     }
 
-    /** The reader knows of more than this replica does: it waits, unless this replica is the one that must know. */
+    /**
+     * The reader knows of more than this replica does, so it waits. A leader is no exception, because it may have been replaced. It only
+     * returns an empty result for an offset that is in flight.
+     */
     private Fetched behind(PartitionQuery wanted, HostedPartition replica, long highWatermark, long logStart) {
         if (wanted.offset() > replica.view().logEndOffset() && replica.leadsReady()) {
             return refused(outOfRange(wanted, replica), highWatermark, logStart, wanted.offset());
         }
-        if (expired && !replica.leadsReady()) {
+        if (expired && (wanted.highWatermarkSeen() > highWatermark || !replica.leadsReady())) {
             return refused(
                     new BrokerException(
                             ErrorCode.REPLICA_BEHIND,

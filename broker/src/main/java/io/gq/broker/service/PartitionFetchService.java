@@ -7,9 +7,13 @@ import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.replication.Leadership;
 import io.gq.core.service.FetchService;
+import io.gq.core.service.FetchService.FetchQuery;
+import io.gq.core.service.FetchService.Fetched;
+import io.gq.core.service.FetchService.OffsetQuery;
 import io.gq.core.service.Isolation;
 import io.gq.core.service.Principal;
 import io.gq.core.service.ReadLevel;
+import io.gq.core.service.ScheduleService.Listed;
 import io.gq.core.service.TopicSpec;
 import io.gq.core.time.Scheduler;
 import io.gq.partition.log.TimestampOffset;
@@ -95,13 +99,14 @@ public final class PartitionFetchService implements FetchService {
 
     private CompletableFuture<Fetched> confirmed(Fetched refused, HostedPartition replica) {
         return replica.group().readBarrier(barrierTimeout).handle((done, failure) -> {
-            boolean there =
-                    failure == null && refused.nextOffset() <= replica.view().highWatermark();
+            long lastStable = replica.view().lastStableOffset();
+            long highWatermark = replica.view().highWatermark();
+            boolean there = failure == null && refused.nextOffset() <= highWatermark;
             BrokerException error = failure == null ? refused.error() : ErrorMapping.toBrokerException(failure);
             return new Fetched(
                     refused.batches(),
-                    refused.highWatermark(),
-                    Math.min(replica.view().lastStableOffset(), refused.highWatermark()),
+                    highWatermark,
+                    lastStable,
                     refused.logStartOffset(),
                     refused.nextOffset(),
                     there ? null : error);

@@ -104,6 +104,22 @@ class BadInputTest {
     }
 
     @Test
+    void shouldRefuseFetchWhenLeaderIsBehindTheReader() {
+        Error error = client.broker()
+                .fetch(FetchRequest.newBuilder()
+                        .addPartitions(FetchPartition.newBuilder()
+                                .setTopic(TopicRef.newBuilder().setName(TOPIC))
+                                .setHighWatermarkSeen(1_000_000)
+                                .setMaxBytes(1024))
+                        .setMaxBytes(1024)
+                        .build())
+                .getPartitions(0)
+                .getError();
+
+        assertError(error, ErrorCode.REPLICA_BEHIND, "1000000");
+    }
+
+    @Test
     void shouldRefuseRequestWhenTopicIdIsOfAnotherTopic() {
         Error error = client.broker()
                 .fetch(FetchRequest.newBuilder()

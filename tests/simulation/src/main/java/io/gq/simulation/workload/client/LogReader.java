@@ -99,16 +99,8 @@ public final class LogReader {
         FetchedPartition fetched = router.call(node, BrokerGrpc.getFetchMethod(), request, Router.ATTEMPT.plus(wait))
                 .getPartitions(0);
         CallFailure.throwIfSet(fetched.getError());
-        boolean behind = fetched.getHighWatermark() < highWatermark;
-        if (behind) {
-            // A replaced leader returns nothing, where a follower fails with REPLICA_BEHIND.
-            router.stage().reached("fetch: empty response from a leader that is behind the reader");
-        }
         require(
-                behind
-                        ? fetched.getNextOffset() == position
-                                && fetched.getBatches().isEmpty()
-                        : fetched.getNextOffset() >= position,
+                fetched.getHighWatermark() >= highWatermark && fetched.getNextOffset() >= position,
                 "Broker %s served %s up to %s with high watermark %s to a reader at %s that had seen %s.",
                 node,
                 partition,
