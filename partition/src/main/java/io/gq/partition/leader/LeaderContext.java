@@ -2,12 +2,14 @@ package io.gq.partition.leader;
 
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.replication.Leadership;
 import io.gq.core.replication.Outcome;
 import io.gq.core.replication.ReplicatedGroup;
 import io.gq.partition.machine.PartitionStateMachine;
 import io.gq.partition.machine.command.CommandCodec;
 import io.gq.partition.machine.command.PartitionCommand;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
@@ -18,6 +20,8 @@ import java.util.function.LongFunction;
  * earlier than that of the last applied entry. Thread-safe; never blocks.
  */
 public record LeaderContext(PartitionStateMachine machine, ReplicatedGroup group, InstantSource clock) {
+
+    private static final Duration BARRIER_TIMEOUT = Duration.ofSeconds(5);
 
     /** For commands that must not advance the time of the log. */
     public static LeaderContext untimed(PartitionStateMachine machine, ReplicatedGroup group) {
@@ -32,10 +36,38 @@ public record LeaderContext(PartitionStateMachine machine, ReplicatedGroup group
     public long checkLeads() {
         long term = machine.leaderTerm();
         if (term == PartitionStateMachine.NOT_LEADING) {
-            throw new BrokerException(
-                    ErrorCode.NOT_LEADER, "This replica does not lead group " + machine.group() + ".");
+            throw notLeader();
         }
         return term;
+    }
+
+    /**
+     * Fails with a rejection that this replica decided from its own state in the given term. A replaced leader lacks what its successor has
+     * acknowledged, so a final rejection waits until a majority has confirmed the leadership, and becomes retriable if none does.
+     */
+    public <T> CompletableFuture<T> reject(long term, BrokerException rejection) {
+        if (rejection.code().retriable()) {
+            return CompletableFuture.failedFuture(rejection);
+        }
+        CompletableFuture<T> rejected = new CompletableFuture<>();
+        var unused = group.readBarrier(BARRIER_TIMEOUT).whenComplete((passed, failure) -> {
+            Leadership now = group.leadership();
+            if (now.role() != Leadership.Role.LEADER || now.term() != term) {
+                rejected.completeExceptionally(notLeader());
+            } else if (failure != null) {
+                rejected.completeExceptionally(new BrokerException(
+                        ErrorCode.LEADER_NOT_AVAILABLE,
+                        "No majority of group " + machine.group() + " has confirmed its leader.",
+                        failure));
+            } else {
+                rejected.completeExceptionally(rejection);
+            }
+        });
+        return rejected;
+    }
+
+    private BrokerException notLeader() {
+        return new BrokerException(ErrorCode.NOT_LEADER, "This replica does not lead group " + machine.group() + ".");
     }
 
     /** Completes with the state machine's reply once the command is applied. A rejection fails it with a {@link BrokerException}. */

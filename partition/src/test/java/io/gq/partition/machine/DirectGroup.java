@@ -51,6 +51,7 @@ final class DirectGroup implements ReplicatedGroup {
     long term = 1;
     boolean leading;
     boolean applyAtOnce = true;
+    CompletableFuture<Void> barrier = CompletableFuture.completedFuture(null);
 
     @Nullable
     ErrorCode refuseNext;
@@ -200,7 +201,7 @@ final class DirectGroup implements ReplicatedGroup {
 
     @Override
     public CompletableFuture<Void> readBarrier(Duration timeout) {
-        return CompletableFuture.completedFuture(null);
+        return barrier;
     }
 
     @Override

@@ -216,6 +216,34 @@ class PartitionAppenderTest {
     }
 
     @Test
+    void shouldRejectForGoodOnlyOnceAMajorityHasConfirmedTheLeadership() {
+        group.lead();
+        appender.append(idempotent(0)).join();
+        group.barrier = new CompletableFuture<>();
+
+        CompletableFuture<Appended> gap = appender.append(idempotent(2));
+
+        assertThat(gap).isNotDone();
+        group.barrier.complete(null);
+        assertThat(code(gap)).isEqualTo(ErrorCode.OUT_OF_ORDER_SEQUENCE);
+    }
+
+    @Test
+    void shouldLetAProducerRetryIfItsEarlierBatchesMayBeWithANewLeader() {
+        group.lead();
+        appender.append(idempotent(0)).join();
+        group.barrier = CompletableFuture.failedFuture(new BrokerException(ErrorCode.TIMEOUT, "no majority"));
+        assertThat(code(appender.append(idempotent(2)))).isEqualTo(ErrorCode.LEADER_NOT_AVAILABLE);
+
+        // A follower's barrier passes too.
+        group.barrier = new CompletableFuture<>();
+        CompletableFuture<Appended> unknown = appender.append(PartitionWorkload.batch(1, 1, 99, 5));
+        group.follow();
+        group.barrier.complete(null);
+        assertThat(code(unknown)).isEqualTo(ErrorCode.NOT_LEADER);
+    }
+
+    @Test
     void shouldRefuseWhatIsTooLargeOrTooMuch() {
         group.machine.reconfigure(
                 new ConfigBuilder(PartitionWorkload.CONFIG).batchBytesMax(600).build());

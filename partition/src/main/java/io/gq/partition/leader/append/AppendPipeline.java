@@ -7,6 +7,7 @@ import io.gq.core.record.RecordBatch;
 import io.gq.core.replication.Leadership;
 import io.gq.core.replication.Outcome;
 import io.gq.core.replication.ReplicatedGroup;
+import io.gq.partition.leader.LeaderContext;
 import io.gq.partition.machine.LeadershipListener;
 import io.gq.partition.machine.PartitionMetrics;
 import io.gq.partition.machine.PartitionStateMachine;
@@ -117,12 +118,15 @@ final class AppendPipeline {
     CompletableFuture<Appended> appendAdmitted(ByteBuffer batch, String transactionalId, long number) {
         long producerId = RecordBatch.at(batch, batch.position()).producerId();
         CompletableFuture<Appended> future;
-        synchronized (lock) {
-            AppendSession s = session;
-            if (s == null || s.isBroken() || !s.transactions().release(producerId)) {
-                return null;
-            }
-            try {
+        long term = PartitionStateMachine.NOT_LEADING;
+        try {
+            synchronized (lock) {
+                AppendSession s = session;
+                if (s == null || s.isBroken() || !s.transactions().release(producerId)) {
+                    return null;
+                }
+                term = s.term();
+
                 TransactionTag tag = s.transactions()
                         .tag(
                                 producerId,
@@ -133,9 +137,9 @@ final class AppendPipeline {
                     checkLevel3();
                     limits.checkProduced(batch.remaining());
                 });
-            } catch (BrokerException e) {
-                return refused(e);
             }
+        } catch (BrokerException e) {
+            return rejected(term, e);
         }
         propose();
         return future;
@@ -157,18 +161,18 @@ final class AppendPipeline {
         } catch (BrokerException e) {
             return refused(e);
         }
-        CompletableFuture<Appended> future;
-        synchronized (lock) {
-            AppendSession s = session;
-            if (s == null || s.isBroken()) {
-                future = null;
-            } else {
-                try {
+        CompletableFuture<Appended> future = null;
+        long term = PartitionStateMachine.NOT_LEADING;
+        try {
+            synchronized (lock) {
+                AppendSession s = session;
+                if (s != null && !s.isBroken()) {
+                    term = s.term();
                     future = accept(s, waiting, check);
-                } catch (BrokerException e) {
-                    return refused(e);
                 }
             }
+        } catch (BrokerException e) {
+            return rejected(term, e);
         }
         if (future == null) {
             return refused(notLeading());
@@ -327,6 +331,12 @@ final class AppendPipeline {
             return null;
         }
         return new BrokerException(outcome.error(), outcome.message());
+    }
+
+    /** For a rejection that follows from the partition's state. Not under the lock, because the group takes locks of its own. */
+    private CompletableFuture<Appended> rejected(long term, BrokerException e) {
+        metrics.refused(e.code());
+        return new LeaderContext(machine, group, clock).reject(term, e);
     }
 
     CompletableFuture<Appended> refused(BrokerException e) {
