@@ -5,7 +5,10 @@ import io.gq.core.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Walks the headers of the batches in a part of a file that holds whole batches only. One thread. */
+/**
+ * Walks the batches of a segment from the start of an entry. A batch's checksum does not cover its base offset, so each must continue the
+ * offsets of the entry's index row, which has a checksum of its own. Not thread-safe.
+ */
 final class BatchCursor {
 
     private static final int WINDOW_BYTES = 16 << 10;
@@ -16,12 +19,14 @@ final class BatchCursor {
     private final ByteBuffer window;
     private long windowStart;
     private long position;
+    private long offset;
 
-    /** @param position where a batch begins; {@code end}, exclusive, is where the last one ends */
-    BatchCursor(LogSegment segment, long position, long end) throws IOException {
+    /** @param end the position at which the last batch ends */
+    BatchCursor(LogSegment segment, EntryRow first, long end) throws IOException {
         this.segment = segment;
         this.file = segment.file();
-        this.position = position;
+        this.position = first.position();
+        this.offset = first.baseOffset();
         this.end = end;
         this.window =
                 ByteBuffer.allocate((int) Math.min(WINDOW_BYTES, Math.max(RecordBatch.HEADER_BYTES, end - position)));
@@ -37,6 +42,11 @@ final class BatchCursor {
         return position;
     }
 
+    /** The base offset of the batch at the position. */
+    long offset() {
+        return offset;
+    }
+
     /** The header of the batch at the position; its records may lie outside the view. */
     RecordBatch header() throws IOException {
         long at = position - windowStart;
@@ -50,12 +60,53 @@ final class BatchCursor {
             }
         }
         RecordBatch header = RecordBatch.at(window, (int) at);
-        checkFrame(segment, header, position, end);
+        checkFrame(header);
         return header;
     }
 
     void advance() throws IOException {
-        position += header().sizeInBytes();
+        pass(header());
+    }
+
+    /** Advances to the batch that contains the offset. */
+    void seek(long wanted) throws IOException {
+        while (header().nextOffset() <= wanted) {
+            advance();
+        }
+    }
+
+    private void pass(RecordBatch batch) {
+        position += batch.sizeInBytes();
+        offset = batch.nextOffset();
+    }
+
+    /**
+     * Reads the whole batches that start below an offset, and advances past them.
+     *
+     * @param bytesMax does not limit the first batch
+     */
+    ByteBuffer read(long toOffset, int bytesMax, boolean checkCrc) throws IOException {
+        ByteBuffer bytes =
+                ByteBuffer.allocate((int) Math.min(end - position, Math.max(bytesMax, header().sizeInBytes())));
+        file.read(bytes, position);
+        bytes.flip();
+        int at = 0;
+        while (offset < toOffset && bytes.limit() - at >= RecordBatch.HEADER_BYTES) {
+            RecordBatch batch = RecordBatch.at(bytes, at);
+            checkFrame(batch);
+            if (batch.sizeInBytes() > bytes.limit() - at) {
+                break;
+            }
+            if (checkCrc && batch.computeCrc() != batch.crc()) {
+                throw damaged(segment, position, "checksum is wrong");
+            }
+            at += batch.sizeInBytes();
+            pass(batch);
+        }
+        if (at == 0 && offset < toOffset) {
+            throw damaged(segment, position, "the file is truncated");
+        }
+        return bytes.limit(at);
     }
 
     /** The whole batch at the position, its CRC checked. */
@@ -70,14 +121,16 @@ final class BatchCursor {
         return bytes;
     }
 
-    /** A batch that passes begins with a header that can be true and ends at or before {@code end}. */
-    static void checkFrame(LogSegment segment, RecordBatch header, long position, long end) throws DamagedLogException {
+    private void checkFrame(RecordBatch header) throws DamagedLogException {
         int bytes = header.sizeInBytes();
         if (header.magic() != RecordBatch.MAGIC || bytes < RecordBatch.HEADER_BYTES || position + bytes > end) {
             throw damaged(
                     segment,
                     position,
                     "magic " + header.magic() + ", bytes " + bytes + " (expected: 2, within " + (end - position) + ")");
+        }
+        if (header.baseOffset() != offset) {
+            throw damaged(segment, position, "base offset " + header.baseOffset() + " (expected: " + offset + ")");
         }
     }
 

@@ -1,6 +1,5 @@
 package io.gq.partition.log;
 
-import io.gq.core.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -42,14 +41,9 @@ public final class HeldLog implements AutoCloseable {
                     int last = Math.min(rows - 1, segment.index().firstEndingAfter(to - 1, rows));
                     long end = segment.index().row(last).endPosition();
                     BatchCursor cursor =
-                            new BatchCursor(segment, segment.index().row(first).position(), end);
-                    while (cursor.header().nextOffset() <= from) {
-                        cursor.advance();
-                    }
-                    int bytes = (int) Math.min(
-                            end - cursor.position(),
-                            Math.max(bytesMax, cursor.header().sizeInBytes()));
-                    return batches(segment, cursor.position(), bytes, end, to);
+                            new BatchCursor(segment, segment.index().row(first), end);
+                    cursor.seek(from);
+                    return cursor.read(to, bytesMax, true);
                 }
             }
         } catch (DamagedLogException e) {
@@ -57,29 +51,6 @@ public final class HeldLog implements AutoCloseable {
             throw e;
         }
         throw new IOException("No segment holds offset " + from + ".");
-    }
-
-    private static ByteBuffer batches(LogSegment segment, long position, int length, long end, long to)
-            throws IOException {
-        ByteBuffer bytes = ByteBuffer.allocate(length);
-        segment.file().read(bytes, position);
-        if (bytes.hasRemaining()) {
-            throw BatchCursor.damaged(segment, position, "the file is truncated");
-        }
-        bytes.flip();
-        int at = 0;
-        while (length - at >= RecordBatch.HEADER_BYTES) {
-            RecordBatch batch = RecordBatch.at(bytes, at);
-            BatchCursor.checkFrame(segment, batch, position + at, end);
-            if (batch.baseOffset() >= to || batch.sizeInBytes() > length - at) {
-                break;
-            }
-            if (batch.computeCrc() != batch.crc()) {
-                throw BatchCursor.damaged(segment, position + at, "checksum is wrong");
-            }
-            at += batch.sizeInBytes();
-        }
-        return bytes.limit(at);
     }
 
     @Override

@@ -2,7 +2,6 @@ package io.gq.partition.log;
 
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
-import io.gq.core.io.StorageFile;
 import io.gq.core.record.CorruptBatchException;
 import io.gq.core.record.DecodeGate;
 import io.gq.core.record.Record;
@@ -121,10 +120,8 @@ public final class LogReader {
         if (row.baseOffset() == offset) {
             return row.position();
         }
-        BatchCursor cursor = new BatchCursor(segment, row.position(), segment.bytes());
-        while (cursor.header().nextOffset() <= offset) {
-            cursor.advance();
-        }
+        BatchCursor cursor = new BatchCursor(segment, row, segment.bytes());
+        cursor.seek(offset);
         return cursor.position();
     }
 
@@ -142,38 +139,13 @@ public final class LogReader {
             if (row.baseOffset() >= highWatermark) {
                 return null;
             }
-            BatchCursor cursor = new BatchCursor(segment, row.position(), end);
-            while (cursor.header().nextOffset() <= offset) {
-                cursor.advance();
-            }
-            return slice(segment, cursor, bytesMax, highWatermark, end);
+            BatchCursor cursor = new BatchCursor(segment, row, end);
+            cursor.seek(offset);
+            ByteBuffer batches =
+                    cursor.read(highWatermark, bytesMax, log.config().checkCrcOnRead());
+            return new Slice(batches, cursor.offset(), highWatermark, log.startOffset());
         }
         return null;
-    }
-
-    private Slice slice(LogSegment segment, BatchCursor cursor, int bytesMax, long highWatermark, long end)
-            throws IOException {
-        long from = cursor.position();
-        int room = (int) Math.min(end - from, Math.max(bytesMax, cursor.header().sizeInBytes()));
-        ByteBuffer bytes = ByteBuffer.allocate(room);
-        StorageFile file = segment.file();
-        file.read(bytes, from);
-        bytes.flip();
-        int at = 0;
-        long next = cursor.header().baseOffset();
-        while (bytes.limit() - at >= RecordBatch.HEADER_BYTES) {
-            RecordBatch batch = RecordBatch.at(bytes, at);
-            BatchCursor.checkFrame(segment, batch, from + at, end);
-            if (batch.baseOffset() >= highWatermark || batch.sizeInBytes() > bytes.limit() - at) {
-                break;
-            }
-            if (log.config().checkCrcOnRead() && batch.computeCrc() != batch.crc()) {
-                throw BatchCursor.damaged(segment, from + at, "checksum is wrong");
-            }
-            at += batch.sizeInBytes();
-            next = batch.nextOffset();
-        }
-        return new Slice(bytes.limit(at), next, highWatermark, log.startOffset());
     }
 
     /** The first committed record at or after the log start whose timestamp is at least {@code timestampMs}. */
@@ -195,9 +167,8 @@ public final class LogReader {
                             segment.index().firstFromTimestamp(timestampMs, rows),
                             segment.index().firstEndingAfter(log.startOffset(), rows));
             if (number < rows) {
-                BatchCursor cursor =
-                        new BatchCursor(segment, segment.index().row(number).position(), segment.bytes());
-                for (; !cursor.atEnd() && cursor.header().baseOffset() < highWatermark; cursor.advance()) {
+                BatchCursor cursor = new BatchCursor(segment, segment.index().row(number), segment.bytes());
+                for (; !cursor.atEnd() && cursor.offset() < highWatermark; cursor.advance()) {
                     if (cursor.header().maxTimestamp() >= timestampMs) {
                         RecordBatch batch = RecordBatch.at(cursor.bytes(), 0);
                         Optional<TimestampOffset> found = DecodeGate.call(() -> findIn(batch, timestampMs));
@@ -243,10 +214,9 @@ public final class LogReader {
             int rows = segment.rows();
             int number = rows == 0 ? 0 : segment.index().firstEndingAfter(startOffset, rows);
             if (number < rows) {
-                BatchCursor cursor =
-                        new BatchCursor(segment, segment.index().row(number).position(), segment.bytes());
-                for (; !cursor.atEnd() && cursor.header().baseOffset() < highWatermark; cursor.advance()) {
-                    if (cursor.header().baseOffset() >= startOffset) {
+                BatchCursor cursor = new BatchCursor(segment, segment.index().row(number), segment.bytes());
+                for (; !cursor.atEnd() && cursor.offset() < highWatermark; cursor.advance()) {
+                    if (cursor.offset() >= startOffset) {
                         visitor.accept(cursor.bytes());
                     }
                 }

@@ -456,6 +456,32 @@ class SegmentedLogTest {
         assertThatThrownBy(entries::next).isInstanceOf(DamagedLogException.class);
     }
 
+    /** A batch's own checksum does not cover its base offset. */
+    @Test
+    void shouldReportEveryFlippedBitOfABaseOffsetInsteadOfSkippingRecords() throws Exception {
+        harness.appendMany(6);
+        harness.checkpoint();
+        harness.restart();
+        Path file = harness.logFiles().get(0);
+        int batchBytes = LogHarness.batch(1000).remaining();
+        for (int bit = 0; bit < Long.SIZE; bit++) {
+            long position = 2L * batchBytes + bit / 8;
+            harness.faulty.flipBit(file, position, bit % 8);
+            for (long from : new long[] {0, 2}) {
+                assertThatThrownBy(() -> harness.log.reader().read(from, 10_000), "bit %d", bit)
+                        .hasFieldOrPropertyWithValue("code", ErrorCode.REPLICA_DAMAGED);
+                try (HeldLog held = harness.log.disposal().hold()) {
+                    assertThatThrownBy(() -> held.read(from, 6, 10_000), "bit %d", bit)
+                            .isInstanceOf(DamagedLogException.class);
+                }
+            }
+            assertThatThrownBy(() -> harness.log.reader().visit(batch -> {})).isInstanceOf(BrokerException.class);
+            assertThatThrownBy(() -> harness.log.reader().find(1002)).isInstanceOf(BrokerException.class);
+            harness.faulty.flipBit(file, position, bit % 8);
+        }
+        assertThat(harness.readAll(10_000)).hasSize(6);
+    }
+
     @Test
     void shouldCondemnABadIndexRowBelowTheCheckpoint() throws Exception {
         harness.appendMany(40);
