@@ -15,6 +15,8 @@ import java.util.stream.IntStream;
  *
  * @param nemeses how many faults can overlap
  * @param idles whether the clients fall silent for a while
+ * @param slowdown how much longer the run and the clients' pauses are. A slow run has as many requests as any other, but more faults, and
+ *     reaches timeouts of several minutes
  */
 record Plan(
         long seed,
@@ -24,6 +26,7 @@ record Plan(
         List<Fault> faults,
         int nemeses,
         boolean idles,
+        int slowdown,
         Duration length) {
 
     Plan {
@@ -33,6 +36,7 @@ record Plan(
     static Plan of(long seed) {
         // Not the run's own stream, so that narrowing a plan changes none of its other choices.
         RandomGenerator random = new SplittableRandom(~seed);
+        int slowdown = random.nextInt(3) == 0 ? 10 : 1;
         return new Plan(
                 seed,
                 random.nextInt(3, 6),
@@ -41,15 +45,16 @@ record Plan(
                 some(List.of(Fault.values()), random),
                 random.nextInt(1, 4),
                 random.nextInt(4) == 0,
-                Duration.ofSeconds(random.nextInt(60, 121)));
+                slowdown,
+                Duration.ofSeconds(random.nextLong(60, 121) * slowdown));
     }
 
     Plan withWorkloads(List<String> names) {
-        return new Plan(seed, brokers, secured, names, faults, nemeses, idles, length);
+        return new Plan(seed, brokers, secured, names, faults, nemeses, idles, slowdown, length);
     }
 
     Plan withFaults(List<Fault> kinds) {
-        return new Plan(seed, brokers, secured, workloads, kinds, nemeses, idles, length);
+        return new Plan(seed, brokers, secured, workloads, kinds, nemeses, idles, slowdown, length);
     }
 
     /** At least one; one seed in ten has all. */
@@ -66,6 +71,7 @@ record Plan(
 
     @Override
     public String toString() {
-        return brokers + (secured ? " secured" : "") + " brokers, " + workloads + ", " + faults;
+        return brokers + (secured ? " secured" : "") + " brokers, " + (slowdown > 1 ? "slow clients, " : "") + workloads
+                + ", " + faults;
     }
 }

@@ -54,7 +54,7 @@ final class Run {
         this.process = process;
         this.cluster = new Cluster(
                 process.world(), plan.brokers(), plan.secured() ? Optional.of(certificates) : Optional.empty());
-        this.stage = new SimulatedStage(process, cluster);
+        this.stage = new SimulatedStage(process, cluster, plan.slowdown());
         this.observer = stage.client();
     }
 

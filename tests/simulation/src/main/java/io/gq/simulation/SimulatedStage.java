@@ -1,5 +1,6 @@
 package io.gq.simulation;
 
+import io.gq.core.TopicPartition;
 import io.gq.simulation.cluster.Cluster;
 import io.gq.simulation.workload.Client;
 import io.gq.simulation.workload.Stage;
@@ -16,17 +17,23 @@ import java.util.random.RandomGenerator;
 /** Runs the actors of the workloads in one process, which no fault touches. */
 final class SimulatedStage implements Stage {
 
+    /** Added to one pause. An actor must end well within the time that the run allows for it. */
+    private static final Duration SLOWDOWN_MAX = Duration.ofMinutes(2);
+
     private record Actor(String name, CompletableFuture<Void> ended) {}
 
     private final World world;
     private final SimulatedProcess process;
     private final Cluster cluster;
-    private final Map<Thread, String> names = new HashMap<>();
+    private final int slowdown;
+    private final Map<Long, String> names = new HashMap<>();
     private final List<Actor> actors = new ArrayList<>();
     private long idleUntilNanos;
     private boolean running = true;
 
-    SimulatedStage(SimulatedProcess process, Cluster cluster) {
+    /** @param slowdown multiplies the time between a client's operations */
+    SimulatedStage(SimulatedProcess process, Cluster cluster, int slowdown) {
+        this.slowdown = slowdown;
         this.world = process.world();
         this.process = process;
         this.cluster = cluster;
@@ -59,9 +66,9 @@ final class SimulatedStage implements Stage {
         Actor started = new Actor(name, new CompletableFuture<>());
         actors.add(started);
         process.execute(() -> {
-            names.put(Thread.currentThread(), name);
+            names.put(Thread.currentThread().getId(), name);
             actor.run();
-            names.remove(Thread.currentThread());
+            names.remove(Thread.currentThread().getId());
             actors.remove(started);
             started.ended().complete(null);
         });
@@ -75,6 +82,11 @@ final class SimulatedStage implements Stage {
     @Override
     public List<Integer> brokers() {
         return cluster.nodes();
+    }
+
+    @Override
+    public List<Integer> claimedLeaders(TopicPartition partition) {
+        return cluster.claimedLeaders(partition);
     }
 
     @Override
@@ -95,6 +107,7 @@ final class SimulatedStage implements Stage {
     @Override
     public void think(Duration mean) {
         long nanos = (long) (world.random().nextExponential() * mean.toNanos());
+        nanos += running ? Math.min(nanos * (slowdown - 1), SLOWDOWN_MAX.toNanos()) : 0;
         pause(Duration.ofNanos(Math.max(0, idleUntilNanos - world.nowNanos()) + nanos));
     }
 
@@ -110,7 +123,7 @@ final class SimulatedStage implements Stage {
 
     @Override
     public void note(String event) {
-        world.trace().note(names.getOrDefault(Thread.currentThread(), "run"), event);
+        world.trace().note(names.getOrDefault(Thread.currentThread().getId(), "run"), event);
     }
 
     @Override

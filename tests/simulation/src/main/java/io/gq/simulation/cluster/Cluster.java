@@ -1,5 +1,6 @@
 package io.gq.simulation.cluster;
 
+import io.gq.core.TopicPartition;
 import io.gq.proto.v1.Endpoint;
 import io.gq.simulation.network.Caller;
 import io.gq.simulation.network.Host;
@@ -10,8 +11,11 @@ import io.gq.simulation.world.World;
 import io.grpc.ManagedChannel;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** The machines of a run. The first three found the cluster and vote in its controller. */
 public final class Cluster {
@@ -43,6 +47,14 @@ public final class Cluster {
 
     public List<Integer> nodes() {
         return machines.stream().map(machine -> machine.node().value()).toList();
+    }
+
+    /** The newest term first. */
+    public List<Integer> claimedLeaders(TopicPartition partition) {
+        SortedMap<Long, Integer> byTerm = new TreeMap<>(Comparator.reverseOrder());
+        machines.forEach(machine -> machine.ledTerm(partition)
+                .ifPresent(term -> byTerm.put(term, machine.node().value())));
+        return List.copyOf(byTerm.values());
     }
 
     /** A client on a host of its own, which the superuser's certificate identifies. */

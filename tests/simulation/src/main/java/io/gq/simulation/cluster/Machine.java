@@ -4,13 +4,16 @@ import io.gq.broker.Broker;
 import io.gq.broker.audit.AuditLog;
 import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.config.LiveConfig;
+import io.gq.broker.host.HostedPartition;
 import io.gq.broker.metrics.BrokerMetrics;
 import io.gq.broker.node.BrokerRuntime;
+import io.gq.broker.node.NodeState;
 import io.gq.broker.node.NodeThreads;
 import io.gq.broker.tls.Certificates;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.NodeId;
+import io.gq.core.TopicPartition;
 import io.gq.simulation.network.Host;
 import io.gq.simulation.raft.RaftWorld;
 import io.gq.simulation.world.SimulatedProcess;
@@ -64,6 +67,21 @@ final class Machine {
 
     Optional<SimulatedProcess> process() {
         return Optional.ofNullable(process).filter(SimulatedProcess::alive);
+    }
+
+    /** The term in which the broker believes that it leads the partition. */
+    Optional<Long> ledTerm(TopicPartition partition) {
+        if (broker == null || process().isEmpty()) {
+            return Optional.empty();
+        }
+        NodeState state = broker.state();
+        return state.images()
+                .image()
+                .topic(partition.topic())
+                .flatMap(topic -> topic.partition(partition.partition()))
+                .flatMap(found -> state.hosted().find(found.group()))
+                .filter(HostedPartition::leadsReady)
+                .map(HostedPartition::leaderTerm);
     }
 
     void shiftClock(long ms) {

@@ -2,6 +2,7 @@ package io.gq.simulation.cluster;
 
 import io.gq.simulation.network.Host;
 import io.gq.simulation.network.Link;
+import io.gq.simulation.world.Draw;
 import io.gq.simulation.world.SimulatedProcess;
 import io.gq.simulation.world.World;
 import java.time.Duration;
@@ -33,13 +34,13 @@ public final class Nemesis {
         this.random = world.random();
         this.process = process;
         this.cluster = cluster;
-        this.unreliable = any(cluster.machines());
+        this.unreliable = Draw.oneOf(random, cluster.machines());
     }
 
     public void inject(Fault fault) {
         Duration duration = Duration.ofMillis(100 + (random.nextLong(15_000) >> random.nextInt(4)));
         List<Machine> victims = switch (fault) {
-            case CLOCK_JUMP -> List.of(any(cluster.machines()));
+            case CLOCK_JUMP -> List.of(Draw.oneOf(random, cluster.machines()));
             case LOST_DISK, BIT_ROT -> List.of(unreliable);
             case POWER_LOSS -> unsyncedTopics ? List.of(unreliable) : victims();
             default -> victims();
@@ -187,7 +188,8 @@ public final class Nemesis {
         if (clockWrong) {
             return () -> {};
         }
-        long shiftMs = (random.nextBoolean() ? 1 : -1) * any(List.of(2_000L, 90_000L, 3_600_000L, 30 * 86_400_000L));
+        long shiftMs = (random.nextBoolean() ? 1 : -1)
+                * Draw.oneOf(random, List.of(2_000L, 90_000L, 3_600_000L, 30 * 86_400_000L));
         world.trace().note("FAULT", "the clock jumps by " + shiftMs + " ms");
         clockWrong = true;
         victim.shiftClock(shiftMs);
@@ -195,9 +197,5 @@ public final class Nemesis {
             victim.shiftClock(-shiftMs);
             clockWrong = false;
         };
-    }
-
-    private <T> T any(List<T> choices) {
-        return choices.get(random.nextInt(choices.size()));
     }
 }

@@ -374,4 +374,15 @@ final class SimulatedReplica implements GroupReplica {
         });
         return bounded;
     }
+
+    /** Brokers keep sets of replicas, and all identity hash codes are equal here. */
+    @Override
+    public int hashCode() {
+        return replica.id.hashCode();
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return this == other;
+    }
 }

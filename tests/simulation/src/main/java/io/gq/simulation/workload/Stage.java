@@ -1,5 +1,6 @@
 package io.gq.simulation.workload;
 
+import io.gq.core.TopicPartition;
 import java.time.Duration;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -15,6 +16,12 @@ public interface Stage {
 
     /** The node ids of all brokers, including those that are down. */
     List<Integer> brokers();
+
+    /**
+     * The running brokers that believe that they lead a partition, the newest term first. Any of them may name itself to a client. There are
+     * several until a replaced leader finds out.
+     */
+    List<Integer> claimedLeaders(TopicPartition partition);
 
     /** A new client with its own connections, which has every permission. */
     Client client();

@@ -6,9 +6,9 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -41,7 +41,9 @@ public final class SimulatedProcess implements Executor, Scheduler, Waits {
     private final World world;
     private final String name;
     private final Deque<Runnable> backlog = new ArrayDeque<>();
-    private final Set<Thread> blocked = new LinkedHashSet<>();
+    /** By thread id, because all threads have the same hash code here. */
+    private final Map<Long, Thread> blocked = new LinkedHashMap<>();
+
     private final List<Runnable> onExit = new ArrayList<>();
     private Runnable invariant = () -> {};
     private boolean alive = true;
@@ -81,7 +83,7 @@ public final class SimulatedProcess implements Executor, Scheduler, Waits {
         if (alive) {
             alive = false;
             backlog.clear();
-            blocked.forEach(world::unwind);
+            blocked.values().forEach(world::unwind);
             blocked.clear();
             List.copyOf(onExit).forEach(Runnable::run);
         }
@@ -184,7 +186,7 @@ public final class SimulatedProcess implements Executor, Scheduler, Waits {
     public void await(CompletableFuture<?> future, @Nullable Duration timeout) {
         if (alive && !future.isDone()) {
             Wakeup wakeup = new Wakeup(Thread.currentThread());
-            blocked.add(Thread.currentThread());
+            blocked.put(Thread.currentThread().getId(), Thread.currentThread());
             Cancellable timer = timeout == null ? () -> {} : after(timeout, wakeup);
             var unused = future.whenComplete((value, failure) -> execute(wakeup));
             world.carriers().suspend();
@@ -208,7 +210,7 @@ public final class SimulatedProcess implements Executor, Scheduler, Waits {
         @Override
         public void run() {
             if (thread != null) {
-                blocked.remove(thread);
+                blocked.remove(thread.getId());
                 world.carriers().resume(thread);
                 thread = null;
             }

@@ -18,7 +18,6 @@ import io.gq.proto.v1.TopicInfo;
 import io.gq.simulation.workload.Stage;
 import io.gq.simulation.workload.client.CallFailure;
 import io.gq.simulation.workload.client.Checks;
-import io.gq.simulation.workload.client.Draw;
 import io.gq.simulation.workload.client.Log;
 import io.gq.simulation.workload.client.NewRecord;
 import io.gq.simulation.workload.client.Produced;
@@ -26,6 +25,7 @@ import io.gq.simulation.workload.client.Producer;
 import io.gq.simulation.workload.client.Router;
 import io.gq.simulation.workload.client.StoredRecord;
 import io.gq.simulation.workload.client.Topic;
+import io.gq.simulation.world.Draw;
 import java.time.Duration;
 import java.util.Optional;
 

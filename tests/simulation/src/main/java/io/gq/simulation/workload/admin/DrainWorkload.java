@@ -13,9 +13,9 @@ import io.gq.proto.v1.UndrainRequest;
 import io.gq.simulation.workload.Stage;
 import io.gq.simulation.workload.Workload;
 import io.gq.simulation.workload.client.Checks;
-import io.gq.simulation.workload.client.Draw;
 import io.gq.simulation.workload.client.Router;
 import io.gq.simulation.workload.client.Topic;
+import io.gq.simulation.world.Draw;
 import java.time.Duration;
 import java.util.Map;
 

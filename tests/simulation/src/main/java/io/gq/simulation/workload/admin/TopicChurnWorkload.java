@@ -2,8 +2,8 @@ package io.gq.simulation.workload.admin;
 
 import io.gq.simulation.workload.Stage;
 import io.gq.simulation.workload.Workload;
-import io.gq.simulation.workload.client.Draw;
 import io.gq.simulation.workload.client.Router;
+import io.gq.simulation.world.Draw;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -12,6 +12,7 @@ import io.gq.proto.v1.GroupOffset;
 import io.gq.proto.v1.GroupPartitions;
 import io.gq.proto.v1.GroupsGrpc;
 import io.gq.proto.v1.LeaveGroupRequest;
+import io.gq.simulation.world.Draw;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

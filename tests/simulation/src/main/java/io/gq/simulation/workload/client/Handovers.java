@@ -4,6 +4,7 @@ import io.gq.core.TopicPartition;
 import io.gq.proto.v1.AdminGrpc;
 import io.gq.proto.v1.TransferLeaderRequest;
 import io.gq.simulation.workload.Stage;
+import io.gq.simulation.world.Draw;
 import java.time.Duration;
 import java.util.List;
 

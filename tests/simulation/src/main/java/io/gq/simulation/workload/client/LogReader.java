@@ -12,6 +12,7 @@ import io.gq.proto.v1.ListOffsetsRequest;
 import io.gq.proto.v1.ListedOffset;
 import io.gq.proto.v1.ReadLevel;
 import io.gq.proto.v1.TransactionIsolation;
+import io.gq.simulation.world.Draw;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.IntFunction;

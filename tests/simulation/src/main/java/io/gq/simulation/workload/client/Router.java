@@ -9,6 +9,7 @@ import io.gq.proto.v1.PartitionInfo;
 import io.gq.proto.v1.TopicInfo;
 import io.gq.simulation.workload.Client;
 import io.gq.simulation.workload.Stage;
+import io.gq.simulation.world.Draw;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
@@ -103,7 +104,7 @@ public final class Router {
     public <T> T onceAtLeader(TopicPartition partition, IntFunction<T> attempt) {
         int node = 0;
         try {
-            node = leader(partition);
+            node = amongRivals(partition, leader(partition));
             handovers.maybeRace(partition, node);
             return attempt.apply(node);
         } catch (CallFailure e) {
@@ -115,6 +116,19 @@ public final class Router {
             }
             throw e;
         }
+    }
+
+    /**
+     * While a replaced leader still serves, a client mostly uses the new one and sometimes returns to the old one, which knows nothing of
+     * what the new one has acknowledged. Clients' own retries would seldom be that quick.
+     */
+    private int amongRivals(TopicPartition partition, int known) {
+        List<Integer> rivals = stage.claimedLeaders(partition);
+        if (rivals.size() < 2) {
+            return known;
+        }
+        stage.reached("a request could go to either of two leaders");
+        return Draw.oneIn(stage.random(), 2) ? rivals.get(0) : Draw.oneOf(stage.random(), rivals);
     }
 
     /** @param key the name of a group, or a transactional id */

@@ -8,8 +8,8 @@ import io.gq.proto.v1.DeliverNowRequest;
 import io.gq.proto.v1.SchedulesGrpc;
 import io.gq.simulation.workload.Stage;
 import io.gq.simulation.workload.client.CallFailure;
-import io.gq.simulation.workload.client.Draw;
 import io.gq.simulation.workload.client.Router;
+import io.gq.simulation.world.Draw;
 import java.time.Duration;
 import java.util.List;
 

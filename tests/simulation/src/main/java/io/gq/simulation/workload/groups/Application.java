@@ -3,7 +3,7 @@ package io.gq.simulation.workload.groups;
 import io.gq.core.ErrorCode;
 import io.gq.simulation.workload.Stage;
 import io.gq.simulation.workload.client.CallFailure;
-import io.gq.simulation.workload.client.Draw;
+import io.gq.simulation.world.Draw;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;

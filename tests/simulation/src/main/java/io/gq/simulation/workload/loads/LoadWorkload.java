@@ -3,8 +3,8 @@ package io.gq.simulation.workload.loads;
 import io.gq.simulation.workload.Stage;
 import io.gq.simulation.workload.Workload;
 import io.gq.simulation.workload.client.Checks;
-import io.gq.simulation.workload.client.Draw;
 import io.gq.simulation.workload.client.Router;
+import io.gq.simulation.world.Draw;
 import java.time.Duration;
 
 /** Checks that a load resumes after any failure, and leaves exactly its records at their original offsets. */

@@ -2,9 +2,9 @@ package io.gq.simulation.workload.routes;
 
 import io.gq.proto.v1.RouteRule;
 import io.gq.proto.v1.RouteSpec;
-import io.gq.simulation.workload.client.Draw;
 import io.gq.simulation.workload.client.NewRecord;
 import io.gq.simulation.workload.client.StoredRecord;
+import io.gq.simulation.world.Draw;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;

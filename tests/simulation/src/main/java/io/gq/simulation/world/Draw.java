@@ -1,4 +1,4 @@
-package io.gq.simulation.workload.client;
+package io.gq.simulation.world;
 
 import java.time.Duration;
 import java.util.List;
