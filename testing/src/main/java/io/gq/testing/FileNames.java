@@ -47,8 +47,17 @@ final class FileNames {
 
     /** Paths right below a directory, sorted. */
     List<Path> children(Path directory) {
-        return visible.keySet().stream()
+        return below(visible, directory).stream()
                 .filter(path -> directory.equals(path.getParent()))
+                .toList();
+    }
+
+    /** Paths sort by their text, so those that start with the directory's are adjacent. */
+    private static List<Path> below(TreeMap<Path, Node> names, Path directory) {
+        String prefix = directory.toString();
+        return names.tailMap(directory, false).keySet().stream()
+                .takeWhile(path -> path.toString().startsWith(prefix))
+                .filter(path -> path.startsWith(directory))
                 .toList();
     }
 
@@ -149,14 +158,12 @@ final class FileNames {
             Map<Path, Node> moved = new TreeMap<>();
             if (from != null) {
                 names.remove(from);
-                if (to != null) {
-                    names.forEach((path, below) -> {
-                        if (path.startsWith(from)) {
-                            moved.put(to.resolve(from.relativize(path)), below);
-                        }
-                    });
+                for (Path path : below(names, from)) {
+                    Node removed = names.remove(path);
+                    if (to != null) {
+                        moved.put(to.resolve(from.relativize(path)), removed);
+                    }
                 }
-                names.keySet().removeIf(path -> path.startsWith(from));
             }
             if (to != null && node != null) {
                 names.put(to, node);

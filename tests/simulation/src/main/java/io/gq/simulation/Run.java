@@ -53,7 +53,10 @@ final class Run {
         this.plan = plan;
         this.process = process;
         this.cluster = new Cluster(
-                process.world(), plan.brokers(), plan.secured() ? Optional.of(certificates) : Optional.empty());
+                process.world(),
+                plan.brokers(),
+                plan.slowdown(),
+                plan.secured() ? Optional.of(certificates) : Optional.empty());
         this.stage = new SimulatedStage(process, cluster, plan.slowdown());
         this.observer = stage.client();
     }

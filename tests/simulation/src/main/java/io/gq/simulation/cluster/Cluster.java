@@ -26,12 +26,14 @@ public final class Cluster {
     private final Optional<X509Certificate> admin;
 
     /** @param certificates present if security is enforced */
-    public Cluster(World world, int brokers, Optional<ClusterCertificates> certificates) {
+    public Cluster(World world, int brokers, int slowdown, Optional<ClusterCertificates> certificates) {
         this.world = world;
         this.network = new Network(world);
         this.admin = certificates.map(ClusterCertificates::admin);
         ClusterSettings settings = new ClusterSettings(
-                world.random(), certificates.map(ClusterCertificates::settings).orElse(List.of()));
+                world.random(),
+                slowdown,
+                certificates.map(ClusterCertificates::settings).orElse(List.of()));
         world.trace().print("run", () -> "settings: " + settings);
         RaftWorld raft = new RaftWorld();
         Optional<X509Certificate> certificate = certificates.map(ClusterCertificates::broker);

@@ -30,26 +30,32 @@ final class ClusterSettings {
             "storage.table_memory_bytes=64MB",
             "compaction.key_map_bytes=1MB"));
 
-    ClusterSettings(RandomGenerator random, List<String> security) {
+    /** @param slowdown stretches the intervals of maintenance, as it does the clients' pauses */
+    ClusterSettings(RandomGenerator random, int slowdown, List<String> security) {
         Map<String, List<String>> choices = new TreeMap<>();
         choices.put("raft.controller_snapshot_entries", List.of("100", "400", "2000"));
         choices.put("raft.snapshot_entries", List.of("100", "400", "20000"));
         choices.put("raft.log_entries_kept", List.of("5", "50", "20000"));
         choices.put("raft.pending_entries_max", List.of("10", "1024", "1024"));
-        choices.put("storage.cleanup_interval", List.of("1s", "5s", "20s"));
+        choices.put("storage.cleanup_interval", List.of(slowdown + "s", "5s", "20s"));
         choices.put("storage.preallocate_bytes", List.of("4KB", "64KB"));
         choices.put("append.inline_bytes_max", List.of("256", "4KB"));
         choices.put("append.entries_in_flight_max", List.of("1", "8"));
-        choices.put("topics.segment_age", List.of("10s", "7d"));
+        choices.put("topics.segment_age", List.of(10 * slowdown + "s", "7d"));
         choices.put("groups.shards", List.of("1", "2", "4"));
         choices.put("producers.id_block", List.of("2", "1000"));
-        choices.put("scrub.interval", List.of("30s", "7d"));
+        choices.put("scrub.interval", List.of(30 * slowdown + "s", "7d"));
         choices.put("balance.delay", List.of("1s", "10s"));
         choices.put("moves.concurrent_max", List.of("1", "4"));
         choices.forEach((key, values) -> shared.add(key + "=" + values.get(random.nextInt(values.size()))));
-        // Beacons are most of an idle cluster's events, so most seeds send them less often than by default.
+        // Beacons and heartbeats are most of an idle cluster's events, so most seeds send them less often than by
+        // default.
         if (random.nextInt(4) > 0) {
-            shared.addAll(List.of("mesh.beacon_interval=200ms", "mesh.silence=800ms", "mesh.silence_max=2s"));
+            shared.addAll(List.of(
+                    "mesh.beacon_interval=200ms",
+                    "mesh.silence=800ms",
+                    "mesh.silence_max=2s",
+                    "cluster.heartbeat_interval=1s"));
         }
         shared.add(IntStream.rangeClosed(1, VOTERS)
                 .mapToObj(node -> node + "@" + address(node) + ":" + PORT)

@@ -7,7 +7,12 @@ import org.jspecify.annotations.Nullable;
 /** Simulated time: events in the order in which they are due, and then in the order in which they were added. */
 public final class Timeline {
 
-    private final PriorityQueue<Event> events = new PriorityQueue<>();
+    private static final long SOON_NANOS = 5_000_000;
+
+    /** Most events are due within moments. They stay out of the large queue of timers, in which each operation costs more. */
+    private final PriorityQueue<Event> soon = new PriorityQueue<>();
+
+    private final PriorityQueue<Event> later = new PriorityQueue<>();
     private long nowNanos;
     private long added;
 
@@ -19,13 +24,15 @@ public final class Timeline {
     /** The action belongs to no process, and must not block. */
     public Scheduler.Cancellable after(long delayNanos, Runnable action) {
         Event event = new Event(nowNanos + Math.min(Math.max(0, delayNanos), Long.MAX_VALUE / 2), added++, action);
-        events.add(event);
+        (delayNanos < SOON_NANOS ? soon : later).add(event);
         return event;
     }
 
     /** Advances to the next event and runs it. */
     void step() {
-        Event event = events.poll();
+        boolean timerFirst =
+                soon.isEmpty() || (!later.isEmpty() && later.element().compareTo(soon.element()) < 0);
+        Event event = (timerFirst ? later : soon).poll();
         if (event == null) {
             throw new AssertionError("Everything is blocked, and no event is pending.");
         }

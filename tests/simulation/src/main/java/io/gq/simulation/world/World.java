@@ -25,7 +25,7 @@ public final class World {
     private final Carriers carriers = new Carriers(this::step);
     private final Set<SimulatedProcess> processes = new LinkedHashSet<>();
     private final Deque<Thread> unwinding = new ArrayDeque<>();
-    private final RandomGenerator random;
+    private final SplittableRandom random;
     private final Trace trace;
     private @Nullable SimulatedProcess current;
     private @Nullable Throwable failure;
@@ -70,7 +70,9 @@ public final class World {
 
     /** Mostly far below the bound and sometimes near it, as real latencies are. */
     public long latencyNanos(long bound) {
-        return 1 + (random.nextLong(bound) >> random.nextInt(6));
+        long bits = random.nextLong(); // one draw and no division, because nearly every event needs a latency
+        long uniform = Math.multiplyHigh(bits >>> 1, 2 * bound);
+        return 1 + (uniform >> (((bits & 0xFFFF) * 6) >> 16));
     }
 
     public Timeline timeline() {
