@@ -3,6 +3,7 @@ package io.gq.partition.log;
 import io.gq.core.io.StorageFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
@@ -38,6 +39,8 @@ final class WriteBehindFile implements StorageFile {
 
     /** Without gaps, oldest first. */
     private final Deque<Piece> pieces = new ArrayDeque<>(2);
+
+    private boolean closed; // guarded by this
 
     WriteBehindFile(StorageFile file, int pieceBytes) {
         this.file = file;
@@ -115,6 +118,10 @@ final class WriteBehindFile implements StorageFile {
         int stored = dst.remaining();
         int buffered = 0;
         synchronized (this) {
+            if (closed) {
+                throw new ClosedChannelException(); // a short read would look like corruption
+            }
+
             for (Piece piece : pieces) {
                 stored = (int) Math.min(stored, Math.max(0, piece.position - position));
                 long from = Math.max(position, piece.position);
@@ -162,6 +169,7 @@ final class WriteBehindFile implements StorageFile {
     public void close() throws IOException {
         synchronized (writing) {
             synchronized (this) {
+                closed = true;
                 pieces.clear();
             }
             file.close();

@@ -8,6 +8,7 @@ import io.gq.testing.Seeds;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
@@ -78,6 +79,17 @@ final class WriteBehindFileTest {
         assertThatThrownBy(file::force).isInstanceOf(IOException.class);
 
         assertThat(read(file, 0, 10)).containsExactly(1, 2, 3);
+    }
+
+    /** A reader would take missing bytes for corruption, and have an intact replica rebuilt. */
+    @Test
+    void shouldFailAReadOfWhatClosingDiscarded() throws IOException {
+        WriteBehindFile file = new WriteBehindFile(new LateFile(new FaultyFiles(1), PATH.getParent(), PATH), 100);
+        file.append(ByteBuffer.wrap(new byte[] {1, 2, 3}), 0);
+
+        file.close();
+
+        assertThatThrownBy(() -> read(file, 0, 3)).isInstanceOf(ClosedChannelException.class);
     }
 
     /** Into the middle of a buffer, as callers do. */
