@@ -308,7 +308,11 @@ final class PeerConnection extends FrameReader {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        LOG.info("raft connection ended remote={} cause={}", context.channel().remoteAddress(), String.valueOf(cause));
+        Throwable root = cause; // Netty and TLS wrap the reason in exceptions that do not repeat it
+        while (root.getCause() != null) {
+            root = root.getCause();
+        }
+        LOG.info("raft connection ended remote={} cause={}", context.channel().remoteAddress(), root.toString());
         context.close();
     }
 }
