@@ -35,6 +35,7 @@ fi
 # The optimizing compiler needs about a minute of processor time, which only a long search repays.
 jit=(-XX:TieredStopAtLevel=1)
 case " $*" in *" --minutes"*) jit=() ;; esac
+[ "$(uname)" != Linux ] || jit+=(-XX:+UseTransparentHugePages)
 # shellcheck disable=SC2086  # meant to be split
 exec "${JAVA_HOME:+$JAVA_HOME/bin/}java" "@$GQ_ROOT/tests/simulation/jvm.options" ${jit[@]+"${jit[@]}"} ${GQ_JAVA_OPTS:-} \
   -cp "$built/classes:$built/lib/*" io.gq.simulation.SimulateCommand "$@"

@@ -122,6 +122,11 @@ final class SimulatedStage implements Stage {
     }
 
     @Override
+    public boolean clockHasJumped() {
+        return cluster.clockHasJumped();
+    }
+
+    @Override
     public void note(String event) {
         world.trace().note(names.getOrDefault(Thread.currentThread().getId(), "run"), event);
     }

@@ -59,6 +59,10 @@ public final class Cluster {
         return List.copyOf(byTerm.values());
     }
 
+    public boolean clockHasJumped() {
+        return machines.stream().anyMatch(Machine::clockHasJumped);
+    }
+
     /** A client on a host of its own, which the superuser's certificate identifies. */
     public Caller newCaller(SimulatedProcess process) {
         int number = network.hosts().size();

@@ -42,6 +42,7 @@ final class Machine {
     private @Nullable SimulatedProcess process;
     private @Nullable Broker broker;
     private long clockOffsetMs;
+    private boolean clockHasJumped;
     private int holds;
 
     Machine(World world, RaftWorld raft, Host host, BrokerConfig config, Optional<X509Certificate> certificate) {
@@ -86,6 +87,11 @@ final class Machine {
 
     void shiftClock(long ms) {
         clockOffsetMs += ms;
+        clockHasJumped = true;
+    }
+
+    boolean clockHasJumped() {
+        return clockHasJumped;
     }
 
     /** Keeps the broker from being started until {@link #release}. */

@@ -44,6 +44,9 @@ public interface Stage {
     /** The true time. A broker's clock differs from it during a clock fault. */
     long wallMs();
 
+    /** Whether a broker's clock has jumped. That broker may distrust the time for five minutes, even after the fault. */
+    boolean clockHasJumped();
+
     /** Adds a line to the trace and to the history's digest. */
     void note(String event);
 

@@ -133,9 +133,11 @@ final class QueueAdministration {
                 .orThrow();
         stage.pause(Duration.ofSeconds(2));
         Checks.eventually(stage, () -> "an expired record is a dead letter", () -> {
-            worker.work()
-                    .forEach(delivery ->
-                            require(!delivery.name().equals("expired"), "The queue delivered an expired record."));
+            if (worker.work().stream().anyMatch(delivery -> delivery.name().equals("expired"))) {
+                require(stage.clockHasJumped(), "The queue delivered an expired record.");
+                stage.reached("queue: a leader without a trusted clock delivered an expired record");
+                return true;
+            }
             return Log.read(router, queue.deadLetters()).records().stream()
                     .anyMatch(letter -> letter.value().equals("expired"));
         });
