@@ -96,7 +96,7 @@ final class Matrix {
         cells.add(pair(seconds, "disk-full", "kill"));
         cells.add(pair(seconds, "topic-churn", "partition"));
         cells.add(new Cell("all", RunOption.faults(Set.of()), 2 * seconds));
-        cells.add(with("secure", seconds, "secure,checkpoints,lean", "fsync-error,disk-full,kill,pause,wipe"));
+        cells.add(with("secure", seconds, "secure,checkpoints,backup,lean", "fsync-error,disk-full,kill,pause,wipe"));
         cells.add(with(
                 "five-brokers", seconds, "five-brokers,checkpoints,lean", "controller-quorum,partition-quorum,kill"));
         cells.add(with("idle", seconds, "idle", "kill,pause,power-loss-all"));
@@ -105,6 +105,11 @@ final class Matrix {
                 seconds,
                 "routes,half-messages,kafka-transactions,backup,lean",
                 "kill,pause,power-loss,disk-full"));
+        cells.add(with(
+                "all-options",
+                2 * seconds,
+                "secure,checkpoints,five-brokers,idle,routes,half-messages,kafka-transactions,backup,lean",
+                "kill,pause,disk-full,controller-quorum,partition-quorum"));
         return cells;
     }
 

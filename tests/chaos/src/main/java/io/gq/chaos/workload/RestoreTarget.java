@@ -30,8 +30,8 @@ public record RestoreTarget(Path dir) {
 
     private static CheckResult restoreInto(
             ClusterFixture cluster, Path location, long point, Function<GqClient, CheckResult> inspection) {
-        Tool.Run run =
-                new AdminTool(cluster).run("restore", "--from", location.toString(), "--point", Long.toString(point));
+        Tool.Run run = new AdminTool(cluster)
+                .run("restore", "--from", location.toString(), "--point", Long.toString(point), "--no-security");
         if (run.exit() != 0) {
             CheckResult.Builder failed = new CheckResult.Builder();
             failed.add(
