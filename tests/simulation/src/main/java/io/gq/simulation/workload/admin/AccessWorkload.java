@@ -4,6 +4,7 @@ import io.gq.simulation.workload.Stage;
 import io.gq.simulation.workload.Workload;
 import io.gq.simulation.workload.client.Checks;
 import io.gq.simulation.workload.client.Router;
+import io.gq.simulation.workload.client.SimpleQueue;
 import io.gq.simulation.workload.client.Topic;
 import io.gq.simulation.world.Draw;
 import java.time.Duration;
@@ -30,7 +31,8 @@ public final class AccessWorkload implements Workload {
 
     @Override
     public void prepare() {
-        Topic.create(Router.patient(stage), TOPIC, 1, Map.of());
+        Router router = Router.patient(stage);
+        SimpleQueue.create(router, Topic.create(router, TOPIC, 1, Map.of()), false);
     }
 
     @Override

@@ -2,9 +2,7 @@ package io.gq.simulation.workload.admin;
 
 import static io.gq.simulation.workload.client.Checks.require;
 
-import com.google.protobuf.ByteString;
 import io.gq.core.ErrorCode;
-import io.gq.core.TopicPartition;
 import io.gq.proto.v1.AclBinding;
 import io.gq.proto.v1.AclList;
 import io.gq.proto.v1.AlterUserRequest;
@@ -15,30 +13,24 @@ import io.gq.proto.v1.CreateUserRequest;
 import io.gq.proto.v1.DeleteAclsRequest;
 import io.gq.proto.v1.DeleteUserRequest;
 import io.gq.proto.v1.MetadataRequest;
-import io.gq.proto.v1.ProduceRequest;
-import io.gq.proto.v1.ProduceResponse;
 import io.gq.proto.v1.RevokeTokenRequest;
 import io.gq.proto.v1.SecurityGrpc;
 import io.gq.proto.v1.UserInfo;
-import io.gq.simulation.workload.Client;
 import io.gq.simulation.workload.Stage;
-import io.gq.simulation.workload.client.Batch;
 import io.gq.simulation.workload.client.CallFailure;
-import io.gq.simulation.workload.client.NewRecord;
 import io.gq.simulation.workload.client.Router;
-import io.gq.simulation.workload.client.Topic;
-import io.grpc.StatusRuntimeException;
+import io.gq.simulation.world.Draw;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Map;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** A user whose token may write to the topic, until that is withdrawn for good. */
+/** A user whose token may use the topic and its queue, until that is withdrawn for good. */
 final class Grant {
 
     private static final int TOPIC_RESOURCE = 2;
+    private static final int GROUP_RESOURCE = 3;
     private static final int LITERAL = 3;
     private static final int ALL_OPERATIONS = 2;
     private static final int DENY = 2;
@@ -48,8 +40,7 @@ final class Grant {
     private final Operator operator;
     private final String user;
     private final CreateTokenResponse token;
-    private final Router router;
-    private final Map<Integer, Client.Stream<ProduceRequest, ProduceResponse>> streams = new HashMap<>();
+    private final UserRequests requests;
     private final Set<Integer> informed = new HashSet<>();
 
     /** A metadata version that includes the withdrawal. */
@@ -60,7 +51,8 @@ final class Grant {
         this.operator = operator;
         this.user = user;
         this.token = token;
-        this.router = new Router(stage, operator.router().client().withToken(token.getText()), Duration.ZERO);
+        this.requests = new UserRequests(
+                new Router(stage, operator.router().client().withToken(token.getText()), Duration.ZERO), user);
     }
 
     /** Returns empty unless every step was acknowledged. */
@@ -73,7 +65,9 @@ final class Grant {
                 || operator.changeAt(
                                 node,
                                 SecurityGrpc.getCreateAclsMethod(),
-                                AclList.newBuilder().addAcls(acl(user, ALLOW)).build())
+                                AclList.newBuilder()
+                                        .addAllAcls(acls(user, ALLOW))
+                                        .build())
                         != Operator.Outcome.DONE) {
             return Optional.empty();
         }
@@ -83,9 +77,13 @@ final class Grant {
                 .map(token -> new Grant(stage, operator, user, token));
     }
 
-    private static AclBinding acl(String user, int permission) {
+    private static List<AclBinding> acls(String user, int permission) {
+        return List.of(acl(user, permission, TOPIC_RESOURCE), acl(user, permission, GROUP_RESOURCE));
+    }
+
+    private static AclBinding acl(String user, int permission, int resourceType) {
         return AclBinding.newBuilder()
-                .setResourceType(TOPIC_RESOURCE)
+                .setResourceType(resourceType)
                 .setName(AccessWorkload.TOPIC)
                 .setPattern(LITERAL)
                 .setPrincipal("User:" + user)
@@ -117,13 +115,13 @@ final class Grant {
                 operator.changeAt(
                         node,
                         SecurityGrpc.getCreateAclsMethod(),
-                        AclList.newBuilder().addAcls(acl(user, DENY)).build());
+                        AclList.newBuilder().addAllAcls(acls(user, DENY)).build());
             case 1 ->
                 operator.changeAt(
                         node,
                         SecurityGrpc.getDeleteAclsMethod(),
                         DeleteAclsRequest.newBuilder()
-                                .addFilters(acl(user, ALLOW))
+                                .addAllFilters(acls(user, ALLOW))
                                 .build());
             case 2 ->
                 operator.changeAt(
@@ -171,43 +169,20 @@ final class Grant {
     /** Makes a request as the user, and returns whether it succeeded. Each broker has one caller at a time. */
     boolean probe(int node) {
         boolean withdrawn = hasSeenWithdrawal(node);
+        UserRequests.Kind kind = Draw.oneOf(stage.random(), List.of(UserRequests.Kind.values()));
         try {
-            if (stage.random().nextBoolean()) {
-                router.lookUp(node, AccessWorkload.TOPIC);
-            } else {
-                produce(node);
-            }
+            requests.send(node, kind);
         } catch (CallFailure e) {
             e.expect(ErrorCode.UNAUTHENTICATED, ErrorCode.UNAUTHORIZED);
             if (withdrawn && !e.temporary()) {
-                stage.reached("access: rejected after the withdrawal");
+                stage.reached("access: " + kind + " rejected after the withdrawal");
             }
             return false;
         }
-        stage.note(user + " is admitted at broker " + node);
-        require(!withdrawn, "A request of %s succeeded at broker %s, which had seen the access withdrawn.", user, node);
+        stage.note(user + " is admitted at broker " + node + " for " + kind);
+        stage.reached("access: " + kind + " admitted");
+        require(!withdrawn, "%s of %s succeeded at broker %s, which had seen the access withdrawn.", kind, user, node);
         return true;
-    }
-
-    private void produce(int node) {
-        var stream = streams.computeIfAbsent(node, unused -> router.client().open(node, BrokerGrpc.getProduceMethod()));
-        stream.send(ProduceRequest.newBuilder()
-                .setTopic(Topic.ref(new TopicPartition(AccessWorkload.TOPIC, 0)))
-                .setBatch(ByteString.copyFrom(Batch.of(NewRecord.of(user)).encode(stage.wallMs())))
-                .build());
-        CallFailure failure = CallFailure.of(ErrorCode.TIMEOUT, "Broker " + node + " did not respond.");
-        try {
-            Optional<ProduceResponse> response = stream.next(Router.ATTEMPT);
-            if (response.isPresent()) {
-                CallFailure.throwIfSet(response.get().getError());
-                return;
-            }
-        } catch (StatusRuntimeException e) {
-            failure = CallFailure.of(e);
-        }
-        stream.close();
-        streams.remove(node);
-        throw failure;
     }
 
     @Override
