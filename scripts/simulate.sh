@@ -6,7 +6,7 @@ set -euo pipefail
 case ${1:---help} in
   -h | --help)
     cat <<'U'
-usage: simulate.sh --seed N [--trace] [--only WORKLOAD,...] [--faults FAULT,...]
+usage: simulate.sh --seed N [--trace] [--only WORKLOAD,...] [--faults FAULT,...] [--clients fast|slow]
        simulate.sh --seeds A-B [--minutes M] [--fail-fast] [--states] [...]
 
 Runs three to five brokers in one process, on simulated clocks, disks and networks, under faults. The same seed and options give the same

@@ -15,8 +15,7 @@ import java.util.stream.IntStream;
  *
  * @param nemeses how many faults can overlap
  * @param idles whether the clients fall silent for a while
- * @param slowdown how much longer the run and the clients' pauses are. A slow run has as many requests as any other, but more faults, and
- *     reaches timeouts of several minutes
+ * @param fastLength how long the faults last at the fast pace
  */
 record Plan(
         long seed,
@@ -26,8 +25,20 @@ record Plan(
         List<Fault> faults,
         int nemeses,
         boolean idles,
-        int slowdown,
-        Duration length) {
+        Pace pace,
+        Duration fastLength) {
+
+    /** A slow run is longer and has as many requests as a fast one. It therefore meets more faults, and timeouts of several minutes. */
+    enum Pace {
+        FAST(1),
+        SLOW(10);
+
+        final int slowdown;
+
+        Pace(int slowdown) {
+            this.slowdown = slowdown;
+        }
+    }
 
     Plan {
         secured |= workloads.contains(Workloads.NEEDS_SECURITY);
@@ -36,8 +47,7 @@ record Plan(
     static Plan of(long seed) {
         // Not the run's own stream, so that narrowing a plan changes none of its other choices.
         RandomGenerator random = new SplittableRandom(~seed);
-        int slowdown = random.nextInt(3) == 0 ? 10 : 1;
-        return new Plan(
+        Plan fast = new Plan(
                 seed,
                 random.nextInt(3, 6),
                 random.nextInt(6) == 0,
@@ -45,16 +55,25 @@ record Plan(
                 some(List.of(Fault.values()), random),
                 random.nextInt(1, 4),
                 random.nextInt(4) == 0,
-                slowdown,
-                Duration.ofSeconds(random.nextLong(60, 121) * slowdown));
+                Pace.FAST,
+                Duration.ofSeconds(random.nextInt(60, 121)));
+        return random.nextInt(3) == 0 ? fast.withPace(Pace.SLOW) : fast;
     }
 
     Plan withWorkloads(List<String> names) {
-        return new Plan(seed, brokers, secured, names, faults, nemeses, idles, slowdown, length);
+        return new Plan(seed, brokers, secured, names, faults, nemeses, idles, pace, fastLength);
     }
 
     Plan withFaults(List<Fault> kinds) {
-        return new Plan(seed, brokers, secured, workloads, kinds, nemeses, idles, slowdown, length);
+        return new Plan(seed, brokers, secured, workloads, kinds, nemeses, idles, pace, fastLength);
+    }
+
+    Plan withPace(Pace other) {
+        return new Plan(seed, brokers, secured, workloads, faults, nemeses, idles, other, fastLength);
+    }
+
+    Duration length() {
+        return fastLength.multipliedBy(pace.slowdown);
     }
 
     /** At least one; one seed in ten has all. */
@@ -71,7 +90,7 @@ record Plan(
 
     @Override
     public String toString() {
-        return brokers + (secured ? " secured" : "") + " brokers, " + (slowdown > 1 ? "slow clients, " : "") + workloads
-                + ", " + faults;
+        return brokers + (secured ? " secured" : "") + " brokers, " + (pace == Pace.SLOW ? "slow clients, " : "")
+                + workloads + ", " + faults;
     }
 }

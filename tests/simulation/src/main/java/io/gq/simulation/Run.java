@@ -55,9 +55,9 @@ final class Run {
         this.cluster = new Cluster(
                 process.world(),
                 plan.brokers(),
-                plan.slowdown(),
+                plan.pace().slowdown,
                 plan.secured() ? Optional.of(certificates) : Optional.empty());
-        this.stage = new SimulatedStage(process, cluster, plan.slowdown());
+        this.stage = new SimulatedStage(process, cluster, plan.pace().slowdown);
         this.observer = stage.client();
     }
 

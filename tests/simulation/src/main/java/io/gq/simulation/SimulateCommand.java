@@ -67,6 +67,12 @@ public final class SimulateCommand implements Callable<Integer> {
             description = "Inject these faults in place of the seed's: ${COMPLETION-CANDIDATES}.")
     private @Nullable List<String> faults;
 
+    @Option(
+            names = "--clients",
+            paramLabel = "fast|slow",
+            description = "Use this pace in place of the seed's. With slow clients, a run is ten times as long.")
+    private Plan.@Nullable Pace pace;
+
     @Option(names = "--minutes", paramLabel = "M", description = "Start no further seed after this much real time.")
     private double minutes = Double.POSITIVE_INFINITY;
 
@@ -87,7 +93,9 @@ public final class SimulateCommand implements Callable<Integer> {
 
     public static void main(String[] arguments) {
         RepeatableJvm.require();
-        System.exit(new CommandLine(new SimulateCommand()).execute(arguments));
+        System.exit(new CommandLine(new SimulateCommand())
+                .setCaseInsensitiveEnumValuesAllowed(true)
+                .execute(arguments));
     }
 
     @Override
@@ -136,15 +144,17 @@ public final class SimulateCommand implements Callable<Integer> {
         result.failure().ifPresent(failure -> {
             failure.printStackTrace(System.out);
             System.out.println("Replay it with: scripts/simulate.sh --seed " + plan.seed() + option("--only", only)
-                    + option("--faults", faults) + " --trace");
+                    + option("--faults", faults)
+                    + (pace == null ? "" : " --clients " + pace.name().toLowerCase(Locale.ROOT)) + " --trace");
         });
         return result;
     }
 
     private Plan plan(long seed) {
+        Plan paced = pace == null ? Plan.of(seed) : Plan.of(seed).withPace(pace);
         Plan plan = only == null
-                ? Plan.of(seed)
-                : Plan.of(seed).withWorkloads(only.stream().distinct().toList());
+                ? paced
+                : paced.withWorkloads(only.stream().distinct().toList());
         List<String> names = faults;
         return names == null
                 ? plan

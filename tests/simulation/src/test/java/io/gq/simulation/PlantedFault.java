@@ -56,7 +56,23 @@ enum PlantedFault {
             ".setCommit(true)",
             "transactions",
             "kill",
-            "ABORTED");
+            "ABORTED"),
+    REPLACED_LEADER_REJECTS_FOR_GOOD(
+            "partition",
+            "leader/LeaderContext",
+            "rejection.code().retriable()",
+            "true",
+            "produce",
+            "partition",
+            "OUT_OF_ORDER_SEQUENCE|UNKNOWN_PRODUCER_ID"),
+    BASE_OFFSET_IS_NOT_CHECKED(
+            "partition",
+            "log/BatchCursor",
+            "header.baseOffset() != offset",
+            "false",
+            "backups",
+            "bit-rot",
+            "Capture|BackupWorkload");
 
     private final Path source;
     private final String right;

@@ -18,7 +18,16 @@ final class PlantedFaultsTest {
         fault.plant(directory);
 
         Simulator.Result result = new Simulator(directory)
-                .run("--seeds", "1-40", "--fail-fast", "--only", fault.workloads, "--faults", fault.faults);
+                .run(
+                        "--seeds",
+                        "1-40",
+                        "--fail-fast",
+                        "--clients",
+                        "fast",
+                        "--only",
+                        fault.workloads,
+                        "--faults",
+                        fault.faults);
 
         System.out.println(fault + ": "
                 + result.output().lines().reduce((first, second) -> second).orElseThrow());

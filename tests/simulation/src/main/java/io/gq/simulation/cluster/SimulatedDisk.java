@@ -6,6 +6,7 @@ import io.gq.broker.data.NodeDisk;
 import io.gq.core.io.StorageFile;
 import io.gq.core.store.StateStore;
 import io.gq.simulation.raft.LogDisk;
+import io.gq.simulation.world.Draw;
 import io.gq.simulation.world.World;
 import io.gq.testing.FaultyFiles;
 import io.gq.testing.MemoryStateStore;
@@ -99,7 +100,7 @@ final class SimulatedDisk implements NodeDisk, LogDisk {
         }
     }
 
-    /** Preallocated zeros are left alone, or most flips would hit nothing. */
+    /** Preallocated zeros are left alone, or most flips would hit nothing. Some flips aim at the first base offset, which no batch's CRC covers. */
     private void flipBit(Path segment) {
         byte[] bytes = files.bytes(segment);
         int end = bytes.length;
@@ -107,7 +108,7 @@ final class SimulatedDisk implements NodeDisk, LogDisk {
             end--;
         }
         if (end > 0) {
-            int position = world.random().nextInt(end);
+            int position = world.random().nextInt(Draw.oneIn(world.random(), 4) ? Math.min(end, Long.BYTES) : end);
             world.trace().note("FAULT", "a bit flips at position " + position + " of " + segment);
             excuseCorruption();
             files.flipBit(segment, position, world.random().nextInt(Byte.SIZE));
