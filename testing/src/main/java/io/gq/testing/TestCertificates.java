@@ -32,6 +32,12 @@ public final class TestCertificates {
     /** @param names common names; every certificate is good for localhost and 127.0.0.1 */
     public static TestCertificates make(Path dir, String... names)
             throws IOException, InterruptedException, GeneralSecurityException {
+        return make("EC", dir, names);
+    }
+
+    /** @param algorithm of the keys, as keytool names it */
+    public static TestCertificates make(String algorithm, Path dir, String... names)
+            throws IOException, InterruptedException, GeneralSecurityException {
         TestCertificates made = new TestCertificates(dir);
         StringBuilder authorities = new StringBuilder();
         for (String name : names) {
@@ -43,7 +49,7 @@ public final class TestCertificates {
                             "-alias",
                             name,
                             "-keyalg",
-                            "EC",
+                            algorithm,
                             "-dname",
                             "CN=" + name + ",O=gq",
                             "-ext",

@@ -33,7 +33,11 @@ public final class CatchUp {
 
     /** Asks for the replicas that are behind; to be called again and again. Waits for none. */
     public void ask() {
-        Set<ReplicatedGroup> now = new HashSet<>(open.get());
+        Collection<? extends ReplicatedGroup> replicas = open.get();
+        if (replicas.size() == caughtUp.size() && caughtUp.containsAll(replicas)) {
+            return;
+        }
+        Set<ReplicatedGroup> now = new HashSet<>(replicas);
         caughtUp.retainAll(now);
         now.removeAll(caughtUp);
         Queue<ReplicatedGroup> behind = new ConcurrentLinkedQueue<>(now);

@@ -57,7 +57,8 @@ public final class ClusterCertificates {
             try {
 
                 Files.writeString(passwordFile(), Superuser.PASSWORD);
-                certificates = TestCertificates.make(directory, BROKER, Superuser.NAME);
+                // Each start of a broker matches keys to certificates, which only for RSA needs no signature.
+                certificates = TestCertificates.make("RSA", directory, BROKER, Superuser.NAME);
             } catch (IOException | InterruptedException | GeneralSecurityException e) {
                 throw new IllegalStateException("Cannot create certificates in " + directory + ".", e);
             }

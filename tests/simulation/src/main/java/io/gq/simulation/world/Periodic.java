@@ -4,7 +4,7 @@ import io.gq.core.time.Scheduler;
 import java.time.Duration;
 
 /** A task that is repeated with a fixed delay. */
-final class Periodic implements Scheduler.Cancellable {
+final class Periodic implements Runnable, Scheduler.Cancellable {
 
     private final Scheduler scheduler;
     private final Duration delay;
@@ -18,12 +18,15 @@ final class Periodic implements Scheduler.Cancellable {
     }
 
     void schedule() {
-        scheduler.after(delay, () -> {
-            if (!cancelled) {
-                task.run();
-                schedule();
-            }
-        });
+        scheduler.after(delay, this);
+    }
+
+    @Override
+    public void run() {
+        if (!cancelled) {
+            task.run();
+            schedule();
+        }
     }
 
     @Override

@@ -107,7 +107,7 @@ public final class SimulatedProcess implements Executor, Scheduler, Waits {
     }
 
     public Cancellable after(long delayNanos, Runnable task) {
-        return world.timeline().after(delayNanos, () -> dispatch(task));
+        return world.timeline().after(delayNanos, this, task);
     }
 
     @Override

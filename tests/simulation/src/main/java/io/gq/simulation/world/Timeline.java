@@ -23,7 +23,13 @@ public final class Timeline {
 
     /** The action belongs to no process, and must not block. */
     public Scheduler.Cancellable after(long delayNanos, Runnable action) {
-        Event event = new Event(nowNanos + Math.min(Math.max(0, delayNanos), Long.MAX_VALUE / 2), added++, action);
+        return after(delayNanos, null, action);
+    }
+
+    /** @param process runs the action; null for none */
+    Scheduler.Cancellable after(long delayNanos, @Nullable SimulatedProcess process, Runnable action) {
+        Event event =
+                new Event(nowNanos + Math.min(Math.max(0, delayNanos), Long.MAX_VALUE / 2), added++, process, action);
         (delayNanos < SOON_NANOS ? soon : later).add(event);
         return event;
     }
@@ -37,9 +43,14 @@ public final class Timeline {
             throw new AssertionError("Everything is blocked, and no event is pending.");
         }
         Runnable action = event.action;
-        if (action != null) {
-            nowNanos = event.dueNanos;
+        if (action == null) {
+            return;
+        }
+        nowNanos = event.dueNanos;
+        if (event.process == null) {
             action.run();
+        } else {
+            event.process.dispatch(action);
         }
     }
 
@@ -47,9 +58,11 @@ public final class Timeline {
 
         private final long dueNanos;
         private final long order;
+        private final @Nullable SimulatedProcess process;
         private @Nullable Runnable action;
 
-        Event(long dueNanos, long order, Runnable action) {
+        Event(long dueNanos, long order, @Nullable SimulatedProcess process, Runnable action) {
+            this.process = process;
             this.dueNanos = dueNanos;
             this.order = order;
             this.action = action;
