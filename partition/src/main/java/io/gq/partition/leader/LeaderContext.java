@@ -42,28 +42,37 @@ public record LeaderContext(PartitionStateMachine machine, ReplicatedGroup group
     }
 
     /**
-     * Fails with a rejection that this replica decided from its own state in the given term. A replaced leader lacks what its successor has
-     * acknowledged, so a final rejection waits until a majority has confirmed the leadership, and becomes retriable if none does.
+     * Completes once a majority has confirmed that this replica still leads, and fails with a retriable error otherwise. A replaced leader
+     * lacks what its successor has acknowledged, so it must not report anything as absent without this.
      */
-    public <T> CompletableFuture<T> reject(long term, BrokerException rejection) {
-        if (rejection.code().retriable()) {
-            return CompletableFuture.failedFuture(rejection);
+    public CompletableFuture<Void> confirm() {
+        return confirm(machine.leaderTerm());
+    }
+
+    private CompletableFuture<Void> confirm(long term) {
+        if (term == PartitionStateMachine.NOT_LEADING) {
+            return CompletableFuture.failedFuture(notLeader());
         }
-        CompletableFuture<T> rejected = new CompletableFuture<>();
-        var unused = group.readBarrier(BARRIER_TIMEOUT).whenComplete((passed, failure) -> {
+        return group.readBarrier(BARRIER_TIMEOUT).handle((passed, failure) -> {
             Leadership now = group.leadership();
             if (now.role() != Leadership.Role.LEADER || now.term() != term) {
-                rejected.completeExceptionally(notLeader());
-            } else if (failure != null) {
-                rejected.completeExceptionally(new BrokerException(
+                throw notLeader(); // a follower's barrier passes too
+            }
+            if (failure != null) {
+                throw new BrokerException(
                         ErrorCode.LEADER_NOT_AVAILABLE,
                         "No majority of group " + machine.group() + " has confirmed its leader.",
-                        failure));
-            } else {
-                rejected.completeExceptionally(rejection);
+                        failure);
             }
+            return passed;
         });
-        return rejected;
+    }
+
+    /** Fails with a rejection that this replica decided from its state in the given term. A final one is {@linkplain #confirm confirmed} first. */
+    public <T> CompletableFuture<T> reject(long term, BrokerException rejection) {
+        return rejection.code().retriable()
+                ? CompletableFuture.failedFuture(rejection)
+                : confirm(term).thenCompose(confirmed -> CompletableFuture.failedFuture(rejection));
     }
 
     private BrokerException notLeader() {

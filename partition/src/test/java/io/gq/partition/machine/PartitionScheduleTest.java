@@ -7,6 +7,7 @@ import static io.gq.partition.machine.DelayedPartition.record;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.record.BrokerHeaders;
 import io.gq.core.record.Compression;
@@ -14,6 +15,7 @@ import io.gq.core.record.Record;
 import io.gq.core.service.ScheduleService;
 import io.gq.partition.leader.delay.Firings;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -62,6 +64,17 @@ class PartitionScheduleTest {
 
         assertThat(partition.values()).containsExactly("v2", "v3");
         assertFails(partition.dispatcher.delete("n"), ErrorCode.UNKNOWN_SCHEDULE);
+    }
+
+    @Test
+    void shouldReportNothingAsAbsentThatANewLeaderMayHave() {
+        partition.group.barrier = CompletableFuture.failedFuture(new BrokerException(ErrorCode.TIMEOUT, "no majority"));
+
+        assertFails(partition.dispatcher.delete("n"), ErrorCode.LEADER_NOT_AVAILABLE);
+        assertFails(partition.dispatcher.cancel(7), ErrorCode.LEADER_NOT_AVAILABLE);
+        assertFails(partition.dispatcher.cancelByKey(ByteBuffer.allocate(1), 0), ErrorCode.LEADER_NOT_AVAILABLE);
+        assertFails(partition.dispatcher.cancelAll(), ErrorCode.LEADER_NOT_AVAILABLE);
+        assertFails(partition.dispatcher.deliverNow(7), ErrorCode.LEADER_NOT_AVAILABLE);
     }
 
     @Test

@@ -91,16 +91,22 @@ final class AppendPipeline {
         return Objects.requireNonNull(session).endOffset();
     }
 
-    /** See {@link SessionTransactions#admit}. */
-    OptionalLong admit(RecordBatch batch) {
-        synchronized (lock) {
-            AppendSession s = session;
-            if (s != null && !s.isBroken()) {
-                LoadChecks.checkOpen(machine);
-                return s.transactions().admit(batch);
+    /** See {@link SessionTransactions#admit}. The result is complete unless the batch is rejected. */
+    CompletableFuture<OptionalLong> admit(RecordBatch batch) {
+        long term = PartitionStateMachine.NOT_LEADING;
+        try {
+            synchronized (lock) {
+                AppendSession s = session;
+                if (s != null && !s.isBroken()) {
+                    term = s.term();
+                    LoadChecks.checkOpen(machine);
+                    return CompletableFuture.completedFuture(s.transactions().admit(batch));
+                }
             }
+        } catch (BrokerException e) {
+            return rejected(term, e);
         }
-        throw notLeading();
+        return CompletableFuture.failedFuture(notLeading());
     }
 
     /** Withdraws a producer's admitted batch. */
@@ -334,7 +340,7 @@ final class AppendPipeline {
     }
 
     /** For a rejection that follows from the partition's state. Not under the lock, because the group takes locks of its own. */
-    private CompletableFuture<Appended> rejected(long term, BrokerException e) {
+    private <T> CompletableFuture<T> rejected(long term, BrokerException e) {
         metrics.refused(e.code());
         return new LeaderContext(machine, group, clock).reject(term, e);
     }

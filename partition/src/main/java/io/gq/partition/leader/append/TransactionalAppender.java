@@ -8,7 +8,6 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -72,14 +71,10 @@ final class TransactionalAppender {
     }
 
     private CompletableFuture<Long> number(Waiting head) {
-        try {
-            OptionalLong open = pipeline.admit(head.header());
-            return open.isPresent()
-                    ? CompletableFuture.completedFuture(open.getAsLong())
-                    : head.confirm().get();
-        } catch (RuntimeException e) {
-            return CompletableFuture.failedFuture(e);
-        }
+        return pipeline.admit(head.header())
+                .thenCompose(open -> open.isPresent()
+                        ? CompletableFuture.completedFuture(open.getAsLong())
+                        : head.confirm().get());
     }
 
     /** Returns the batch to work on next, which is the same one if its confirmation is outdated. */

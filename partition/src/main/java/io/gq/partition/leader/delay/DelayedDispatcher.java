@@ -7,6 +7,7 @@ import io.gq.core.record.Repeat;
 import io.gq.core.replication.ReplicatedGroup;
 import io.gq.core.service.ScheduleService;
 import io.gq.core.service.ScheduleService.Cancelled;
+import io.gq.partition.leader.LeaderContext;
 import io.gq.partition.leader.append.PartitionAppender;
 import io.gq.partition.machine.PartitionMetrics;
 import io.gq.partition.machine.PartitionStateMachine;
@@ -39,6 +40,7 @@ public final class DelayedDispatcher {
 
     private final PartitionStateMachine machine;
     private final Outside outside;
+    private final LeaderContext leader;
     private final DelayProposer proposer;
     private final DelayRequests requests;
     private final DuePlanner planner;
@@ -68,6 +70,7 @@ public final class DelayedDispatcher {
             PartitionMetrics metrics) {
         this.machine = machine;
         this.outside = outside;
+        leader = LeaderContext.untimed(machine, group);
         proposer = new DelayProposer(machine, group, appender, outside, metrics);
         requests = new DelayRequests(machine, proposer, outside);
         planner = new DuePlanner(machine, outside.calendar());
@@ -193,23 +196,23 @@ public final class DelayedDispatcher {
 
     /** Cancels the record or schedule that was acknowledged at the offset, or fails with UNKNOWN_SCHEDULE. */
     public CompletableFuture<Void> cancel(long offset) {
-        return requests.cancel(offset, offset + 1, any -> true)
+        return confirmed(() -> requests.cancel(offset, offset + 1, any -> true))
                 .thenAccept(cancelled -> checkWaiting(cancelled.count() > 0, offset));
     }
 
     /** As {@link ScheduleService#cancelByKey}. */
     public CompletableFuture<Cancelled> cancelByKey(ByteBuffer key, long fromOffset) {
-        return requests.cancel(
+        return confirmed(() -> requests.cancel(
                 Math.max(0, fromOffset),
                 Long.MAX_VALUE,
                 delayed -> delayed.record().key() == null
                         ? !key.hasRemaining()
-                        : key.equals(delayed.record().key()));
+                        : key.equals(delayed.record().key())));
     }
 
     /** Cancels the delayed records that were written before the call, but no schedules, and returns their number. */
     public CompletableFuture<Long> cancelAll() {
-        return cancelAll(0, machine.appliedOffset(), 0);
+        return confirmed(() -> cancelAll(0, machine.appliedOffset(), 0));
     }
 
     private CompletableFuture<Long> cancelAll(long from, long to, long count) {
@@ -221,7 +224,7 @@ public final class DelayedDispatcher {
 
     /** As {@link ScheduleService#deliverNow}. */
     public CompletableFuture<Void> deliverNow(long offset) {
-        return requests.deliverNow(offset).thenAccept(waiting -> checkWaiting(waiting, offset));
+        return confirmed(() -> requests.deliverNow(offset)).thenAccept(waiting -> checkWaiting(waiting, offset));
     }
 
     /** As {@link ScheduleService#put}. Only for partition 0. */
@@ -231,12 +234,17 @@ public final class DelayedDispatcher {
 
     /** As {@link ScheduleService#delete}. */
     public CompletableFuture<Void> delete(String name) {
-        return requests.delete(name).thenAccept(existed -> {
+        return confirmed(() -> requests.delete(name)).thenAccept(existed -> {
             if (!existed) {
                 throw new BrokerException(
                         ErrorCode.UNKNOWN_SCHEDULE, "The topic has no schedule named '" + name + "'.");
             }
         });
+    }
+
+    /** For a request that logs nothing if it finds nothing, so that no commit would expose a replaced leader. */
+    private <T> CompletableFuture<T> confirmed(Supplier<CompletableFuture<T>> request) {
+        return leader.confirm().thenCompose(leads -> request.get());
     }
 
     private static void checkWaiting(boolean waiting, long offset) {

@@ -125,18 +125,16 @@ public final class LoadProposer {
         return stored.thenCompose(done -> audited(completion)).thenCompose(done -> propose(completion));
     }
 
-    private CompletableFuture<Void> audited(LoadRows completion) {
+    private synchronized CompletableFuture<Void> audited(LoadRows completion) {
         LoadState state = machine.loadState();
         if (state.complete() || completion.firstRow() == 0) {
             return CompletableFuture.completedFuture(null); // nothing unchecked can be activated
         }
         String mismatch = state.mismatch(completion, machine.appliedOffset());
-        return mismatch == null
-                ? audit(state)
-                : leader.reject(leader.checkLeads(), new BrokerException(ErrorCode.LOAD_MISMATCH, mismatch));
-    }
-
-    private synchronized CompletableFuture<Void> audit(LoadState state) {
+        if (mismatch != null) {
+            leader.checkLeads();
+            throw new BrokerException(ErrorCode.LOAD_MISMATCH, mismatch);
+        }
         if (audit == null || !audit.state().equals(state) || audit.result().isCompletedExceptionally()) {
             audit = new Audit(state, CompletableFuture.runAsync(this::auditTables, reads));
         }
