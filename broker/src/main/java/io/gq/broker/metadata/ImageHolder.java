@@ -53,11 +53,20 @@ public final class ImageHolder implements Features {
      */
     public ClusterImage current() {
         if (!current) {
-            throw new BrokerException(
-                    ErrorCode.NOT_READY,
-                    "cluster metadata may be stale until this broker has registered with the controller");
+            throw stale();
         }
         return ready();
+    }
+
+    /** The error for something that the image lacks. It is NOT_READY instead as long as {@link #current} fails. */
+    public BrokerException missing(ErrorCode code, String message) {
+        return current ? new BrokerException(code, message) : stale();
+    }
+
+    private static BrokerException stale() {
+        return new BrokerException(
+                ErrorCode.NOT_READY,
+                "cluster metadata may be stale until this broker has registered with the controller");
     }
 
     /** Whether {@link #current} returns an image. */

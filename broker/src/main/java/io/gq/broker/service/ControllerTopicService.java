@@ -151,7 +151,7 @@ public final class ControllerTopicService implements TopicService {
 
     private Proposal alteration(String topic, Map<String, String> set, List<String> unset) {
         TopicSpec spec = TopicSpec.named(TopicName.check(topic));
-        return proposals.alterTopic(images.ready(), spec, set, unset);
+        return proposals.alterTopic(images.current(), spec, set, unset);
     }
 
     private TopicDescription previewOf(Proposal proposal, String topic) {
@@ -185,7 +185,7 @@ public final class ControllerTopicService implements TopicService {
     @Override
     public CompletableFuture<Void> delete(Principal principal, String topic, Duration waitMax) {
         TopicName.check(topic);
-        return delete(proposals.deleteTopic(images.ready(), TopicSpec.named(topic)), waitMax);
+        return delete(proposals.deleteTopic(images.current(), TopicSpec.named(topic)), waitMax);
     }
 
     public CompletableFuture<Void> delete(Proposal proposal, Duration waitMax) {
@@ -200,7 +200,7 @@ public final class ControllerTopicService implements TopicService {
     @Override
     public TopicDescription previewAddPartitions(
             Principal principal, String topic, int partitions, List<List<NodeId>> placement) {
-        return previewOf(addition(images.ready(), loads.get(), topic, partitions, placement), topic);
+        return previewOf(addition(images.current(), loads.get(), topic, partitions, placement), topic);
     }
 
     @Override

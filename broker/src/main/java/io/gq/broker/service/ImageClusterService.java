@@ -162,9 +162,9 @@ public final class ImageClusterService implements ClusterService {
         return new TopicMetadata(topic.name(), descriptions.topic(topic), null);
     }
 
-    private static TopicMetadata unknown(String name) {
+    private TopicMetadata unknown(String name) {
         return new TopicMetadata(
-                name, null, new BrokerException(ErrorCode.UNKNOWN_TOPIC, "topic '" + name + "' does not exist"));
+                name, null, images.missing(ErrorCode.UNKNOWN_TOPIC, "topic '" + name + "' does not exist"));
     }
 
     private static List<TopicImage> named(ClusterImage image, List<String> topics) {

@@ -39,7 +39,7 @@ public final class Router {
         this.alive = alive;
     }
 
-    /** @throws BrokerException UNKNOWN_TOPIC, UNKNOWN_TOPIC_ID, NOT_READY before the first image */
+    /** @throws BrokerException UNKNOWN_TOPIC, UNKNOWN_TOPIC_ID; NOT_READY in their place while a restarted broker replays old metadata */
     public TopicImage topic(TopicSpec spec) {
         ClusterImage image = images.image();
         if (image.clusterId().isEmpty()) {
@@ -53,16 +53,16 @@ public final class Router {
             if (byId != null && (spec.name().isEmpty() || spec.name().equals(byId.name()))) {
                 return byId;
             }
-            throw new BrokerException(
+            throw images.missing(
                     image.topic(spec.name()).isPresent() ? ErrorCode.UNKNOWN_TOPIC_ID : ErrorCode.UNKNOWN_TOPIC,
                     "topic '" + spec.name() + "' with id " + id + " does not exist");
         }
         return image.topic(spec.name())
-                .orElseThrow(() ->
-                        new BrokerException(ErrorCode.UNKNOWN_TOPIC, "topic '" + spec.name() + "' does not exist"));
+                .orElseThrow(
+                        () -> images.missing(ErrorCode.UNKNOWN_TOPIC, "topic '" + spec.name() + "' does not exist"));
     }
 
-    /** Like {@link #topic}, but NOT_READY while a restarted broker replays old metadata, in which the topic may be missing. */
+    /** Like {@link #topic}, but never from old metadata. */
     public TopicImage currentTopic(TopicSpec spec) {
         ClusterImage unused = images.current();
         return topic(spec);
@@ -79,7 +79,8 @@ public final class Router {
 
     /** The replica hosted here. @throws BrokerException also NOT_LEADER, LEADER_NOT_AVAILABLE or NO_QUORUM where it is elsewhere */
     public HostedPartition replica(TopicSpec spec, int partition) {
-        TopicImage topic = topic(spec);
+        TopicImage known = topic(spec);
+        TopicImage topic = partition < known.partitions().size() ? known : currentTopic(spec);
         PartitionImage image = partition(topic, partition);
         return hosted.find(image.group()).orElseThrow(() -> elsewhere(topic, image));
     }

@@ -27,7 +27,6 @@ import io.gq.core.route.RouteId;
 import io.gq.core.security.AuditEvent;
 import io.gq.core.service.GroupService;
 import io.gq.core.service.Principal;
-import io.gq.core.service.ShareGroupService.Partition;
 import io.gq.proto.v1.BackupOffsets;
 import io.gq.proto.v1.BackupPageRequest;
 import io.gq.proto.v1.ClusterImageRecord;
