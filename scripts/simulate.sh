@@ -18,7 +18,6 @@ Exit codes: 0 every seed passed; 1 a seed failed; 2 usage error; 4 the build or 
 U
     exit 0
     ;;
-  --help-all) set -- --help ;;
 esac
 
 built=$GQ_ROOT/tests/simulation/target
@@ -36,6 +35,8 @@ fi
 jit=(-XX:TieredStopAtLevel=1)
 case " $*" in *" --minutes"*) jit=() ;; esac
 [ "$(uname)" != Linux ] || jit+=(-XX:+UseTransparentHugePages)
-# shellcheck disable=SC2086  # meant to be split
-exec "${JAVA_HOME:+$JAVA_HOME/bin/}java" "@$GQ_ROOT/tests/simulation/jvm.options" ${jit[@]+"${jit[@]}"} ${GQ_JAVA_OPTS:-} \
-  -cp "$built/classes:$built/lib/*" io.gq.simulation.SimulateCommand "$@"
+# shellcheck disable=SC2206  # meant to be split
+java=("${JAVA_HOME:+$JAVA_HOME/bin/}java" "@$GQ_ROOT/tests/simulation/jvm.options" ${jit[@]+"${jit[@]}"} ${GQ_JAVA_OPTS:-})
+# Otherwise the JVM's exit code would read as a failed seed.
+problem=$("${java[@]}" -version 2>&1) || { say "Java cannot start: $problem"; exit 4; }
+exec "${java[@]}" -cp "$built/classes:$built/lib/*" io.gq.simulation.SimulateCommand "$@"

@@ -3,13 +3,13 @@ package io.gq.simulation;
 import io.gq.simulation.cluster.ClusterCertificates;
 import io.gq.simulation.cluster.Fault;
 import io.gq.simulation.workload.Workloads;
+import io.gq.simulation.world.Stuck;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.PrimitiveIterator;
 import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -83,7 +83,7 @@ public final class SimulateCommand implements Callable<Integer> {
     private boolean states;
 
     @Option(
-            names = {"-h", "--help"},
+            names = {"-h", "--help", "--help-all"},
             usageHelp = true,
             description = "Show this help.")
     boolean help;
@@ -100,34 +100,47 @@ public final class SimulateCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        checkNames("--only", only, new WorkloadNames());
-        checkNames("--faults", faults, new FaultNames());
+        checkOptions();
         List<LongStream> ranges = seeds.stream().map(this::range).toList();
-        Path directory = Files.createTempDirectory("gq-simulation");
-        try {
-            return run(ranges, new ClusterCertificates(directory)) ? 0 : 1;
-        } finally {
-            try (Stream<Path> files = Files.list(directory)) {
-                for (Path file : files.toList()) {
-                    Files.delete(file);
+        ClusterCertificates certificates = new ClusterCertificates(Files.createTempDirectory("gq-simulation"));
+        Summary summary = new Summary();
+        // A search is often ended with Ctrl-C.
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+            summary.print(System.out, states);
+            certificates.delete();
+        }));
+        for (LongStream range : ranges) {
+            for (PrimitiveIterator.OfLong next = range.iterator(); next.hasNext() && continues(summary); ) {
+                Plan plan = plan(next.nextLong());
+                try {
+                    summary.add(run(plan, certificates));
+                } catch (Stuck e) {
+                    System.out.println("seed " + plan.seed() + " FAILED, and ends the search: " + plan);
+                    report(plan, e);
+                    summary.addStuck(plan.seed());
+                    return 1;
                 }
             }
-            Files.delete(directory);
         }
+        return summary.passed() ? 0 : 1;
     }
 
-    private boolean run(List<LongStream> ranges, ClusterCertificates certificates) {
-        long beginNanos = System.nanoTime();
-        Summary summary = new Summary();
-        for (LongStream range : ranges) {
-            range.takeWhile(seed -> System.nanoTime() - beginNanos < minutes * 60e9 && (summary.passed() || !failFast))
-                    .forEach(seed -> summary.add(run(plan(seed), certificates)));
+    private boolean continues(Summary summary) {
+        return summary.isEmpty() || (summary.real().toMillis() < minutes * 60_000 && (summary.passed() || !failFast));
+    }
+
+    private void checkOptions() {
+        checkNames("--only", only, new WorkloadNames());
+        checkNames("--faults", faults, new FaultNames());
+        if (seeds.isEmpty()) {
+            throw new ParameterException(spec.commandLine(), "--seed needs at least one seed.");
         }
-        if (states) {
-            summary.printStates(System.out);
+        if (faults != null && faults.contains("none") && faults.size() > 1) {
+            throw new ParameterException(spec.commandLine(), "--faults none cannot be combined with other faults.");
         }
-        summary.print(System.out, Duration.ofNanos(System.nanoTime() - beginNanos));
-        return summary.passed();
+        if (Double.isNaN(minutes) || minutes <= 0) {
+            throw new ParameterException(spec.commandLine(), "--minutes: " + minutes + " (expected: > 0)");
+        }
     }
 
     private Run.Result run(Plan plan, ClusterCertificates certificates) {
@@ -141,13 +154,15 @@ public final class SimulateCommand implements Callable<Integer> {
                 result.events(),
                 result.digest(),
                 plan);
-        result.failure().ifPresent(failure -> {
-            failure.printStackTrace(System.out);
-            System.out.println("Replay it with: scripts/simulate.sh --seed " + plan.seed() + option("--only", only)
-                    + option("--faults", faults)
-                    + (pace == null ? "" : " --clients " + pace.name().toLowerCase(Locale.ROOT)) + " --trace");
-        });
+        result.failure().ifPresent(failure -> report(plan, failure));
         return result;
+    }
+
+    private void report(Plan plan, Throwable failure) {
+        failure.printStackTrace(System.out);
+        System.out.println("Replay it with: scripts/simulate.sh --seed " + plan.seed() + option("--only", only)
+                + option("--faults", faults)
+                + (pace == null ? "" : " --clients " + pace.name().toLowerCase(Locale.ROOT)) + " --trace");
     }
 
     private Plan plan(long seed) {
@@ -177,6 +192,9 @@ public final class SimulateCommand implements Callable<Integer> {
     }
 
     private void checkNames(String option, @Nullable List<String> given, List<String> known) {
+        if (given != null && given.isEmpty()) {
+            throw new ParameterException(spec.commandLine(), option + " needs at least one name.");
+        }
         for (String name : given == null ? List.<String>of() : given) {
             if (!known.contains(name)) {
                 throw new ParameterException(

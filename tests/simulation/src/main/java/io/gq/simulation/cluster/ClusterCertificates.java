@@ -3,12 +3,14 @@ package io.gq.simulation.cluster;
 import io.gq.simulation.workload.admin.Superuser;
 import io.gq.testing.TestCertificates;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The certificates and the password file of a secured cluster. They are real files, which the brokers' settings name, and affect no history. */
@@ -46,6 +48,18 @@ public final class ClusterCertificates {
         }
         settings.add("listeners.grpc.tls.client_auth=optional");
         return settings;
+    }
+
+    /** Deletes the directory. */
+    public void delete() {
+        try (Stream<Path> files = Files.list(directory)) {
+            for (Path file : files.toList()) {
+                Files.delete(file);
+            }
+            Files.delete(directory);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private Path passwordFile() {

@@ -1,5 +1,6 @@
 package io.gq.simulation.world;
 
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -18,8 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Carriers {
 
-    /** Real time after which a task that is still waiting counts as stuck. */
-    private static final Duration STUCK_AFTER = Duration.ofSeconds(30);
+    private final Duration stuckAfter;
 
     private final BooleanSupplier step;
     private final Deque<Thread> spare = new ArrayDeque<>();
@@ -28,39 +28,44 @@ final class Carriers {
     private @Nullable Thread resumed;
     private long steps; // the watchdog may read a stale value
 
-    /** @param step runs one event, never throws, and returns false when the run is over */
-    Carriers(BooleanSupplier step) {
+    /**
+     * @param stuckAfter the real time that one event may wait or compute
+     * @param step runs one event, never throws, and returns false when the run is over
+     */
+    Carriers(Duration stuckAfter, BooleanSupplier step) {
+        this.stuckAfter = stuckAfter;
         this.step = step;
     }
 
-    /** @throws AssertionError if a task waits in a way that is not simulated, such as for a lock that a blocked task holds */
+    /** @throws Stuck if a task loops, or waits in a way that is not simulated, such as for a lock that a blocked task holds */
     void run() {
         handTo(newCarrier());
-        for (long before = -1; steps != before || isRunnable(); ) {
-            before = steps;
-            if (endsSoon()) {
-                return;
+        long stepsBefore = -1;
+        long cpuBeforeNanos = 0;
+        while (!endsSoon()) {
+            Thread thread = Objects.requireNonNull(running);
+            long cpuNanos = ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.getId());
+            if (steps != stepsBefore) {
+                stepsBefore = steps;
+                cpuBeforeNanos = cpuNanos;
+            } else if (thread.getState() != Thread.State.RUNNABLE) {
+                throw new Stuck("A task neither returns nor blocks through Waits.", thread);
+            } else if (cpuNanos - cpuBeforeNanos
+                    > stuckAfter.toNanos()) { // processor time, because the machine may be overloaded
+                throw new Stuck("A task does not return.", thread);
             }
         }
-        AssertionError stuck = new AssertionError("A task neither returns nor blocks through Waits.");
-        stuck.setStackTrace(Objects.requireNonNull(running).getStackTrace());
-        throw stuck;
     }
 
     private boolean endsSoon() {
         try {
-            ended.get(STUCK_AFTER.toSeconds(), TimeUnit.SECONDS);
+            ended.get(stuckAfter.toNanos(), TimeUnit.NANOSECONDS);
             return true;
         } catch (TimeoutException e) {
             return false;
         } catch (InterruptedException | ExecutionException e) {
             throw new IllegalStateException(e);
         }
-    }
-
-    /** On an overloaded machine a task may be slow, which is no failure. */
-    private boolean isRunnable() {
-        return Objects.requireNonNull(running).getState() == Thread.State.RUNNABLE;
     }
 
     long steps() {

@@ -2,6 +2,7 @@ package io.gq.simulation.world;
 
 import io.gq.testing.ManualClock;
 import java.io.PrintStream;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashSet;
@@ -22,7 +23,7 @@ public final class World {
     private static final long EVENTS_MAX = 30_000_000;
 
     private final Timeline timeline = new Timeline();
-    private final Carriers carriers = new Carriers(this::step);
+    private final Carriers carriers = new Carriers(Duration.ofSeconds(30), this::step);
     private final Set<SimulatedProcess> processes = new LinkedHashSet<>();
     private final Deque<Thread> unwinding = new ArrayDeque<>();
     private final SplittableRandom random;
@@ -37,7 +38,7 @@ public final class World {
         this.trace = new Trace(timeline, out);
     }
 
-    /** Runs until the script returns or something fails, and returns the first failure. */
+    /** Runs until the script returns or something fails, and returns the first failure. Throws {@link Stuck} if a task hangs. */
     public Optional<Throwable> run(Consumer<SimulatedProcess> script) {
         SimulatedProcess director = start("run");
         director.execute(() -> {

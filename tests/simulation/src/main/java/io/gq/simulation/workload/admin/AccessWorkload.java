@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Grants access and withdraws it again, each time to a new user. Once a broker has seen a withdrawal, no request of that user may succeed
+ * Grants access and withdraws it again, each time to a new user. Once a broker has seen a withdrawal, no request that needs the permission may succeed
  * there: not on a stream that was open before, and not after a restart.
  */
 public final class AccessWorkload implements Workload {
@@ -23,6 +23,7 @@ public final class AccessWorkload implements Workload {
 
     private final Stage stage;
     private final List<Grant> grants = new ArrayList<>();
+    private Topic topic;
     private int users;
 
     public AccessWorkload(Stage stage) {
@@ -32,7 +33,8 @@ public final class AccessWorkload implements Workload {
     @Override
     public void prepare() {
         Router router = Router.patient(stage);
-        SimpleQueue.create(router, Topic.create(router, TOPIC, 1, Map.of()), false);
+        topic = Topic.create(router, TOPIC, 1, Map.of());
+        SimpleQueue.create(router, topic, false);
     }
 
     @Override
@@ -40,7 +42,7 @@ public final class AccessWorkload implements Workload {
         stage.spawn("access", () -> {
             Operator operator = new Operator(stage);
             while (stage.running()) {
-                Optional<Grant> grant = Grant.create(stage, operator, "user-" + users++);
+                Optional<Grant> grant = Grant.create(stage, operator, topic, "user-" + users++);
                 grant.ifPresent(grants::add);
                 stage.think(Duration.ofSeconds(2));
                 grant.ifPresent(Grant::withdraw);
@@ -61,7 +63,7 @@ public final class AccessWorkload implements Workload {
 
     @Override
     public void verify() {
-        Grant fresh = Grant.create(stage, new Operator(stage), "user-last")
+        Grant fresh = Grant.create(stage, new Operator(stage), topic, "user-last")
                 .orElseThrow(() -> new AssertionError("Access cannot be granted."));
         for (int node : stage.brokers()) {
             Checks.eventually(stage, () -> "broker " + node + " admits a new user", () -> fresh.probe(node));

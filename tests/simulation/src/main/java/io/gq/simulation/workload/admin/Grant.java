@@ -19,6 +19,7 @@ import io.gq.proto.v1.UserInfo;
 import io.gq.simulation.workload.Stage;
 import io.gq.simulation.workload.client.CallFailure;
 import io.gq.simulation.workload.client.Router;
+import io.gq.simulation.workload.client.Topic;
 import io.gq.simulation.world.Draw;
 import java.time.Duration;
 import java.util.HashSet;
@@ -26,11 +27,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** A user whose token may use the topic and its queue, until that is withdrawn for good. */
+/** A user whose token may use every resource of the workload, until one or all of them are withdrawn for good. */
 final class Grant {
 
-    private static final int TOPIC_RESOURCE = 2;
-    private static final int GROUP_RESOURCE = 3;
+    private static final List<UserRequests.Resource> ALL = List.of(UserRequests.Resource.values());
     private static final int LITERAL = 3;
     private static final int ALL_OPERATIONS = 2;
     private static final int DENY = 2;
@@ -43,20 +43,22 @@ final class Grant {
     private final UserRequests requests;
     private final Set<Integer> informed = new HashSet<>();
 
+    private List<UserRequests.Resource> withdrawn = List.of();
+
     /** A metadata version that includes the withdrawal. */
     private long withdrawnVersion = Long.MAX_VALUE;
 
-    private Grant(Stage stage, Operator operator, String user, CreateTokenResponse token) {
+    private Grant(Stage stage, Operator operator, Topic topic, String user, CreateTokenResponse token) {
         this.stage = stage;
         this.operator = operator;
         this.user = user;
         this.token = token;
         this.requests = new UserRequests(
-                new Router(stage, operator.router().client().withToken(token.getText()), Duration.ZERO), user);
+                new Router(stage, operator.router().client().withToken(token.getText()), Duration.ZERO), topic, user);
     }
 
     /** Returns empty unless every step was acknowledged. */
-    static Optional<Grant> create(Stage stage, Operator operator, String user) {
+    static Optional<Grant> create(Stage stage, Operator operator, Topic topic, String user) {
         int node = operator.router().anyBroker();
         CreateUserRequest create = CreateUserRequest.newBuilder()
                 .setUser(UserInfo.newBuilder().setName(user))
@@ -66,7 +68,7 @@ final class Grant {
                                 node,
                                 SecurityGrpc.getCreateAclsMethod(),
                                 AclList.newBuilder()
-                                        .addAllAcls(acls(user, ALLOW))
+                                        .addAllAcls(acls(user, ALLOW, ALL))
                                         .build())
                         != Operator.Outcome.DONE) {
             return Optional.empty();
@@ -74,11 +76,13 @@ final class Grant {
         CreateTokenRequest request =
                 CreateTokenRequest.newBuilder().setOwner(user).build();
         return operator.read(() -> operator.router().call(node, SecurityGrpc.getCreateTokenMethod(), request))
-                .map(token -> new Grant(stage, operator, user, token));
+                .map(token -> new Grant(stage, operator, topic, user, token));
     }
 
-    private static List<AclBinding> acls(String user, int permission) {
-        return List.of(acl(user, permission, TOPIC_RESOURCE), acl(user, permission, GROUP_RESOURCE));
+    private static List<AclBinding> acls(String user, int permission, List<UserRequests.Resource> resources) {
+        return resources.stream()
+                .map(resource -> acl(user, permission, resource.aclType))
+                .toList();
     }
 
     private static AclBinding acl(String user, int permission, int resourceType) {
@@ -96,6 +100,8 @@ final class Grant {
     /** Repeats one way of withdrawing the access until a broker acknowledges it. */
     void withdraw() {
         int way = stage.random().nextInt(5);
+        // An ACL is withdrawn for one resource, or else the check of one could hide a missing check of another.
+        withdrawn = way < 2 ? List.of(Draw.oneOf(stage.random(), ALL)) : ALL;
         while (withdrawnVersion == Long.MAX_VALUE) {
             int node = operator.router().anyBroker();
             if (withdrawAt(node, way) == Operator.Outcome.DONE) {
@@ -115,13 +121,15 @@ final class Grant {
                 operator.changeAt(
                         node,
                         SecurityGrpc.getCreateAclsMethod(),
-                        AclList.newBuilder().addAllAcls(acls(user, DENY)).build());
+                        AclList.newBuilder()
+                                .addAllAcls(acls(user, DENY, withdrawn))
+                                .build());
             case 1 ->
                 operator.changeAt(
                         node,
                         SecurityGrpc.getDeleteAclsMethod(),
                         DeleteAclsRequest.newBuilder()
-                                .addAllFilters(acls(user, ALLOW))
+                                .addAllFilters(acls(user, ALLOW, withdrawn))
                                 .build());
             case 2 ->
                 operator.changeAt(
@@ -168,20 +176,21 @@ final class Grant {
 
     /** Makes a request as the user, and returns whether it succeeded. Each broker has one caller at a time. */
     boolean probe(int node) {
-        boolean withdrawn = hasSeenWithdrawal(node);
+
         UserRequests.Kind kind = Draw.oneOf(stage.random(), List.of(UserRequests.Kind.values()));
+        boolean forbidden = hasSeenWithdrawal(node) && kind.needs.stream().anyMatch(withdrawn::contains);
         try {
             requests.send(node, kind);
         } catch (CallFailure e) {
             e.expect(ErrorCode.UNAUTHENTICATED, ErrorCode.UNAUTHORIZED);
-            if (withdrawn && !e.temporary()) {
+            if (forbidden && !e.temporary()) {
                 stage.reached("access: " + kind + " rejected after the withdrawal");
             }
             return false;
         }
         stage.note(user + " is admitted at broker " + node + " for " + kind);
         stage.reached("access: " + kind + " admitted");
-        require(!withdrawn, "%s of %s succeeded at broker %s, which had seen the access withdrawn.", kind, user, node);
+        require(!forbidden, "%s of %s succeeded at broker %s, which had seen the access withdrawn.", kind, user, node);
         return true;
     }
 

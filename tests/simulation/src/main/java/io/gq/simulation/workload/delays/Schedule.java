@@ -39,6 +39,7 @@ final class Schedule {
     /** A put may still be in flight, and would create the schedule again after a deletion. */
     private boolean putInDoubt;
 
+    private boolean acknowledged;
     private boolean deleting;
     private long deletedMs = Long.MAX_VALUE;
 
@@ -79,12 +80,14 @@ final class Schedule {
                 throw e;
             }
         });
+        acknowledged = true;
         if (response.getReplaced()) {
             stage.reached("schedule: replaced");
         }
     }
 
     void delete(Router router) {
+        boolean certainlyStored = acknowledged && !deleting;
         deleting = true;
         DeleteScheduleRequest request = DeleteScheduleRequest.newBuilder()
                 .setTopic(topic.name())
@@ -96,6 +99,10 @@ final class Schedule {
             if (!e.is(ErrorCode.UNKNOWN_SCHEDULE)) {
                 throw e;
             }
+            require(
+                    !certainlyStored || e.outcomeUnknown(),
+                    "%s is unknown, although it was stored and never deleted.",
+                    name);
         }
         router.stage().note("schedules: deleted " + name);
         deletedMs = Math.min(deletedMs, router.stage().wallMs());
@@ -115,6 +122,17 @@ final class Schedule {
 
     boolean firedAfter(long timeMs) {
         return firings.stream().anyMatch(dueMs -> dueMs > timeMs);
+    }
+
+    /** Returns whether it has fired for a due time after the period. If so, none within the period may be missing. */
+    boolean firedThroughout(long fromMs, long toMs) {
+        if (!firedAfter(toMs)) {
+            return false;
+        }
+        for (long dueMs = fromMs + Math.floorMod(startMs - fromMs, intervalMs); dueMs < toMs; dueMs += intervalMs) {
+            require(firings.contains(dueMs), "%s did not fire for %s, although there was no fault.", name, dueMs);
+        }
+        return true;
     }
 
     /** Checks a firing when a reader receives it. Its timestamp is its due time. */

@@ -20,11 +20,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
-/** Checks that named schedules fire once for each due time, never early, in the right partition, and only until they are deleted. */
+/** Checks that named schedules fire at most once for each due time, and exactly once after the faults, never early, in the right partition, and only until they are deleted. */
 public final class ScheduleWorkload implements Workload {
 
     private static final String NAME = "schedules";
     private static final int LIVE_MAX = 3;
+    private static final Duration SETTLING = Duration.ofSeconds(10);
+    private static final Duration OBSERVED = Duration.ofSeconds(15);
 
     private final Stage stage;
     private final RandomGenerator random;
@@ -84,6 +86,12 @@ public final class ScheduleWorkload implements Workload {
         try {
             if (live.size() < LIVE_MAX && Draw.oneIn(random, 3)) {
                 add(false).put(own);
+            } else if (Draw.oneIn(random, 4)) {
+                Schedule brief = add(false); // soon enough for a replaced leader not to know it
+                brief.put(own);
+                if (!brief.putInDoubt()) {
+                    brief.delete(own);
+                }
             } else if (live.size() > 1 && !schedule.putInDoubt() && random.nextBoolean()) {
                 schedule.delete(own);
             } else {
@@ -99,6 +107,19 @@ public final class ScheduleWorkload implements Workload {
             stage.note(NAME + ": " + firing.value() + " fired for " + firing.timestampMs() + " at " + partition + "/"
                     + firing.offset());
             schedules.get(Schedule.nameIn(firing)).fired(partition, firing, stage.wallMs());
+        }
+    }
+
+    /** Firings that fall due during an outage are skipped, so this waits for the cluster to settle. */
+    private void checkNoFiringIsSkipped() {
+        long fromMs = stage.wallMs() + SETTLING.toMillis();
+        long toMs = fromMs + OBSERVED.toMillis();
+        stage.pause(SETTLING.plus(OBSERVED));
+        for (Schedule schedule : live()) {
+            Checks.eventually(stage, () -> schedule.name + " keeps firing", () -> {
+                readAll();
+                return schedule.firedThroughout(fromMs, toMs);
+            });
         }
     }
 
@@ -118,6 +139,7 @@ public final class ScheduleWorkload implements Workload {
                         return schedule.firedAfter(healedMs);
                     });
         }
+        checkNoFiringIsSkipped();
         Checks.eventually(stage, () -> "the cron schedule has fired", () -> {
             readAll();
             return schedules.values().stream().filter(Schedule::cron).allMatch(schedule -> schedule.firedAfter(0));
