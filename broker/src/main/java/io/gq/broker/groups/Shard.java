@@ -1,8 +1,11 @@
 package io.gq.broker.groups;
 
 import io.gq.coordinator.GroupCoordinator;
+import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,6 +45,29 @@ final class Shard {
 
     GroupCoordinator coordinator() {
         return coordinator;
+    }
+
+    /**
+     * Runs a request. A rejection that it throws follows from this replica's state alone, in which a member or an epoch of a newer leader is
+     * missing. A final one therefore waits until a majority has confirmed the term, and becomes retriable if none does.
+     */
+    <T> CompletableFuture<T> call(Function<GroupCoordinator, CompletableFuture<T>> request) {
+        OptionalLong led = coordinatedTerm();
+        try {
+            return request.apply(coordinator);
+        } catch (BrokerException e) {
+            if (e.code().retriable()) {
+                return CompletableFuture.failedFuture(e);
+            }
+            return log.barrier().handle((passed, failure) -> {
+                throw failure == null
+                                && replica.leadsReady()
+                                && coordinatedTerm().equals(led)
+                        ? e
+                        : new BrokerException(
+                                ErrorCode.NOT_LEADER, "The group coordinator may have changed; retry the request.");
+            });
+        }
     }
 
     /** Returns the term in which the coordinator has taken over, if it has. */

@@ -18,23 +18,25 @@ public record ShardedClassicGroups(ShardedGroupService shards) implements Classi
 
     @Override
     public CompletableFuture<Joined> join(Principal principal, Join join) {
-        return shards.coordinator(join.group()).join(join);
+        return shards.at(join.group(), coordinator -> coordinator.join(join));
     }
 
     @Override
     public CompletableFuture<ByteBuffer> sync(
             Principal principal, Membership member, String type, String protocol, Map<String, ByteBuffer> assignments) {
-        return shards.coordinator(member.group()).sync(member, type, protocol, assignments);
+        return shards.at(member.group(), coordinator -> coordinator.sync(member, type, protocol, assignments));
     }
 
     @Override
     public CompletableFuture<Void> heartbeat(Principal principal, Membership member) {
-        shards.coordinator(member.group()).heartbeat(member);
-        return completedFuture(null);
+        return shards.at(member.group(), coordinator -> {
+            coordinator.heartbeat(member);
+            return completedFuture(null);
+        });
     }
 
     @Override
     public CompletableFuture<Void> leave(Principal principal, String group, String member, String instance) {
-        return shards.coordinator(group).leave(group, member, instance);
+        return shards.at(group, coordinator -> coordinator.leave(group, member, instance));
     }
 }

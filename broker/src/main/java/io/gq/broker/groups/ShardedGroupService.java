@@ -156,9 +156,10 @@ public final class ShardedGroupService implements GroupService {
         return known;
     }
 
-    private <T> CompletableFuture<T> at(String group, Function<GroupCoordinator, CompletableFuture<T>> call) {
+    /** Runs a request at the group's coordinator, and reports every rejection through the result. */
+    public <T> CompletableFuture<T> at(String group, Function<GroupCoordinator, CompletableFuture<T>> call) {
         try {
-            return call.apply(coordinator(group));
+            return led(group).call(call);
         } catch (BrokerException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -229,13 +230,17 @@ public final class ShardedGroupService implements GroupService {
 
     /** @throws BrokerException with a retriable code unless this broker leads the shard of the group or transactional id */
     public GroupCoordinator coordinator(String group) {
+        return led(group).coordinator();
+    }
+
+    private Shard led(String group) {
         TopicImage made = coordinatorTopic();
         PartitionImage partition = shardOf(made, group);
         Shard shard = shards.get(partition.group());
         if (shard == null || !shard.replica().leadsReady()) {
             throw env.router().elsewhere(made, partition);
         }
-        return shard.coordinator();
+        return shard;
     }
 
     @Override

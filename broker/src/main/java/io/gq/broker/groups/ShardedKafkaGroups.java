@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Serves Kafka's groups from their shards, and from the cluster metadata for settings and share groups. */
@@ -35,13 +36,13 @@ public record ShardedKafkaGroups(ImageHolder images, ShardedGroupService shards,
 
     @Override
     public CompletableFuture<HeartbeatResult> heartbeat(Principal principal, Heartbeat heartbeat) {
-        return shard(heartbeat.group()).heartbeat(heartbeat);
+        return at(heartbeat.group(), coordinator -> coordinator.heartbeat(heartbeat));
     }
 
     @Override
     public CompletableFuture<List<@Nullable BrokerException>> commit(
             Principal principal, ClassicGroupService.Membership member, List<GroupService.Offset> offsets) {
-        return shard(member.group()).commit(member, offsets);
+        return at(member.group(), coordinator -> coordinator.commit(member, offsets));
     }
 
     @Override
@@ -90,6 +91,11 @@ public record ShardedKafkaGroups(ImageHolder images, ShardedGroupService shards,
     public CompletableFuture<Void> alterSettings(
             Principal principal, String group, Map<String, String> set, List<String> unset, boolean validateOnly) {
         return queues.alterSettings(group, set, unset, validateOnly);
+    }
+
+    private <T> CompletableFuture<T> at(String group, Function<GroupCoordinator, CompletableFuture<T>> call) {
+        ClusterImage unused = images.current();
+        return shards.at(group, call);
     }
 
     /** Rejects the call while a restarted broker replays old metadata, in which a topic would look deleted and its offsets missing. */

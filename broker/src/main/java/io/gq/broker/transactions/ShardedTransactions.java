@@ -163,13 +163,15 @@ final class ShardedTransactions implements TransactionService {
         return deadline.run(() -> {
             requireFeature();
             TransactionParticipants group = Participants.ofGroup(member.group());
-            return shards.coordinator(member.group())
-                    .transactionalOffsets()
-                    .stage(
-                            producer,
-                            member,
-                            offsets,
-                            () -> peers.enlist(producer, group, protocol == Protocol.IMPLICIT));
+            return shards.at(
+                    member.group(),
+                    coordinator -> coordinator
+                            .transactionalOffsets()
+                            .stage(
+                                    producer,
+                                    member,
+                                    offsets,
+                                    () -> peers.enlist(producer, group, protocol == Protocol.IMPLICIT)));
         });
     }
 

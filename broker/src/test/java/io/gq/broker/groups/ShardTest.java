@@ -11,6 +11,7 @@ import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.Feature;
 import io.gq.core.TopicId;
+import io.gq.core.service.ClassicGroupService;
 import io.gq.core.service.GroupService;
 import io.gq.partition.machine.PartitionStateMachine;
 import io.gq.proto.v1.CommitOffsets;
@@ -118,6 +119,17 @@ class ShardTest {
         replica.isolate();
 
         assertFailed(coordinator.committed("billing"), ErrorCode.NO_QUORUM);
+    }
+
+    @Test
+    void shouldNotRejectAMemberThatANewLeaderMayKnow() {
+        lead();
+        var member = new ClassicGroupService.Membership("billing", "joined-elsewhere", "", 5);
+        assertFailed(shard.call(led -> led.commit(member, List.of(offset(7)))), ErrorCode.UNKNOWN_MEMBER);
+
+        replica.isolate();
+
+        assertFailed(shard.call(led -> led.commit(member, List.of(offset(7)))), ErrorCode.NOT_LEADER);
     }
 
     @Test
