@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
@@ -53,7 +54,7 @@ final class FileNames {
     }
 
     /** Paths sort by their text, so those that start with the directory's are adjacent. */
-    private static List<Path> below(TreeMap<Path, Node> names, Path directory) {
+    private static List<Path> below(NavigableMap<Path, Node> names, Path directory) {
         String prefix = directory.toString();
         return names.tailMap(directory, false).keySet().stream()
                 .takeWhile(path -> path.toString().startsWith(prefix))

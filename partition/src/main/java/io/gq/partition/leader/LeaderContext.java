@@ -64,7 +64,7 @@ public record LeaderContext(PartitionStateMachine machine, ReplicatedGroup group
                         "No majority of group " + machine.group() + " has confirmed its leader.",
                         failure);
             }
-            return passed;
+            return null;
         });
     }
 
