@@ -11,10 +11,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class SimulationTest {
 
     private static final int SEEDS = 10;
+
+    /** It has fast clients, which keeps the short run of every build short. */
+    private static final int FIRST = 3;
 
     @TempDir
     Path directory;
@@ -25,21 +30,30 @@ final class SimulationTest {
     @Timeout(value = 30, unit = TimeUnit.MINUTES) // it yields the processors to the tests beside it
     void shouldPassTheFixedSeedsAndRepeatTheLastInAnotherJvmWithATrace() throws Exception {
         int seeds = Seeds.scaled(SEEDS);
+        int lastSeed = FIRST + seeds - 1;
         Simulator simulator = new Simulator(directory);
 
-        List<String> all = histories(simulator.run("--seeds", "1-" + seeds));
-        List<String> last = histories(simulator.run("--seed", String.valueOf(seeds), "--trace"));
+        List<String> all = histories(simulator.run("--seeds", FIRST + "-" + lastSeed));
+        List<String> last = histories(simulator.run("--seed", String.valueOf(lastSeed), "--trace"));
 
         assertThat(all).hasSize(seeds).doesNotHaveDuplicates();
         assertThat(last).containsExactly(all.get(seeds - 1));
     }
 
-    @Test
-    void shouldNameAnUnknownWorkload() throws Exception {
-        Simulator.Result result = new Simulator(directory).run("--seed", "1", "--only", "producer");
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "--only | producer | --only: producer (expected: one of [produce,",
+                "--only | , | needs at least one name",
+                "--minutes | 0 | (expected: > 0)"
+            })
+    void shouldRejectOptionsWithWhichNothingWouldBeTested(String option, String value, String message)
+            throws Exception {
+        Simulator.Result result = new Simulator(directory).run("--seed", "1", option, value);
 
         assertThat(result.exitCode()).isEqualTo(2);
-        assertThat(result.output()).contains("--only: producer (expected: one of [produce, ");
+        assertThat(result.output()).contains(message);
     }
 
     private static List<String> histories(Simulator.Result result) {
