@@ -107,7 +107,7 @@ public final class SettingsWorkload implements Workload {
             replicas = router.call(node, AdminGrpc.getDescribeTopicMethod(), request)
                     .getReplicasList();
         } catch (CallFailure e) {
-            e.expect(ErrorCode.UNKNOWN_TOPIC);
+            e.expect(ErrorCode.UNKNOWN_TOPIC, ErrorCode.UNKNOWN_TOPIC_ID); // deleted, or also created again
             return 0;
         }
         Set<List<Long>> terms = new HashSet<>();

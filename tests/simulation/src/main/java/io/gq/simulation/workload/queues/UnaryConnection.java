@@ -3,6 +3,7 @@ package io.gq.simulation.workload.queues;
 import io.gq.core.TopicPartition;
 import io.gq.proto.v1.Error;
 import io.gq.proto.v1.LeaseRequest;
+import io.gq.proto.v1.LeaseResponse;
 import io.gq.proto.v1.QueuesGrpc;
 import io.gq.proto.v1.SettleRequest;
 import io.gq.proto.v1.SettleResponse;
@@ -40,11 +41,13 @@ final class UnaryConnection implements Connection {
                 .build();
         long askedNs = router.stage().nanoTime();
         try {
-            return new Leases(
-                    router.onceAtLeader(
-                            partition,
-                            node -> router.call(node, QueuesGrpc.getLeaseMethod(), call, Router.ATTEMPT.plus(WAIT))),
-                    askedNs);
+            LeaseResponse response = router.onceAtLeader(
+                    partition, node -> router.call(node, QueuesGrpc.getLeaseMethod(), call, Router.ATTEMPT.plus(WAIT)));
+            if (response.getRecordsCount() == 0) {
+                // The request names no partition, so a broker that still leads another one reports no change of leader.
+                router.invalidate(partition);
+            }
+            return new Leases(response, askedNs);
         } catch (CallFailure e) {
             if (e.outcomeUnknown()) {
                 releaseUnreceived(partition, call.getCall());
