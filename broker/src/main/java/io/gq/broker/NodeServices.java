@@ -53,7 +53,6 @@ import io.gq.broker.service.ProducerIds;
 import io.gq.broker.service.Router;
 import io.gq.broker.transactions.NodeTransactions;
 import io.gq.controller.ControllerProposals;
-import io.gq.core.Feature;
 import io.gq.core.security.Authorizer;
 import io.gq.core.security.SecurityServices;
 import io.gq.core.service.ByteBudget;
@@ -278,9 +277,10 @@ final class NodeServices {
                 room,
                 state::stopping,
                 new PartitionProduceService.Delaying(
-                        () -> state.images().has(Feature.DELAYS),
+                        state.images(),
                         state.member()::steadyMs,
-                        new CronCalendar().acceptedBy(state.images())),
+                        new CronCalendar().acceptedBy(state.images()),
+                        state.pauseGate()),
                 runtime.scheduler());
     }
 

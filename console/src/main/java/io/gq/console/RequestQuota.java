@@ -13,7 +13,11 @@ import java.util.Set;
 /** Applies the caller's quotas to one API request. Bytes count as they are sent, in JSON, on the broker that receives the request. */
 record RequestQuota(Quotas quotas, Routes.Route route, Principal principal) {
     private static final Set<String> WRITES = Set.of(
-            "POST /topics/{topic}/records", "POST /queues/{queue}/jobs", "PUT /topics/{topic}/schedules/{schedule}");
+            "POST /topics/{topic}/records",
+            "POST /queues/{queue}/jobs",
+            "POST /queues/{queue}/enqueue",
+            "POST /queues/{queue}/batches/{batch}/seal",
+            "PUT /topics/{topic}/schedules/{schedule}");
 
     private static final Set<String> READS = Set.of(
             "GET /topics/{topic}/records",
@@ -27,6 +31,8 @@ record RequestQuota(Quotas quotas, Routes.Route route, Principal principal) {
     /** Rejecting the acknowledgement of a job would make it run again. */
     private static final String SETTLEMENTS = "/queues/{queue}/leases/{lease}/";
 
+    private static final String BULK_SETTLEMENTS = "/queues/{queue}/settlements";
+
     /** @throws ThrottledException if the caller is over a quota that the request counts towards */
     void admit(int bodyBytes) {
         if (route.kind() == Routes.Kind.LOGIN || route.kind() == Routes.Kind.LOGOUT) {
@@ -34,7 +40,7 @@ record RequestQuota(Quotas quotas, Routes.Route route, Principal principal) {
         }
         RateLimiter requests = limiter(QuotaKey.REQUEST_RATE);
         RateLimiter produced = limiterIfAmong(WRITES, QuotaKey.PRODUCER_BYTE_RATE);
-        if (!route.path().startsWith(SETTLEMENTS)) {
+        if (!route.path().startsWith(SETTLEMENTS) && !route.path().equals(BULK_SETTLEMENTS)) {
             produced.check(Duration.ZERO);
             limiterIfAmong(READS, QuotaKey.CONSUMER_BYTE_RATE).check(Duration.ZERO);
             requests.check(Duration.ZERO);

@@ -608,7 +608,7 @@ paths:
     get:
       operationId: listJobs
       tags: [Jobs]
-      summary: List jobs by partition and offset
+      summary: List jobs
       description: >-
         A request searches for at most 5 s, so a page may be empty and still have `next`.
       parameters:
@@ -618,10 +618,64 @@ paths:
         - {name: state, in: query, schema: {$ref: "#/components/schemas/JobState"}}
         - {name: type, in: query, schema: {type: string}}
         - {name: key, in: query, schema: {type: string}}
+        - {name: batch, in: query, schema: {type: string}}
+        - {name: order, in: query, schema: {type: string, enum: [oldest, newest]}, description: "oldest, the default, lists by partition and offset. newest merges the partitions by enqueued_ms."}
       responses:
         "200":
           description: OK
           content: {application/json: {schema: {$ref: "#/components/schemas/JobPage"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /queues/{queue}/enqueue:
+    parameters:
+      - {name: queue, in: path, required: true, schema: {type: string}}
+    post:
+      operationId: enqueueJobs
+      tags: [Jobs]
+      summary: Enqueue up to 1,000 jobs
+      description: >-
+        Nothing is stored if one of the jobs is invalid or too large. After any other error, even 503, some may have
+        been stored; the request is safe to retry if every job has an id. Jobs with the same key keep their order.
+      requestBody:
+        content: {application/json: {schema: {$ref: "#/components/schemas/NewJobs"}}}
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/EnqueuedList"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /queues/{queue}/batches/{batch}:
+    parameters:
+      - {name: queue, in: path, required: true, schema: {type: string}}
+      - {name: batch, in: path, required: true, schema: {type: string}}
+    get:
+      operationId: getBatch
+      tags: [Jobs]
+      summary: Count the jobs of a batch
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/Batch"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /queues/{queue}/batches/{batch}/seal:
+    parameters:
+      - {name: queue, in: path, required: true, schema: {type: string}}
+      - {name: batch, in: path, required: true, schema: {type: string}}
+    post:
+      operationId: sealBatch
+      tags: [Jobs]
+      summary: Seal a batch with its completion job
+      description: >-
+        The job runs once every job of the batch has ended. Its id is BATCH@completion, and it can have no id, key,
+        delay_ms or run_at_ms of its own. Send the request after the batch's jobs were acknowledged. It is safe to
+        retry.
+      requestBody:
+        content: {application/json: {schema: {$ref: "#/components/schemas/NewJob"}}}
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/Enqueued"}}}
+        "201":
+          description: Created
+          content: {application/json: {schema: {$ref: "#/components/schemas/Enqueued"}}}
         default: {$ref: "#/components/responses/Problem"}
   /queues/{queue}/jobs/{job}:
     parameters:
@@ -729,6 +783,23 @@ paths:
           description: OK
           content: {application/json: {schema: {$ref: "#/components/schemas/LeaseList"}}}
         default: {$ref: "#/components/responses/Problem"}
+  /queues/{queue}/settlements:
+    parameters:
+      - {name: queue, in: path, required: true, schema: {type: string}}
+    post:
+      operationId: settleLeases
+      tags: [Workers]
+      summary: Complete, fail, release or extend up to 1,000 leases
+      description: >-
+        Each item succeeds or fails on its own, unless one is invalid. Repeat an item whose error is retriable or has
+        an unknown outcome; the repetition gets LEASE_LOST if the first request took effect.
+      requestBody:
+        content: {application/json: {schema: {$ref: "#/components/schemas/Settlements"}}}
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/SettlementOutcomes"}}}
+        default: {$ref: "#/components/responses/Problem"}
   /queues/{queue}/leases/{lease}/extend:
     parameters:
       - {name: queue, in: path, required: true, schema: {type: string}}
@@ -814,10 +885,80 @@ paths:
           description: OK
           content: {application/json: {schema: {$ref: "#/components/schemas/SchedulePage"}}}
         default: {$ref: "#/components/responses/Problem"}
+  /topics/{topic}/named-schedules:
+    parameters:
+      - {name: topic, in: path, required: true, schema: {type: string}}
+    get:
+      operationId: listNamedSchedules
+      tags: [Schedules]
+      summary: List named schedules by name
+      parameters:
+        - $ref: "#/components/parameters/limit"
+        - $ref: "#/components/parameters/after"
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/NamedSchedulePage"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /topics/{topic}/schedules/{schedule}/pause:
+    parameters:
+      - {name: topic, in: path, required: true, schema: {type: string}}
+      - {name: schedule, in: path, required: true, schema: {type: string}}
+    post:
+      operationId: pauseSchedule
+      tags: [Schedules]
+      summary: Pause a named schedule
+      description: >-
+        It stays paused if it is replaced.
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/Schedule"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /topics/{topic}/schedules/{schedule}/resume:
+    parameters:
+      - {name: topic, in: path, required: true, schema: {type: string}}
+      - {name: schedule, in: path, required: true, schema: {type: string}}
+    post:
+      operationId: resumeSchedule
+      tags: [Schedules]
+      summary: Resume a named schedule
+      description: >-
+        Firings that fell into the pause are not made up for.
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/Schedule"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /topics/{topic}/schedules/{schedule}/fire:
+    parameters:
+      - {name: topic, in: path, required: true, schema: {type: string}}
+      - {name: schedule, in: path, required: true, schema: {type: string}}
+    post:
+      operationId: fireSchedule
+      tags: [Schedules]
+      summary: Fire a named schedule now
+      description: >-
+        Works while it is paused, and does not affect its regular firings. Responds once the firing was appended, or
+        skipped because of skip_if_open. After a 504, get the schedule before you retry.
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/Schedule"}}}
+        default: {$ref: "#/components/responses/Problem"}
   /topics/{topic}/schedules/{schedule}:
     parameters:
       - {name: topic, in: path, required: true, schema: {type: string}}
       - {name: schedule, in: path, required: true, schema: {type: string}}
+    get:
+      operationId: getSchedule
+      tags: [Schedules]
+      summary: Get a named schedule with its last run
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/Schedule"}}}
+        default: {$ref: "#/components/responses/Problem"}
     put:
       operationId: putSchedule
       tags: [Schedules]
@@ -1576,6 +1717,7 @@ components:
         key: {type: string}
         state: {$ref: "#/components/schemas/JobState", description: Jobs only.}
         type: {type: string, description: Jobs only.}
+        batch: {type: string, description: Jobs only.}
         q: {type: string, description: "Jobs only. Text in the id, key or type, ignoring case."}
     BulkPlan:
       type: object
@@ -1622,9 +1764,41 @@ components:
         priority: {type: integer}
         delay_ms: {type: integer, format: int64}
         timeout_ms: {type: integer, format: int64}
+        run_at_ms: {type: integer, format: int64, description: "The earliest start, in milliseconds since 1970 and at most a year ahead. Excludes delay_ms."}
         max_attempts: {type: integer}
+        max_retry: {type: integer, description: "Another spelling of max_attempts, which does not count the first attempt."}
         tags: {type: array, items: {type: string}}
+        headers: {type: object, additionalProperties: {type: string}, description: "Up to 100, such as traceparent. Names must not start with gq-. A worker finds them in the leased record."}
+        batch: {type: string, description: "The batch that counts the job, of up to 230 characters."}
         replace: {type: boolean, description: Replaces a cancelled job with the same key and id.}
+    NewJobs:
+      type: object
+      required: [items]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/NewJob"}}
+    EnqueuedList:
+      type: object
+      required: [items]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/Enqueued"}, description: In the order of the request.}
+    Batch:
+      type: object
+      required: [name, open, completed, dead, cancelled]
+      properties:
+        name: {type: string}
+        open: {type: integer, format: int64, description: "Jobs that have not ended, including delayed ones."}
+        completed: {type: integer, format: int64}
+        dead: {type: integer, format: int64}
+        cancelled: {type: integer, format: int64}
+        completion: {$ref: "#/components/schemas/Job", description: The completion job. Absent until the batch is sealed.}
+    BatchResult:
+      type: object
+      required: [batch, completed, dead, cancelled]
+      properties:
+        batch: {type: string}
+        completed: {type: integer, format: int64}
+        dead: {type: integer, format: int64}
+        cancelled: {type: integer, format: int64}
     Enqueued:
       type: object
       required: [id, created]
@@ -1655,6 +1829,12 @@ components:
         retry_at_ms: {type: integer, format: int64}
         progress: {type: string}
         result: {type: string}
+        result_dropped: {type: boolean, description: "The job completed with a result of more than 64 KB, which was not stored."}
+        enqueued_ms: {type: integer, format: int64, description: "When it entered the queue. It does so again when its delay ends, or when it is retried after its death."}
+        started_ms: {type: integer, format: int64, description: When it was last leased to a worker.}
+        ended_ms: {type: integer, format: int64}
+        batch: {type: string, description: The batch that counts it.}
+        after_batch: {type: string, description: "The batch that a completion job still waits for. Its due_ms is then the end of the year 9999."}
         dead_letter: {type: string}
         history: {type: array, items: {$ref: "#/components/schemas/Attempt"}}
         payload: {$ref: "#/components/schemas/Bytes", description: Absent in lists.}
@@ -1670,7 +1850,7 @@ components:
       required: [worker]
       properties:
         worker: {type: string, description: Unique among the queue's workers.}
-        max: {type: integer, description: 1 to 100. The default is 1.}
+        max: {type: integer, description: "1 to 1,000. The default is 1."}
         wait_ms: {type: integer, format: int64, description: "0 to 60,000. The default is 0."}
         tags: {type: array, items: {type: string}}
         types: {type: array, items: {type: string}}
@@ -1685,6 +1865,8 @@ components:
         job_id: {type: string}
         type: {type: string}
         timeout_ms: {type: integer, format: int64}
+        batch: {type: string, description: The batch that counts the job.}
+        batch_result: {$ref: "#/components/schemas/BatchResult", description: For a completion job.}
         record: {$ref: "#/components/schemas/Record", description: Its value is the job's payload.}
     LeaseList:
       type: object
@@ -1694,12 +1876,12 @@ components:
     Completion:
       type: object
       properties:
-        result: {description: "At most 4,000 characters. A string is stored as its text, and any other JSON value exactly as written."}
+        result: {description: "A string is stored as its text, and any other JSON value exactly as written. A result of more than 64 KB completes the job and is dropped."}
     Failure:
       type: object
       required: [cause]
       properties:
-        cause: {type: string}
+        cause: {type: string, description: "One of more than 4,000 characters is shortened in the middle."}
         retry: {type: boolean, description: "If false, the record becomes a dead letter immediately."}
         delay_ms: {type: integer, format: int64, description: Overrides the queue's backoff.}
     Extension:
@@ -1711,6 +1893,30 @@ components:
       type: object
       properties:
         delay_ms: {type: integer, format: int64}
+    Settlement:
+      type: object
+      description: Requires exactly one of complete, fail, release and extend.
+      required: [lease]
+      properties:
+        lease: {type: string}
+        complete: {$ref: "#/components/schemas/Completion"}
+        fail: {$ref: "#/components/schemas/Failure"}
+        release: {$ref: "#/components/schemas/Release"}
+        extend: {$ref: "#/components/schemas/Extension"}
+    Settlements:
+      type: object
+      required: [items]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/Settlement"}}
+    SettlementOutcome:
+      type: object
+      properties:
+        error: {$ref: "#/components/schemas/Problem", description: Absent if the settlement took effect.}
+    SettlementOutcomes:
+      type: object
+      required: [items]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/SettlementOutcome"}, description: In the order of the request.}
     Schedule:
       type: object
       description: A delayed record or a recurring one.
@@ -1718,8 +1924,14 @@ components:
       properties:
         partition: {type: integer}
         offset: {type: integer, format: int64}
-        due_ms: {type: integer, format: int64}
+        due_ms: {type: integer, format: int64, description: The end of the year 9999 while a schedule is paused or a job waits for a batch.}
         name: {type: string}
+        paused: {type: boolean}
+        skip_if_open: {type: boolean}
+        last_fired_ms: {type: integer, format: int64, description: The due time of a named schedule's last firing.}
+        last_job_id: {type: string, description: "The job of that firing. Its key is the schedule's."}
+        last_skipped_ms: {type: integer, format: int64, description: The due time of its last skipped firing.}
+        after_batch: {type: string, description: The batch that a completion job waits for.}
         cron: {type: string}
         zone: {type: string}
         every_ms: {type: integer, format: int64}
@@ -1735,6 +1947,12 @@ components:
         next: {type: string, description: Pass it as after. Absent on the last page.}
         total: {type: integer, format: int64}
         unavailable_partitions: {type: array, items: {type: integer}, description: Partitions whose items are missing.}
+    NamedSchedulePage:
+      type: object
+      required: [items]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/Schedule"}}
+        next: {type: string, description: Pass it as after. Absent on the last page.}
     ScheduledTopic:
       type: object
       required: [name, waiting]
@@ -1758,6 +1976,7 @@ components:
         every_ms: {type: integer, format: int64}
         record: {$ref: "#/components/schemas/NewRecord"}
         job: {$ref: "#/components/schemas/NewJob"}
+        skip_if_open: {type: boolean, description: Skips a firing while the job of the last one has not ended.}
     SavedSchedule:
       type: object
       required: [offset, due_ms, replaced]

@@ -81,7 +81,13 @@ public enum Feature {
     /** The records of the write-ahead log that hold payloads and rolls of Raft log files. */
     JOURNALED_PAYLOADS(4),
     /** The record of the write-ahead log that creates a partition, and the founders' votes for its first leader. */
-    JOURNALED_CREATION(4);
+    JOURNALED_CREATION(4),
+    /** The times of jobs, results of up to 64 KB, and failure causes that hold a stack trace. */
+    JOB_DETAILS(4),
+    /** Batches of jobs: their counters in queues, and their delayed members and completion jobs in the delay index. */
+    JOB_BATCHES(4),
+    /** The status of a named schedule: whether it is paused, and when it last fired. */
+    SCHEDULE_STATUS(4);
 
     /** Of the first release, and of every cluster it founded. */
     public static final int LEVEL_FIRST = 1;

@@ -9,6 +9,7 @@ import io.gq.core.ErrorCode;
 import io.gq.core.queue.Attempt;
 import io.gq.core.queue.Letter;
 import io.gq.core.queue.LetterId;
+import io.gq.core.queue.Settlement;
 import io.gq.core.record.BatchLimit;
 import io.gq.core.record.BrokerHeaders;
 import io.gq.core.record.Compression;
@@ -49,8 +50,8 @@ final class LetterFormat {
     private static final Set<String> DROPPED_ON_REDRIVE = Set.of(
             BrokerHeaders.TIME_TO_LIVE, BrokerHeaders.DELIVER_AT, BrokerHeaders.DELIVER_AFTER, BrokerHeaders.REDRIVEN);
 
-    /** At three bytes per character, this leaves room for the other headers in the 32 KB that the appender reserves. */
-    private static final int HISTORY_CHARS_MAX = 8_000;
+    /** For the cause and the history together. At three bytes per character, this leaves room for the other headers in the 32 KB that the appender reserves. */
+    private static final int TEXT_CHARS_MAX = 8_500;
 
     private static final int COMPRESSED_BYTES_MIN = 256 << 10;
 
@@ -71,7 +72,11 @@ final class LetterFormat {
                 header(OFFSET, Long.toString(dead.offset())),
                 header(ATTEMPTS, Integer.toString(dead.attempts())),
                 header(CAUSE, cause),
-                header(HISTORY, lines.substring(Math.max(0, lines.length() - HISTORY_CHARS_MAX))));
+                header(
+                        HISTORY,
+                        lines.substring(Math.max(
+                                0,
+                                lines.length() - (TEXT_CHARS_MAX - Math.max(Settlement.TEXT_MAX, cause.length()))))));
         ByteBuffer letter = record == null
                 ? null
                 : batch(

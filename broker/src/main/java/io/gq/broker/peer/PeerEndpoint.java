@@ -56,6 +56,8 @@ import io.gq.proto.v1.ReplicaStatus;
 import io.gq.proto.v1.SnapshotFrames;
 import io.gq.proto.v1.SyncQueueRequest;
 import io.gq.proto.v1.SyncQueueResponse;
+import io.gq.proto.v1.TallyBatchesRequest;
+import io.gq.proto.v1.TallyBatchesResponse;
 import io.gq.proto.v1.TrustReplicaRequest;
 import io.gq.proto.v1.TrustReplicaResponse;
 import io.gq.proto.v1.VerifyReplicaRequest;
@@ -238,7 +240,9 @@ public final class PeerEndpoint extends PeerGrpc.PeerImplBase {
                                         ByteBuffer.wrap(request.getBatch().toByteArray()),
                                         request.getSequencesList(),
                                         request.getConfirmedBelow())),
-                done -> AppendFiringsResponse.getDefaultInstance(),
+                skipped -> AppendFiringsResponse.newBuilder()
+                        .addAllSkipped(skipped)
+                        .build(),
                 error -> AppendFiringsResponse.newBuilder().setError(error).build());
     }
 
@@ -288,6 +292,11 @@ public final class PeerEndpoint extends PeerGrpc.PeerImplBase {
     @Override
     public void syncQueue(SyncQueueRequest request, StreamObserver<SyncQueueResponse> out) {
         unary(out, () -> member(request.getClusterId()).queues().syncQueue(request));
+    }
+
+    @Override
+    public void tallyBatches(TallyBatchesRequest request, StreamObserver<TallyBatchesResponse> out) {
+        unary(out, () -> member(request.getClusterId()).queues().tallyBatches(request));
     }
 
     @Override

@@ -11,6 +11,8 @@ import io.gq.proto.v1.ReadLettersResponse;
 import io.gq.proto.v1.ReadRedriveNotesRequest;
 import io.gq.proto.v1.SyncQueueRequest;
 import io.gq.proto.v1.SyncQueueResponse;
+import io.gq.proto.v1.TallyBatchesRequest;
+import io.gq.proto.v1.TallyBatchesResponse;
 import java.util.concurrent.CompletableFuture;
 
 /** The calls that other brokers make on behalf of their queues, as described in peer.proto. Thread-safe; no method blocks. */
@@ -28,4 +30,6 @@ public interface QueuePeer {
     CompletableFuture<SyncQueueResponse> syncQueue(SyncQueueRequest request);
 
     CompletableFuture<AcquirePermitsResponse> acquirePermits(AcquirePermitsRequest request);
+
+    CompletableFuture<TallyBatchesResponse> tallyBatches(TallyBatchesRequest request);
 }

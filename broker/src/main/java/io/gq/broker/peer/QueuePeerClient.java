@@ -24,6 +24,8 @@ import io.gq.proto.v1.ReadLettersResponse;
 import io.gq.proto.v1.ReadRedriveNotesRequest;
 import io.gq.proto.v1.SyncQueueRequest;
 import io.gq.proto.v1.SyncQueueResponse;
+import io.gq.proto.v1.TallyBatchesRequest;
+import io.gq.proto.v1.TallyBatchesResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -85,6 +87,14 @@ public final class QueuePeerClient {
                 .setQueueId(queue.toString())
                 .build();
         return clients.call(allocator, PeerGrpc.getAcquirePermitsMethod(), request, timeout.toMillis());
+    }
+
+    public CompletableFuture<TallyBatchesResponse> tallyBatches(NodeId leader, TallyBatchesRequest.Builder request) {
+        return clients.call(
+                leader,
+                PeerGrpc.getTallyBatchesMethod(),
+                request.setClusterId(clusterId.get()).build(),
+                timeoutMs);
     }
 
     /** Returns the partitions that the node leads and that have opened the queue. */

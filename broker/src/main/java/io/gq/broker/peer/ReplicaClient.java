@@ -24,6 +24,7 @@ import io.gq.proto.v1.ReplicaVerification;
 import io.gq.proto.v1.TrustReplicaRequest;
 import io.gq.proto.v1.VerifyReplicaRequest;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -156,8 +157,9 @@ public final class ReplicaClient implements MemberChanges {
                 .thenAccept(r -> check(r.hasError(), r.getError()));
     }
 
-    /** Appends firings of named schedules at the leader of their partition. Safe to retry. */
-    public CompletableFuture<Void> appendFirings(NodeId leader, GroupId group, Firings firings, Duration timeout) {
+    /** Appends firings of named schedules at the leader of their partition, and returns the sequences of the skipped ones. Safe to retry. */
+    public CompletableFuture<List<Long>> appendFirings(
+            NodeId leader, GroupId group, Firings firings, Duration timeout) {
         AppendFiringsRequest request = AppendFiringsRequest.newBuilder()
                 .setClusterId(clusterId.get())
                 .setGroupId(group.toString())
@@ -166,7 +168,10 @@ public final class ReplicaClient implements MemberChanges {
                 .setConfirmedBelow(firings.confirmedBelow())
                 .build();
         return clients.call(leader, PeerGrpc.getAppendFiringsMethod(), request, timeout.toMillis())
-                .thenAccept(r -> check(r.hasError(), r.getError()));
+                .thenApply(r -> {
+                    check(r.hasError(), r.getError());
+                    return r.getSkippedList();
+                });
     }
 
     private static void check(boolean failed, Error error) {

@@ -14,6 +14,7 @@ import io.gq.proto.v1.VerifyReplicaRequest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -33,8 +34,8 @@ public interface Replicas {
     /** Leader of the group: hands leadership over; completes when the other node leads. */
     CompletableFuture<Void> handOver(GroupId group, NodeId to, Duration timeout);
 
-    /** Appends firings of named schedules to a group that this broker leads. Safe to retry. */
-    CompletableFuture<Void> appendFirings(GroupId group, Firings firings);
+    /** Appends firings of named schedules to a group that this broker leads, and returns the sequences of the skipped ones. Safe to retry. */
+    CompletableFuture<List<Long>> appendFirings(GroupId group, Firings firings);
 
     /** @throws BrokerException UNKNOWN_PARTITION where the group is not hosted here, NOT_READY where it cannot serve one now */
     SnapshotReader snapshot(GroupId group, ByteBuffer held, @Nullable NodeId receiver) throws IOException;

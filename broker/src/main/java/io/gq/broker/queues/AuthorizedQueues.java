@@ -3,6 +3,7 @@ package io.gq.broker.queues;
 import io.gq.broker.security.Permissions;
 import io.gq.broker.security.ResourceNames;
 import io.gq.core.BrokerException;
+import io.gq.core.queue.BatchTally;
 import io.gq.core.queue.LeaseRequest;
 import io.gq.core.queue.LetterScan;
 import io.gq.core.queue.QueueDepth;
@@ -106,6 +107,12 @@ record AuthorizedQueues(Permissions permissions, QueueService service) implement
     public CompletableFuture<JobPage> jobs(Principal principal, String queue, JobQuery query) {
         checkRead(principal, queue); // payloads and results are data
         return service.jobs(principal, queue, query);
+    }
+
+    @Override
+    public CompletableFuture<BatchTally> batch(Principal principal, String queue, String batch) {
+        checkRead(principal, queue);
+        return service.batch(principal, queue, batch);
     }
 
     @Override

@@ -44,7 +44,7 @@ final class JobSearch {
             int partition = led.partition();
             if (query.fromOffsets().isEmpty() || query.fromOffsets().containsKey(partition)) {
                 partitions.add(partition);
-                long from = query.fromOffsets().getOrDefault(partition, 0L);
+                long from = query.fromOffsets().getOrDefault(partition, isDescending() ? Long.MAX_VALUE : 0);
                 JobLookup lookup = led.leader().jobs();
                 OptionalLong next = query.ids().isEmpty() ? list(lookup, from) : find(lookup, from);
                 next.ifPresent(offset -> nextOffsets.put(partition, offset));
@@ -58,13 +58,15 @@ final class JobSearch {
         long next = from;
         for (int left = query.max(); left > 0 && bytesLeft > 0; left -= READ_JOBS) {
             int wanted = Math.min(left, READ_JOBS);
-            List<Job> found = lookup.list(query.state(), next, wanted);
+            List<Job> found = isDescending()
+                    ? lookup.listNewest(query.state(), next, wanted)
+                    : lookup.list(query.state(), next, wanted);
             for (Job job : found) {
                 if (bytesLeft <= 0) {
                     return OptionalLong.of(next);
                 }
                 add(job);
-                next = job.offset() + 1;
+                next = isDescending() ? job.offset() : job.offset() + 1;
             }
             if (found.size() < wanted) {
                 return OptionalLong.empty();
@@ -100,9 +102,14 @@ final class JobSearch {
         return OptionalLong.empty();
     }
 
+    private boolean isDescending() {
+        return query.newestFirst() && query.ids().isEmpty();
+    }
+
     private void add(Job job) {
         jobs.add(job);
-        bytesLeft -= bytes(job.id(), job.key(), job.type(), job.worker(), job.progress());
+        bytesLeft -=
+                bytes(job.id(), job.key(), job.type(), job.worker(), job.progress(), job.batch(), job.afterBatch());
         bytesLeft -= job.payload() == null ? 0 : job.payload().remaining();
         for (Attempt attempt : job.history()) {
             bytesLeft -= bytes(attempt.worker(), attempt.text());

@@ -9,6 +9,7 @@ import io.gq.controller.image.QueueImage;
 import io.gq.core.BrokerException;
 import io.gq.core.Feature;
 import io.gq.core.QueueId;
+import io.gq.core.queue.BatchTally;
 import io.gq.core.queue.LeaseRequest;
 import io.gq.core.queue.LetterScan;
 import io.gq.core.queue.QueueDepth;
@@ -34,14 +35,15 @@ import org.jspecify.annotations.Nullable;
 final class LeaderQueueService implements QueueService {
 
     /** @param reads may wait for disks */
-    public record Environment(
+    record Environment(
             ImageHolder images,
             DiskRoom room,
             TenantStorage tenants,
             Scheduler scheduler,
             LongSupplier nanoTime,
             Executor reads,
-            QueueMetrics metrics) {}
+            QueueMetrics metrics,
+            BatchCensus census) {}
 
     private final Environment env;
     private final QueueAdmin admin;
@@ -193,6 +195,13 @@ final class LeaderQueueService implements QueueService {
     public CompletableFuture<JobPage> jobs(Principal principal, String queue, JobQuery query) {
         QueueChecks.jobs(query);
         return read(id(queue), new JobSearch(query)::run);
+    }
+
+    @Override
+    public CompletableFuture<BatchTally> batch(Principal principal, String queue, String batch) {
+        QueueChecks.feature(env.images(), Feature.JOB_BATCHES, "a batch of jobs");
+        QueueChecks.batch(batch);
+        return env.census().exact(queues.require(queue), List.of(batch)).thenApply(tallies -> tallies.get(0));
     }
 
     @Override

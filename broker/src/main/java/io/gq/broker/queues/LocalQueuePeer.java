@@ -30,6 +30,8 @@ import io.gq.proto.v1.ReadLettersResponse;
 import io.gq.proto.v1.ReadRedriveNotesRequest;
 import io.gq.proto.v1.SyncQueueRequest;
 import io.gq.proto.v1.SyncQueueResponse;
+import io.gq.proto.v1.TallyBatchesRequest;
+import io.gq.proto.v1.TallyBatchesResponse;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.UUID;
@@ -122,6 +124,11 @@ record LocalQueuePeer(
                 .orElseThrow(() ->
                         new BrokerException(ErrorCode.NOT_LEADER, "This broker does not allocate the queue's permits."))
                 .acquire(request);
+    }
+
+    @Override
+    public CompletableFuture<TallyBatchesResponse> tallyBatches(TallyBatchesRequest request) {
+        return BatchCensus.respond(request, queues.serving(new QueueId(UUID.fromString(request.getQueueId()))), reads);
     }
 
     private PartitionAppender appender(String group) {

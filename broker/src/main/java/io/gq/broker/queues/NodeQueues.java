@@ -39,18 +39,19 @@ public final class NodeQueues {
                 runtime.threads().waits());
         NodeThreads threads = runtime.threads();
         QueueMetrics metrics = new QueueMeters(runtime.metrics());
+        QueueLeader.Outside outside = new QueueLeader.Outside(
+                state.clock(),
+                runtime.nanoClock(),
+                runtime.random(),
+                threads.reads(),
+                state.member()::steadyMs,
+                state.pauseGate(),
+                node.budgets().fetch());
         queues = new LedQueues(
                 new LedQueues.Environment(
                         state.images(),
                         state.leaders(),
-                        new QueueLeader.Outside(
-                                state.clock(),
-                                runtime.nanoClock(),
-                                runtime.random(),
-                                threads.reads(),
-                                state.member()::steadyMs,
-                                state.pauseGate(),
-                                node.budgets().fetch()),
+                        outside,
                         new DeadLetters.Environment(
                                 state.images(),
                                 runtime.nanoClock(),
@@ -64,6 +65,8 @@ public final class NodeQueues {
                         runtime.startedNs(),
                         metrics),
                 state.led());
+        BatchCensus census = new BatchCensus(state.leaders(), peers);
+        var unused = state.led().add("batches", (replica, term) -> new BatchDuty(queues, census, outside, replica));
         QueueMeters.register(runtime.metrics(), queues::depths);
         QueueSync sync = new QueueSync(
                 runtime.scheduler(), cluster.peers(), state.leaders(), state::heardLately, cluster.timeout());
@@ -75,7 +78,8 @@ public final class NodeQueues {
                         runtime.scheduler(),
                         runtime.nanoClock(),
                         runtime.threads().reads(),
-                        metrics),
+                        metrics,
+                        census),
                 new QueueAdmin(
                         state.images(),
                         cluster.proposals(),

@@ -9,6 +9,7 @@ import io.gq.core.queue.LeaseRequest;
 import io.gq.core.queue.LetterScan;
 import io.gq.core.queue.QueuePolicy;
 import io.gq.core.queue.Settlement;
+import io.gq.core.record.BatchHeaders;
 import io.gq.core.service.QueueService;
 import java.time.Duration;
 
@@ -74,8 +75,12 @@ final class QueueChecks {
         }
         range("delay_ms", settlement.delay().toMillis(), 0, QueuePolicy.DELAY_MAX.toMillis());
         if (settlement.kind() == Settlement.Kind.ACKNOWLEDGE
-                && settlement.text().length() > Settlement.RESULT_MAX) {
-            throw invalid("result", settlement.text().length() + " characters", "at most " + Settlement.RESULT_MAX);
+                && settlement.text().length() > Settlement.RESULT_MAX
+                && settlement.to() - settlement.from() > 1) {
+            throw invalid(
+                    "result",
+                    settlement.text().length() + " characters",
+                    "at most " + Settlement.RESULT_MAX + " for more than one record");
         }
     }
 
@@ -84,6 +89,14 @@ final class QueueChecks {
         query.fromOffsets().values().forEach(offset -> range("from_offsets", offset, 0, Long.MAX_VALUE));
         if (query.ids().isEmpty()) {
             pageSize(query.max());
+        }
+    }
+
+    static void batch(String name) {
+        try {
+            BatchHeaders.checkName(name);
+        } catch (IllegalArgumentException e) {
+            throw new BrokerException(ErrorCode.INVALID_REQUEST, String.valueOf(e.getMessage()));
         }
     }
 

@@ -103,7 +103,7 @@ final class QueueRequests {
                         one.getToOffset(),
                         one.getToken(),
                         Duration.ofMillis(one.getDelayMs()),
-                        one.getCause()))
+                        one.getLongResult().isEmpty() ? one.getCause() : one.getLongResult()))
                 .toList();
     }
 
@@ -133,7 +133,8 @@ final class QueueRequests {
                 request.getPayloads(),
                 state(request),
                 request.getMax(),
-                request.getFromOffsetsMap());
+                request.getFromOffsetsMap(),
+                request.getNewestFirst());
     }
 
     private static Job.@Nullable State state(JobsRequest request) {

@@ -158,8 +158,9 @@ final class QueueResponses {
         return response.build();
     }
 
-    static JobsResponse jobs(QueueService.JobPage page) {
+    static JobsResponse jobs(QueueService.JobPage page, boolean newestFirst) {
         return JobsResponse.newBuilder()
+                .setNewestFirst(newestFirst)
                 .addAllJobs(page.jobs().stream().map(QueueResponses::job).toList())
                 .addAllPartitions(page.partitions())
                 .putAllNextOffsets(page.nextOffsets())
@@ -179,7 +180,12 @@ final class QueueResponses {
                 .setWorker(job.worker())
                 .setDueMs(job.dueMs())
                 .setRetryAtMs(job.retryAtMs())
-                .setProgress(job.progress());
+                .setProgress(job.progress())
+                .setEnqueuedMs(job.times().enqueuedMs())
+                .setStartedMs(job.times().startedMs())
+                .setEndedMs(job.times().endedMs())
+                .setBatch(job.batch())
+                .setAfterBatch(job.afterBatch());
         for (Attempt attempt : job.history()) {
             info.addHistory(JobAttempt.newBuilder()
                     .setEndedMs(attempt.endedMs())

@@ -11,6 +11,8 @@ import io.gq.core.service.Principal;
 import io.gq.core.service.QueueService;
 import io.gq.proto.v1.AlterQueueRequest;
 import io.gq.proto.v1.AlterQueueResponse;
+import io.gq.proto.v1.BatchRequest;
+import io.gq.proto.v1.BatchResponse;
 import io.gq.proto.v1.CreateQueueRequest;
 import io.gq.proto.v1.CreateQueueResponse;
 import io.gq.proto.v1.DeleteQueueRequest;
@@ -137,10 +139,23 @@ final class QueuesEndpoint extends QueuesGrpc.QueuesImplBase {
     public void jobs(JobsRequest request, StreamObserver<JobsResponse> out) {
         respondCharged(
                 out, caller -> queues.jobs(caller, request.getQueue(), QueueRequests.jobs(request)), (page, charge) -> {
-                    JobsResponse response = QueueResponses.jobs(page);
+                    JobsResponse response = QueueResponses.jobs(page, request.getNewestFirst());
                     charge.admit(largeBytes(response.getJobsList()));
                     return response;
                 });
+    }
+
+    @Override
+    public void batch(BatchRequest request, StreamObserver<BatchResponse> out) {
+        Answers.respond(
+                out,
+                caller -> queues.batch(caller, request.getQueue(), request.getBatch()),
+                tally -> BatchResponse.newBuilder()
+                        .setOpen(tally.open())
+                        .setCompleted(tally.completed())
+                        .setDead(tally.dead())
+                        .setCancelled(tally.cancelled())
+                        .build());
     }
 
     @Override

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Listing delayed records and schedules requires permission to fetch; changing them requires permission to produce. The topic's owner
- * may also list them without their contents, and remove them by offset or name. Removing them by key would reveal which keys exist.
+ * may also list them without their contents, pause them, and remove them by offset or name. Removing them by key would reveal which keys exist.
  */
 record AuthorizedSchedules(Permissions permissions, ScheduleService service) implements ScheduleService {
 
@@ -23,10 +23,34 @@ record AuthorizedSchedules(Permissions permissions, ScheduleService service) imp
     }
 
     private static Page withoutContents(Page page) {
-        List<Listed> records = page.records().stream()
-                .map(each -> new Listed(each.position(), null, null, each.repeat(), each.name(), "", ""))
+        return new Page(page.partitions(), page.waiting(), withoutContents(page.records()), page.more());
+    }
+
+    private static List<Listed> withoutContents(List<Listed> records) {
+        return records.stream()
+                .map(each ->
+                        new Listed(each.position(), null, null, each.repeat(), each.name(), "", "", each.status(), ""))
                 .toList();
-        return new Page(page.partitions(), page.waiting(), records, page.more());
+    }
+
+    @Override
+    public CompletableFuture<List<Listed>> named(Principal principal, TopicSpec topic, String fromName, int max) {
+        boolean readable = permissions.checkListing(principal, topic);
+        return service.named(principal, topic, fromName, max)
+                .thenApply(found -> readable ? found : withoutContents(found));
+    }
+
+    @Override
+    public CompletableFuture<Listed> control(Principal principal, TopicSpec topic, String name, Control control) {
+        if (control == Control.PAUSE) {
+            permissions.checkOrOwns(principal, Operation.WRITE, topic);
+        } else {
+            permissions.check(principal, Operation.WRITE, topic);
+        }
+        boolean readable = permissions.allows(principal, Operation.READ, topic);
+        return service.control(principal, topic, name, control)
+                .thenApply(schedule ->
+                        readable ? schedule : withoutContents(List.of(schedule)).get(0));
     }
 
     @Override
@@ -50,9 +74,9 @@ record AuthorizedSchedules(Permissions permissions, ScheduleService service) imp
 
     @Override
     public CompletableFuture<Saved> put(
-            Principal principal, TopicSpec topic, String name, int partition, ByteBuffer batch) {
+            Principal principal, TopicSpec topic, String name, int partition, ByteBuffer batch, boolean skipIfOpen) {
         permissions.check(principal, Operation.WRITE, topic);
-        return service.put(principal, topic, name, partition, batch);
+        return service.put(principal, topic, name, partition, batch, skipIfOpen);
     }
 
     @Override

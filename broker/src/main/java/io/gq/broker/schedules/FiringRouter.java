@@ -10,6 +10,7 @@ import io.gq.core.NodeId;
 import io.gq.core.backup.PauseGate;
 import io.gq.partition.leader.delay.Firings;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -25,12 +26,12 @@ public record FiringRouter(
         implements Firings.Sender {
 
     @Override
-    public CompletableFuture<Void> send(GroupId source, int partition, Firings firings) {
+    public CompletableFuture<List<Long>> send(GroupId source, int partition, Firings firings) {
         // Otherwise a backup could hold a firing's confirmation without the firing.
         return pauseGate.run(() -> sendNow(source, partition, firings));
     }
 
-    private CompletableFuture<Void> sendNow(GroupId source, int partition, Firings firings) {
+    private CompletableFuture<List<Long>> sendNow(GroupId source, int partition, Firings firings) {
         Optional<GroupId> target = images.image()
                 .group(source)
                 .map(group -> group.topic().partitions())

@@ -26,7 +26,8 @@ public final class NodeSchedules {
                         state.hosted(),
                         node.room(),
                         state.tenants(),
-                        node.runtime().threads().reads()));
+                        node.runtime().threads().reads(),
+                        node.runtime().scheduler()));
         return Wired.of(service, new SchedulesEndpoint(service));
     }
 }

@@ -11,9 +11,12 @@ import io.gq.core.TopicName;
 import io.gq.core.service.Principal;
 import io.gq.core.service.ScheduleService;
 import io.gq.core.service.TopicSpec;
+import io.gq.core.time.Scheduler;
+import io.gq.partition.leader.delay.DelayedDispatcher;
 import io.gq.partition.leader.delay.SchedulePage;
 import io.gq.partition.machine.PartitionStateMachine;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -23,29 +26,35 @@ import java.util.concurrent.Executor;
 final class PartitionScheduleService implements ScheduleService {
 
     private static final int RECORDS_MAX = 1_000;
+    private static final Duration FIRING_POLL = Duration.ofMillis(20);
+    private static final int FIRING_POLLS_MAX = 200;
 
     private final Router router;
     private final HostedPartitions hosted;
     private final DiskRoom room;
     private final TenantStorage tenants;
     private final Executor reads;
+    private final Scheduler scheduler;
 
     /** @param reads may block on the disk */
     PartitionScheduleService(
-            Router router, HostedPartitions hosted, DiskRoom room, TenantStorage tenants, Executor reads) {
+            Router router,
+            HostedPartitions hosted,
+            DiskRoom room,
+            TenantStorage tenants,
+            Executor reads,
+            Scheduler scheduler) {
         this.router = router;
         this.hosted = hosted;
         this.room = room;
         this.tenants = tenants;
         this.reads = reads;
+        this.scheduler = scheduler;
     }
 
     @Override
     public CompletableFuture<Page> list(Principal principal, TopicSpec topic, Position after, int recordsMax) {
-        if (recordsMax < 1 || recordsMax > RECORDS_MAX) {
-            throw new BrokerException(
-                    ErrorCode.INVALID_REQUEST, "records_max: " + recordsMax + " (expected: 1 to " + RECORDS_MAX + ")");
-        }
+        checkPageSize(recordsMax);
         if (after.dueMs() < 0 || after.offset() < 0) {
             throw new BrokerException(
                     ErrorCode.INVALID_REQUEST, "after: " + after + " (expected: the last record of a page)");
@@ -85,11 +94,61 @@ final class PartitionScheduleService implements ScheduleService {
 
     @Override
     public CompletableFuture<Saved> put(
-            Principal principal, TopicSpec topic, String name, int partition, ByteBuffer batch) {
+            Principal principal, TopicSpec topic, String name, int partition, ByteBuffer batch, boolean skipIfOpen) {
         int target = Router.partition(router.topic(topic), partition).partition();
         HostedPartition replica = writable(topic, NAMES_PARTITION);
         tenants.checkRoom(replica.name().topic());
-        return replica.deliveries().put(name, target, batch);
+        return replica.deliveries().put(name, target, batch, skipIfOpen);
+    }
+
+    @Override
+    public CompletableFuture<List<Listed>> named(Principal principal, TopicSpec topic, String fromName, int max) {
+        checkPageSize(max);
+        return leader(topic, NAMES_PARTITION).deliveries().named(fromName, max);
+    }
+
+    @Override
+    public CompletableFuture<Listed> control(Principal principal, TopicSpec topic, String name, Control control) {
+        if (control != Control.FIRE) {
+            DelayedDispatcher deliveries = leader(topic, NAMES_PARTITION).deliveries();
+            return deliveries.control(name, control).thenApplyAsync(dueMs -> find(deliveries, name), reads);
+        }
+        HostedPartition replica = writable(topic, NAMES_PARTITION);
+        tenants.checkRoom(replica.name().topic());
+        return replica.deliveries()
+                .control(name, control)
+                .thenCompose(dueMs -> awaitFiring(replica.deliveries(), name, dueMs, FIRING_POLLS_MAX)
+                        .exceptionally(failure -> {
+                            // The firing is recorded, so the caller must not take this for a reason to retry.
+                            throw new BrokerException(
+                                    ErrorCode.OUTCOME_UNKNOWN,
+                                    "The firing is recorded, but has not been confirmed yet. Check the schedule's last run.",
+                                    failure);
+                        }));
+    }
+
+    private CompletableFuture<Listed> awaitFiring(DelayedDispatcher deliveries, String name, long dueMs, int polls) {
+        CompletableFuture<Void> paused = new CompletableFuture<>();
+        var unused = scheduler.after(FIRING_POLL, () -> paused.complete(null));
+        return paused.thenApplyAsync(none -> find(deliveries, name), reads).thenCompose(schedule -> {
+            if (Math.max(schedule.status().lastFiredMs(), schedule.status().lastSkippedMs()) >= dueMs) {
+                return CompletableFuture.completedFuture(schedule);
+            }
+            return polls > 0
+                    ? awaitFiring(deliveries, name, dueMs, polls - 1)
+                    : CompletableFuture.failedFuture(new BrokerException(ErrorCode.TIMEOUT, "The firing is late."));
+        });
+    }
+
+    private static Listed find(DelayedDispatcher deliveries, String name) {
+        return deliveries.records().named(name).orElseThrow(() -> DelayedDispatcher.unknownName(name));
+    }
+
+    private static void checkPageSize(int recordsMax) {
+        if (recordsMax < 1 || recordsMax > RECORDS_MAX) {
+            throw new BrokerException(
+                    ErrorCode.INVALID_REQUEST, "records_max: " + recordsMax + " (expected: 1 to " + RECORDS_MAX + ")");
+        }
     }
 
     @Override

@@ -2,20 +2,27 @@ package io.gq.broker.schedules;
 
 import com.google.protobuf.ByteString;
 import io.gq.broker.grpc.Answers;
+import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
 import io.gq.core.service.ScheduleService;
 import io.gq.core.service.TopicSpec;
 import io.gq.proto.v1.CancelByKeyRequest;
 import io.gq.proto.v1.CancelByKeyResponse;
 import io.gq.proto.v1.CancelScheduledRequest;
 import io.gq.proto.v1.CancelScheduledResponse;
+import io.gq.proto.v1.ControlScheduleRequest;
+import io.gq.proto.v1.ControlScheduleResponse;
 import io.gq.proto.v1.DeleteScheduleRequest;
 import io.gq.proto.v1.DeleteScheduleResponse;
 import io.gq.proto.v1.DeliverNowRequest;
 import io.gq.proto.v1.DeliverNowResponse;
+import io.gq.proto.v1.ListNamedSchedulesRequest;
+import io.gq.proto.v1.ListNamedSchedulesResponse;
 import io.gq.proto.v1.ListScheduledRequest;
 import io.gq.proto.v1.ListScheduledResponse;
 import io.gq.proto.v1.PutScheduleRequest;
 import io.gq.proto.v1.PutScheduleResponse;
+import io.gq.proto.v1.ScheduleControl;
 import io.gq.proto.v1.ScheduledPosition;
 import io.gq.proto.v1.ScheduledRecord;
 import io.gq.proto.v1.SchedulesGrpc;
@@ -57,7 +64,12 @@ final class SchedulesEndpoint extends SchedulesGrpc.SchedulesImplBase {
                 .setDueMs(listed.position().dueMs())
                 .setName(listed.name())
                 .setJobId(listed.jobId())
-                .setJobType(listed.jobType());
+                .setJobType(listed.jobType())
+                .setPaused(listed.status().paused())
+                .setSkipIfOpen(listed.status().skipIfOpen())
+                .setLastFiredMs(listed.status().lastFiredMs())
+                .setLastSkippedMs(listed.status().lastSkippedMs())
+                .setAfterBatch(listed.afterBatch());
         if (listed.key() != null) {
             record.setKey(ByteString.copyFrom(listed.key().duplicate()));
         }
@@ -115,12 +127,47 @@ final class SchedulesEndpoint extends SchedulesGrpc.SchedulesImplBase {
                         TopicSpec.named(request.getTopic()),
                         request.getName(),
                         request.getPartition(),
-                        ByteBuffer.wrap(request.getBatch().toByteArray())),
+                        ByteBuffer.wrap(request.getBatch().toByteArray()),
+                        request.getSkipIfOpen()),
                 saved -> PutScheduleResponse.newBuilder()
                         .setOffset(saved.offset())
                         .setDueMs(saved.dueMs())
                         .setReplaced(saved.replaced())
                         .build());
+    }
+
+    @Override
+    public void listNamed(ListNamedSchedulesRequest request, StreamObserver<ListNamedSchedulesResponse> out) {
+        Answers.respond(
+                out,
+                caller -> schedules.named(
+                        caller, TopicSpec.named(request.getTopic()), request.getFromName(), request.getRecordsMax()),
+                found -> ListNamedSchedulesResponse.newBuilder()
+                        .addAllRecords(
+                                found.stream().map(SchedulesEndpoint::record).toList())
+                        .build());
+    }
+
+    @Override
+    public void control(ControlScheduleRequest request, StreamObserver<ControlScheduleResponse> out) {
+        Answers.respond(
+                out,
+                caller -> schedules.control(
+                        caller, TopicSpec.named(request.getTopic()), request.getName(), control(request.getControl())),
+                schedule -> ControlScheduleResponse.newBuilder()
+                        .setSchedule(record(schedule))
+                        .build());
+    }
+
+    private static ScheduleService.Control control(ScheduleControl control) {
+        return switch (control) {
+            case SCHEDULE_CONTROL_PAUSE -> ScheduleService.Control.PAUSE;
+            case SCHEDULE_CONTROL_RESUME -> ScheduleService.Control.RESUME;
+            case SCHEDULE_CONTROL_FIRE -> ScheduleService.Control.FIRE;
+            case SCHEDULE_CONTROL_UNSPECIFIED, UNRECOGNIZED ->
+                throw new BrokerException(
+                        ErrorCode.INVALID_REQUEST, "control: " + control + " (expected: PAUSE, RESUME or FIRE)");
+        };
     }
 
     @Override

@@ -104,6 +104,7 @@ public final class MethodTable {
             "gq.v1.Queues/Work",
             "gq.v1.Queues/Depth",
             "gq.v1.Queues/Jobs",
+            "gq.v1.Queues/Batch",
             "gq.v1.Queues/Alter",
             "gq.v1.Queues/Purge",
             "gq.v1.Queues/Workers",
@@ -129,6 +130,8 @@ public final class MethodTable {
             "gq.v1.HalfMessages/List",
             "gq.v1.Schedules/List",
             "gq.v1.Schedules/Put",
+            "gq.v1.Schedules/ListNamed",
+            "gq.v1.Schedules/Control",
             "gq.v1.Schedules/Delete",
             "gq.v1.Schedules/DeliverNow",
             "gq.v1.Schedules/CancelByKey",
@@ -184,6 +187,7 @@ public final class MethodTable {
             "gq.v1.Peer/AcquirePermits",
             "gq.v1.Peer/ReadLetters",
             "gq.v1.Peer/ReadRedriveNotes",
+            "gq.v1.Peer/TallyBatches",
             "gq.v1.Peer/SyncQueue");
 
     private static final Map<String, Access> ACCESS = table();

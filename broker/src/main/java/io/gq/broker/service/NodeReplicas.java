@@ -112,7 +112,7 @@ public final class NodeReplicas implements Replicas {
     }
 
     @Override
-    public CompletableFuture<Void> appendFirings(GroupId group, Firings firings) {
+    public CompletableFuture<List<Long>> appendFirings(GroupId group, Firings firings) {
         return hosted.find(group)
                 .orElseThrow(() -> new BrokerException(
                         ErrorCode.NOT_LEADER, "Group " + group + " is not on node " + self.node() + "."))

@@ -4,8 +4,11 @@ import io.gq.broker.host.HostedPartition;
 import io.gq.broker.wire.ErrorMapping;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.Feature;
+import io.gq.core.Features;
 import io.gq.core.NodeId;
 import io.gq.core.TopicName;
+import io.gq.core.backup.PauseGate;
 import io.gq.core.record.RecordBatch;
 import io.gq.core.record.RecordBatches;
 import io.gq.core.record.RecordKeys;
@@ -40,22 +43,39 @@ public final class PartitionProduceService implements ProduceService {
     /**
      * What records need that are to wait.
      *
-     * @param known whether every broker knows of them
+     *
      * @param time by which they wait
      */
-    public record Delaying(BooleanSupplier known, Supplier<OptionalLong> time, Repeat.Calendar calendar) {
+    public record Delaying(
+            Features features, Supplier<OptionalLong> time, Repeat.Calendar calendar, PauseGate pauseGate) {
 
         Optional<TimedBatch> look(ByteBuffer batch) {
             if (!RecordBatch.at(batch, batch.position()).asks()) {
                 return Optional.empty();
             }
-            if (!known.getAsBoolean()) {
+            if (!features.has(Feature.DELAYS)) {
                 throw new BrokerException(
                         ErrorCode.UNSUPPORTED_VERSION,
                         "broker headers, such as a delay, need a higher feature level; run"
                                 + " gq-admin finalize-upgrade once every broker is upgraded");
             }
-            return TimedBatch.of(batch, time.get(), calendar);
+            Optional<TimedBatch> timed = TimedBatch.of(batch, time.get(), calendar);
+            if (timed.isPresent() && timed.get().seals()) {
+                checkSealing();
+            }
+            return timed;
+        }
+
+        private void checkSealing() {
+            if (!features.has(Feature.JOB_BATCHES)) {
+                throw new BrokerException(
+                        ErrorCode.UNSUPPORTED_VERSION,
+                        "Batches of jobs need feature level 4; run gq-admin finalize-upgrade once every broker is upgraded.");
+            }
+            if (pauseGate.isPaused()) {
+                // The restore point could otherwise hold the completion job without all jobs of its batch.
+                throw new BrokerException(ErrorCode.NOT_READY, "A backup is capturing a restore point; try again.");
+            }
         }
     }
 

@@ -3,6 +3,7 @@ package io.gq.broker.queues;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.Feature;
+import io.gq.core.queue.BatchTally;
 import io.gq.core.queue.Job;
 import io.gq.core.queue.LeaseRequest;
 import io.gq.core.queue.Leased;
@@ -96,13 +97,36 @@ final class FakeQueues implements QueueService {
 
     @Override
     public CompletableFuture<JobPage> jobs(Principal principal, String queue, JobQuery query) {
-        Job job = new Job("id", "id", "", 0, 3, 10, Job.State.PENDING, 0, "", 0, 0, List.of(), "", null, content);
+        Job job = new Job(
+                "id",
+                "id",
+                "",
+                0,
+                3,
+                10,
+                Job.State.PENDING,
+                0,
+                "",
+                0,
+                0,
+                List.of(),
+                "",
+                null,
+                content,
+                Job.Times.UNKNOWN,
+                "",
+                "");
         return CompletableFuture.completedFuture(new JobPage(List.of(job), List.of(3), Map.of()));
     }
 
     @Override
     public CompletableFuture<Queue> alter(Principal principal, String name, UnaryOperator<QueuePolicy> change) {
         return unknown(name);
+    }
+
+    @Override
+    public CompletableFuture<BatchTally> batch(Principal principal, String queue, String batch) {
+        return CompletableFuture.completedFuture(BatchTally.NONE);
     }
 
     @Override

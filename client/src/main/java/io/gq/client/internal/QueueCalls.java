@@ -6,6 +6,8 @@ import io.gq.client.internal.AnyBroker.CallFailed;
 import io.gq.core.ErrorCode;
 import io.gq.core.Feature;
 import io.gq.proto.v1.AlterQueueRequest;
+import io.gq.proto.v1.BatchRequest;
+import io.gq.proto.v1.BatchResponse;
 import io.gq.proto.v1.CreateQueueRequest;
 import io.gq.proto.v1.CreateQueueResponse;
 import io.gq.proto.v1.DeleteQueueRequest;
@@ -113,13 +115,22 @@ public final class QueueCalls {
 
     /** @throws GqException UNSUPPORTED_VERSION unless the cluster is finalized at feature level 3 or above */
     public void requireLevel3(String operation, Duration timeout) {
-        if (list(ListQueuesRequest.newBuilder().setMax(1), timeout).getFeatureLevel() < Feature.STORED_TABLES.level()) {
+        require(Feature.STORED_TABLES, operation, timeout);
+    }
+
+    public BatchResponse batch(BatchRequest request, Duration timeout) {
+        return anyBroker().await(QueuesGrpc.getBatchMethod(), request, timeout);
+    }
+
+    /** Fails with UNSUPPORTED_VERSION unless the cluster has the feature. */
+    public void require(Feature feature, String operation, Duration timeout) {
+        if (list(ListQueuesRequest.newBuilder().setMax(1), timeout).getFeatureLevel() < feature.level()) {
             throw new GqException(
                     ErrorCode.UNSUPPORTED_VERSION,
-                    operation + " requires feature level 3.",
+                    operation + " requires feature level " + feature.level() + ".",
                     false,
                     false,
-                    "upgrade all brokers to 0.3.0 or later, then run gq-admin finalize-upgrade",
+                    "upgrade all brokers to 0." + feature.level() + ".0 or later, then run gq-admin finalize-upgrade",
                     Duration.ZERO,
                     null);
         }

@@ -3,8 +3,12 @@ package io.gq.client.internal;
 import io.gq.proto.v1.CancelByKeyRequest;
 import io.gq.proto.v1.CancelByKeyResponse;
 import io.gq.proto.v1.CancelScheduledRequest;
+import io.gq.proto.v1.ControlScheduleRequest;
+import io.gq.proto.v1.ControlScheduleResponse;
 import io.gq.proto.v1.DeleteScheduleRequest;
 import io.gq.proto.v1.DeliverNowRequest;
+import io.gq.proto.v1.ListNamedSchedulesRequest;
+import io.gq.proto.v1.ListNamedSchedulesResponse;
 import io.gq.proto.v1.ListScheduledRequest;
 import io.gq.proto.v1.ListScheduledResponse;
 import io.gq.proto.v1.PutScheduleRequest;
@@ -27,6 +31,14 @@ public record ScheduleCalls(ClientRuntime runtime, Duration timeout) {
 
     public PutScheduleResponse put(PutScheduleRequest request) {
         return leaders(request.getTopic()).one(NAMES_PARTITION, SchedulesGrpc.getPutMethod(), request);
+    }
+
+    public ListNamedSchedulesResponse named(ListNamedSchedulesRequest request) {
+        return leaders(request.getTopic()).one(NAMES_PARTITION, SchedulesGrpc.getListNamedMethod(), request);
+    }
+
+    public ControlScheduleResponse control(ControlScheduleRequest request) {
+        return leaders(request.getTopic()).slow(NAMES_PARTITION, SchedulesGrpc.getControlMethod(), request);
     }
 
     public void delete(DeleteScheduleRequest request) {

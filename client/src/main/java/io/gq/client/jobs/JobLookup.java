@@ -18,10 +18,12 @@ import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class JobLookup {
 
     private static final int PAGE = 1_000;
+    private static final int NEWEST_PAGE = 100;
     private static final int KEYS_SHOWN = 5;
     private static final String STATE = "JOB_STATE_";
 
@@ -143,6 +146,33 @@ final class JobLookup {
                 .stream();
     }
 
+    Stream<JobStatus> newest(@Nullable JobState state, Map<Integer, Long> before) {
+        int partitions = new QueueCalls(runtime).find(queue, timeout).getPartitions();
+        JobsRequest.Builder request =
+                JobsRequest.newBuilder().setQueue(queue).setMax(NEWEST_PAGE).setNewestFirst(true);
+        if (state != null) {
+            request.setState(io.gq.proto.v1.JobState.valueOf(STATE + state.name()));
+        }
+        return NewestFirst.merge(IntStream.range(0, partitions)
+                .mapToObj(partition -> new Pages<JobStatus, Long>(
+                                before.getOrDefault(partition, Long.MAX_VALUE),
+                                end -> newestPage(request, partition, end))
+                        .stream().iterator())
+                .toList());
+    }
+
+    private Pages.Page<JobStatus, Long> newestPage(JobsRequest.Builder request, int partition, long end) {
+        JobsResponse response = page(request, partition, end);
+        if (!response.getNewestFirst()) {
+            throw new GqException(
+                    ErrorCode.UNSUPPORTED_VERSION,
+                    "Listing the newest jobs first requires brokers of version 0.4.0 or later.");
+        }
+        return new Pages.Page<>(
+                response.getJobsList().stream().map(JobLookup::status).toList(),
+                response.getNextOffsetsMap().get(partition));
+    }
+
     private JobsResponse page(JobsRequest.Builder template, int partition, long offset) {
         JobsRequest request = template.clone().putFromOffsets(partition, offset).build();
         return runtime.retry(timeout, () -> {
@@ -182,7 +212,12 @@ final class JobLookup {
                 job.hasLetter()
                         ? Optional.of(new DeadLetter.Id(
                                 job.getLetter().getPartition(), job.getLetter().getOffset()))
-                        : Optional.empty());
+                        : Optional.empty(),
+                time(job.getEnqueuedMs()),
+                time(job.getStartedMs()),
+                time(job.getEndedMs()),
+                job.getBatch(),
+                job.getAfterBatch());
     }
 
     private static Optional<Instant> time(long epochMs) {

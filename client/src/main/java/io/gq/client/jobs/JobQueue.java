@@ -15,7 +15,10 @@ import io.gq.client.queue.QueueDescription;
 import io.gq.client.queue.Queues;
 import io.gq.client.schedule.Schedules;
 import io.gq.core.ErrorCode;
+import io.gq.core.Feature;
 import io.gq.core.QueueLimits;
+import io.gq.proto.v1.BatchRequest;
+import io.gq.proto.v1.BatchResponse;
 import io.gq.proto.v1.SettlementKind;
 import java.time.Duration;
 import java.time.ZoneId;
@@ -23,6 +26,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -50,6 +54,7 @@ public final class JobQueue implements AutoCloseable {
     private final JobLookup lookup;
     private @Nullable Producer producer; // guarded by this
     private volatile boolean replaceSupported;
+    private volatile boolean batchesSupported;
 
     /** For internal use; call {@link io.gq.client.GqClient#jobs} instead. */
     public JobQueue(ClientRuntime runtime, String name) {
@@ -117,7 +122,7 @@ public final class JobQueue implements AutoCloseable {
      *     after which it is safe to submit the job again
      */
     public CompletableFuture<EnqueueResult> submit(NewJob job) {
-        return send(job.record(name, false));
+        return send(record(job, false));
     }
 
     /**
@@ -128,7 +133,7 @@ public final class JobQueue implements AutoCloseable {
      */
     public CompletableFuture<EnqueueResult> replace(NewJob job) {
         requireReplace();
-        return send(job.record(name, true));
+        return send(record(job, true));
     }
 
     private void requireReplace() {
@@ -136,6 +141,43 @@ public final class JobQueue implements AutoCloseable {
             calls.requireLevel3("Replacing a cancelled job", timeout);
             replaceSupported = true;
         }
+    }
+
+    /** An earlier broker would store the job and ignore its batch. */
+    private ProducerRecord record(NewJob job, boolean replace) {
+        if (!job.batch().isEmpty()) {
+            requireBatches();
+        }
+        return job.record(name, replace);
+    }
+
+    private void requireBatches() {
+        if (!batchesSupported) {
+            calls.require(Feature.JOB_BATCHES, "A batch of jobs", timeout);
+            batchesSupported = true;
+        }
+    }
+
+    /**
+     * Returns a batch of this queue's jobs.
+     *
+     * @param batch 1 to 230 characters
+     */
+    public JobBatch batch(String batch) {
+        return new JobBatch(this, batch);
+    }
+
+    EnqueueResult seal(String batch, NewJob completion) {
+        ProducerRecord record = completion.completionRecord(name, batch);
+        requireBatches();
+        return Futures.join(send(record), "seal batch " + batch);
+    }
+
+    BatchCounts counts(String batch) {
+        requireBatches();
+        BatchResponse counts = calls.batch(
+                BatchRequest.newBuilder().setQueue(name).setBatch(batch).build(), timeout);
+        return new BatchCounts(batch, counts.getOpen(), counts.getCompleted(), counts.getDead(), counts.getCancelled());
     }
 
     private CompletableFuture<EnqueueResult> send(ProducerRecord record) {
@@ -174,7 +216,7 @@ public final class JobQueue implements AutoCloseable {
 
     /** Works like {@link #submit}, without reporting whether the job was new. */
     public CompletableFuture<Void> enqueue(NewJob job) {
-        return producer().send(job.record(name, false)).thenAccept(written -> {});
+        return producer().send(record(job, false)).thenAccept(written -> {});
     }
 
     /** Works like {@link #submitAll}, without reporting how many jobs were new. */
@@ -184,21 +226,27 @@ public final class JobQueue implements AutoCloseable {
 
     /**
      * Creates or replaces a recurring job, as {@link Schedules#put} does. Each firing is a separate job with the id
-     * {@code ID@DUE-TIME}. The job's delay, if any, sets the first firing.
+     * {@code ID@DUE-TIME}. The job's delay or run time, if any, sets the first firing.
      *
      * @param schedule the name by which {@link Schedules#delete} removes it
      */
     public Schedules.Saved schedule(String schedule, NewJob job, Duration every) {
-        return new Schedules(runtime)
-                .within(timeout)
-                .put(schedule, job.record(name, false).every(every));
+        return schedule(schedule, job, every, Schedules.Overlap.ALLOW);
+    }
+
+    /** Works like {@link #schedule(String, NewJob, Duration)}, and can skip a firing while the last job is open. */
+    public Schedules.Saved schedule(String schedule, NewJob job, Duration every, Schedules.Overlap overlap) {
+        return schedules().put(schedule, job.record(name, false).every(every), overlap);
     }
 
     /** Works like {@link #schedule(String, NewJob, Duration)}, with a cron expression. */
     public Schedules.Saved schedule(String schedule, NewJob job, String cron, ZoneId zone) {
-        return new Schedules(runtime)
-                .within(timeout)
-                .put(schedule, job.record(name, false).cron(cron, zone));
+        return schedule(schedule, job, cron, zone, Schedules.Overlap.ALLOW);
+    }
+
+    /** Works like {@link #schedule(String, NewJob, Duration, Schedules.Overlap)}, with a cron expression. */
+    public Schedules.Saved schedule(String schedule, NewJob job, String cron, ZoneId zone, Schedules.Overlap overlap) {
+        return schedules().put(schedule, job.record(name, false).cron(cron, zone), overlap);
     }
 
     private synchronized Producer producer() {
@@ -250,6 +298,24 @@ public final class JobQueue implements AutoCloseable {
     /** Continues a listing from a partition and offset, inclusive. */
     public Stream<JobStatus> stream(@Nullable JobState state, int partition, long offset) {
         return lookup.scan(state, partition, offset, Integer.MAX_VALUE);
+    }
+
+    /**
+     * Like {@link #stream(JobState)}, with the most recently enqueued job of all partitions first.
+     *
+     * @throws GqException UNSUPPORTED_VERSION if a leader is older than 0.4.0
+     */
+    public Stream<JobStatus> newest(@Nullable JobState state) {
+        return newest(state, Map.of());
+    }
+
+    /**
+     * Continues {@link #newest(JobState)}.
+     *
+     * @param before for each partition of which jobs were read, the offset of the last one
+     */
+    public Stream<JobStatus> newest(@Nullable JobState state, Map<Integer, Long> before) {
+        return lookup.newest(state, before);
     }
 
     /** Calls {@link #await(String, String, Duration)} without a key. */

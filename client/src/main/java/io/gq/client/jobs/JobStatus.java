@@ -1,6 +1,7 @@
 package io.gq.client.jobs;
 
 import io.gq.client.queue.DeadLetter;
+import io.gq.core.queue.Settlement;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.List;
@@ -19,6 +20,11 @@ import java.util.Optional;
  * @param retryAt approximately when the retry backoff ends
  * @param payload present only from {@link JobQueue#inspect}, and only until retention deletes the record
  * @param letter the dead letter of a dead job, once it has been written
+ * @param enqueued when the job entered the queue; it does so again when its delay ends or it is retried after its death. The components
+ *     from here on need feature level 4
+ * @param started when it was last leased to a worker
+ * @param batch the batch that counts the job, or empty
+ * @param afterBatch the batch that a completion job still waits for, or empty. Its due time is then the end of the year 9999
  */
 public record JobStatus(
         String id,
@@ -36,7 +42,12 @@ public record JobStatus(
         int priority,
         Optional<Instant> retryAt,
         Optional<ByteBuffer> payload,
-        Optional<DeadLetter.Id> letter) {
+        Optional<DeadLetter.Id> letter,
+        Optional<Instant> enqueued,
+        Optional<Instant> started,
+        Optional<Instant> ended,
+        String batch,
+        String afterBatch) {
 
     /**
      * A finished attempt.
@@ -47,6 +58,53 @@ public record JobStatus(
 
     public JobStatus {
         history = List.copyOf(history);
+    }
+
+    /** Returns true if the job completed with a result of more than 64 KB. {@link #result} then holds only a notice. */
+    public boolean resultDropped() {
+        return result.equals(Settlement.RESULT_DROPPED);
+    }
+
+    /** Creates the status of a job without times or a batch. */
+    public JobStatus(
+            String id,
+            JobState state,
+            int partition,
+            long offset,
+            int attempts,
+            String worker,
+            Optional<Instant> due,
+            List<Attempt> history,
+            String result,
+            String progress,
+            String key,
+            String type,
+            int priority,
+            Optional<Instant> retryAt,
+            Optional<ByteBuffer> payload,
+            Optional<DeadLetter.Id> letter) {
+        this(
+                id,
+                state,
+                partition,
+                offset,
+                attempts,
+                worker,
+                due,
+                history,
+                result,
+                progress,
+                key,
+                type,
+                priority,
+                retryAt,
+                payload,
+                letter,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                "",
+                "");
     }
 
     /** Creates the status of a job without a key, type or priority. */

@@ -1,11 +1,16 @@
 package io.gq.client.jobs;
 
 import io.gq.client.queue.QueueRecord;
+import io.gq.core.queue.BatchResult;
 import io.gq.core.queue.JobEncoding;
+import io.gq.core.queue.JobExtras;
+import io.gq.core.record.BatchHeaders;
 import io.gq.core.record.BrokerHeaders;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
 
 /** The job that a handler is running. */
 public final class RunningJob {
@@ -43,6 +48,23 @@ public final class RunningJob {
 
     public String payloadText() {
         return StandardCharsets.UTF_8.decode(payload()).toString();
+    }
+
+    /** Returns the application's own headers. */
+    public Map<String, String> headers() {
+        return JobExtras.headersOf(record.record().headers());
+    }
+
+    /** Returns the batch that counts this job, or the empty string. */
+    public String batch() {
+        return BatchHeaders.member(record.record().headers());
+    }
+
+    /** For a completion job, returns how the jobs of its batch ended. */
+    public Optional<BatchCounts> batchResult() {
+        return BatchResult.in(record.record().headers())
+                .map(result ->
+                        new BatchCounts(result.batch(), 0, result.completed(), result.dead(), result.cancelled()));
     }
 
     /** Returns the number of this attempt, starting at 1. */

@@ -44,9 +44,13 @@ final class Settlements {
     /** Keeps a request below the broker's size limit. The last text may exceed it. */
     private static final int TEXTS_MAX = 256 << 10;
     /** The length at which brokers truncate a cause. */
-    private static final int CAUSE_MAX = 500;
+    private static final int CAUSE_MAX = 4_000;
 
-    private static final int RESULT_MAX = 4_000;
+    /** Brokers before 0.4.0 reject a longer result. */
+    private static final int SHORT_RESULT_MAX = 4_000;
+
+    /** The broker drops a larger result, which it recognizes by this much of it. */
+    private static final int RESULT_MAX = (64 << 10) + 2;
 
     private static final int DEFERRED_MAX = 8;
     /** After this many responses whose acknowledgements had no observer, the application is assumed to ignore them. */
@@ -125,7 +129,8 @@ final class Settlements {
                     && to - from < RANGE_MAX
                     && next.token == token
                     && next.delayMs == delayMs
-                    && next.cause.equals(cause);
+                    && next.cause.equals(cause)
+                    && cause.length() <= SHORT_RESULT_MAX;
         }
 
         boolean isPlainAcknowledgement() {
@@ -145,7 +150,8 @@ final class Settlements {
                     .setToOffset(to)
                     .setToken(token)
                     .setDelayMs(delayMs)
-                    .setCause(cause)
+                    .setCause(Causes.truncate(cause, SHORT_RESULT_MAX))
+                    .setLongResult(cause.length() > SHORT_RESULT_MAX ? cause : "")
                     .build();
         }
 

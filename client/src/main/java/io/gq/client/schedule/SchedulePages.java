@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -65,7 +66,7 @@ final class SchedulePages {
         return last.due().toEpochMilli() + "-" + last.partition() + "-" + last.offset();
     }
 
-    private static Scheduled scheduled(ScheduledRecord record) {
+    static Scheduled scheduled(ScheduledRecord record) {
         return new Scheduled(
                 record.getPartition(),
                 record.getOffset(),
@@ -77,6 +78,15 @@ final class SchedulePages {
                 Duration.ofMillis(record.getEveryMs()),
                 record.getName(),
                 record.getJobId(),
-                record.getJobType());
+                record.getJobType(),
+                record.getPaused(),
+                record.getSkipIfOpen(),
+                time(record.getLastFiredMs()),
+                time(record.getLastSkippedMs()),
+                record.getAfterBatch());
+    }
+
+    private static Optional<Instant> time(long epochMs) {
+        return epochMs == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(epochMs));
     }
 }

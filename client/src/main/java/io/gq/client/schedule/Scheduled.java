@@ -1,9 +1,11 @@
 package io.gq.client.schedule;
 
+import io.gq.core.queue.JobEncoding;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +21,11 @@ import org.jspecify.annotations.Nullable;
  * @param name empty unless this is a named schedule
  * @param jobId empty unless this is a job
  * @param jobType empty unless this is a job with a type
+ * @param paused whether a named schedule is paused. Its due time is then the end of the year 9999
+ * @param skipIfOpen see {@link Schedules.Overlap#SKIP}
+ * @param lastFired the due time of a named schedule's last firing; reported from feature level 4 on
+ * @param lastSkipped the due time of its last skipped firing
+ * @param afterBatch the batch that a completion job waits for, or empty. Its due time is also the end of the year 9999
  */
 public record Scheduled(
         int partition,
@@ -31,7 +38,44 @@ public record Scheduled(
         Duration every,
         String name,
         String jobId,
-        String jobType) {
+        String jobType,
+        boolean paused,
+        boolean skipIfOpen,
+        Optional<Instant> lastFired,
+        Optional<Instant> lastSkipped,
+        String afterBatch) {
+
+    /** Describes a record that is not paused and has not fired. */
+    public Scheduled(
+            int partition,
+            long offset,
+            Instant due,
+            @Nullable ByteBuffer key,
+            @Nullable ByteBuffer value,
+            String cron,
+            String zone,
+            Duration every,
+            String name,
+            String jobId,
+            String jobType) {
+        this(
+                partition,
+                offset,
+                due,
+                key,
+                value,
+                cron,
+                zone,
+                every,
+                name,
+                jobId,
+                jobType,
+                false,
+                false,
+                Optional.empty(),
+                Optional.empty(),
+                "");
+    }
 
     /** Describes a record that has no name and is not a job. */
     public Scheduled(
@@ -44,6 +88,11 @@ public record Scheduled(
             String zone,
             Duration every) {
         this(partition, offset, due, key, value, cron, zone, every, "", "", "");
+    }
+
+    /** Returns the id of the job that the last firing enqueued. */
+    public Optional<String> lastJobId() {
+        return lastFired.filter(time -> !jobId.isEmpty()).map(time -> JobEncoding.firingId(jobId, time.toEpochMilli()));
     }
 
     /** Returns the key decoded as UTF-8, or null if there is none. */

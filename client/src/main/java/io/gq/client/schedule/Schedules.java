@@ -3,9 +3,12 @@ package io.gq.client.schedule;
 import com.google.protobuf.ByteString;
 import io.gq.client.GqException;
 import io.gq.client.internal.ClientRuntime;
+import io.gq.client.internal.Pages;
+import io.gq.client.internal.QueueCalls;
 import io.gq.client.internal.ScheduleCalls;
 import io.gq.client.producer.ProducerRecord;
 import io.gq.core.ErrorCode;
+import io.gq.core.Feature;
 import io.gq.core.record.Compression;
 import io.gq.core.record.Murmur2;
 import io.gq.core.record.RecordBatch;
@@ -14,17 +17,22 @@ import io.gq.core.record.Repeat;
 import io.gq.proto.v1.CancelByKeyRequest;
 import io.gq.proto.v1.CancelByKeyResponse;
 import io.gq.proto.v1.CancelScheduledRequest;
+import io.gq.proto.v1.ControlScheduleRequest;
 import io.gq.proto.v1.DeleteScheduleRequest;
 import io.gq.proto.v1.DeliverNowRequest;
+import io.gq.proto.v1.ListNamedSchedulesRequest;
 import io.gq.proto.v1.ListScheduledRequest;
 import io.gq.proto.v1.PutScheduleRequest;
 import io.gq.proto.v1.PutScheduleResponse;
+import io.gq.proto.v1.ScheduleControl;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Manages delayed records and schedules. Thread-safe. Calls block, and retry through leader changes for 20 seconds by
@@ -74,6 +82,13 @@ public final class Schedules {
      */
     public record Saved(int partition, long offset, Instant due, boolean replaced) {}
 
+    /** What a schedule of jobs does if the job of its last firing has not ended. */
+    public enum Overlap {
+        ALLOW,
+        /** Skips the firing. Needs feature level 4. */
+        SKIP
+    }
+
     /** Returns the first page of {@link #list}. */
     public Waiting next(String topic, int max) {
         Page page = list(topic, "", max);
@@ -108,6 +123,15 @@ public final class Schedules {
      *     {@link ProducerRecord#deliverAt} for the first firing
      */
     public Saved put(String name, ProducerRecord record) {
+        return put(name, record, Overlap.ALLOW);
+    }
+
+    /** Works like {@link #put(String, ProducerRecord)}, for a job whose firings may have to wait for each other. */
+    public Saved put(String name, ProducerRecord record, Overlap overlap) {
+        if (overlap == Overlap.SKIP) {
+            // An earlier broker would ignore it.
+            new QueueCalls(calls.runtime()).require(Feature.SCHEDULE_STATUS, "Skipping a firing", calls.timeout());
+        }
 
         ByteBuffer placement = Objects.requireNonNullElse(record.key(), StandardCharsets.UTF_8.encode(name));
         RecordBatchBuilder batch = new RecordBatchBuilder(Compression.NONE, RecordBatch.HEADER_BYTES);
@@ -123,12 +147,76 @@ public final class Schedules {
                 .setPartition(record.partition()
                         .orElseGet(() -> Murmur2.partition(placement, calls.partitions(record.topic()))))
                 .setBatch(ByteString.copyFrom(batch.build()))
+                .setSkipIfOpen(overlap == Overlap.SKIP)
                 .build());
         return new Saved(
                 ScheduleCalls.NAMES_PARTITION,
                 response.getOffset(),
                 Instant.ofEpochMilli(response.getDueMs()),
                 response.getReplaced());
+    }
+
+    /** Returns the named schedules of a topic, sorted by name. Pages are fetched as the stream is consumed. Needs brokers of version 0.4.0. */
+    public Stream<Scheduled> named(String topic) {
+        return new Pages<Scheduled, String>("", from -> {
+                    List<Scheduled> page = named(topic, from, PAGE_MAX);
+                    return new Pages.Page<>(
+                            page,
+                            page.size() < PAGE_MAX
+                                    ? null
+                                    : page.get(PAGE_MAX - 1).name() + '\0');
+                })
+                .stream();
+    }
+
+    /** Returns a named schedule with its last run, or nothing. Needs brokers of version 0.4.0. */
+    public Optional<Scheduled> find(String topic, String name) {
+        return named(topic, name, 1).stream()
+                .filter(schedule -> schedule.name().equals(name))
+                .findFirst();
+    }
+
+    private List<Scheduled> named(String topic, String fromName, int max) {
+        ListNamedSchedulesRequest request = ListNamedSchedulesRequest.newBuilder()
+                .setTopic(topic)
+                .setFromName(fromName)
+                .setRecordsMax(max)
+                .build();
+        return calls.named(request).getRecordsList().stream()
+                .map(SchedulePages::scheduled)
+                .toList();
+    }
+
+    /**
+     * Stops a named schedule from firing until it is resumed, even if it is replaced meanwhile. A firing that was already due may still arrive.
+     * Safe to retry.
+     *
+     * @throws GqException UNKNOWN_SCHEDULE; UNSUPPORTED_VERSION below feature level 4
+     */
+    public Scheduled pause(String topic, String name) {
+        return control(topic, name, ScheduleControl.SCHEDULE_CONTROL_PAUSE);
+    }
+
+    /** Continues with the next regular firing; those that fell into the pause are not made up for. Fails like {@link #pause}. */
+    public Scheduled resume(String topic, String name) {
+        return control(topic, name, ScheduleControl.SCHEDULE_CONTROL_RESUME);
+    }
+
+    /**
+     * Fires a named schedule now, even if it is paused, without affecting its regular firings. Returns once the firing was appended or
+     * {@linkplain Overlap#SKIP skipped}. Fails like {@link #pause}. After an unknown outcome, check {@link #find} before you retry.
+     */
+    public Scheduled fire(String topic, String name) {
+        return control(topic, name, ScheduleControl.SCHEDULE_CONTROL_FIRE);
+    }
+
+    private Scheduled control(String topic, String name, ScheduleControl control) {
+        ControlScheduleRequest request = ControlScheduleRequest.newBuilder()
+                .setTopic(topic)
+                .setName(name)
+                .setControl(control)
+                .build();
+        return SchedulePages.scheduled(calls.control(request).getSchedule());
     }
 
     /**

@@ -62,12 +62,12 @@ record BulkResource(Cluster cluster, Logs logs, QueueChanges changes, Operations
         switch (action) {
             case REDRIVE, DISCARD ->
                 Inputs.check(
-                        filter.state() == null && filter.type() == null && filter.q() == null,
+                        filter.state() == null && filter.type() == null && filter.q() == null && filter.batch() == null,
                         "Dead letters can be filtered only by ids, cause, job_id and key.");
             case CANCEL, RUN_NOW ->
                 Inputs.check(
                         filter.ids() == null && filter.cause() == null,
-                        "Jobs can be filtered only by job_id, key, state, type and q.");
+                        "Jobs can be filtered only by job_id, key, state, type, batch and q.");
             case PURGE ->
                 Inputs.check(
                         filter.equals(QueueFilter.ALL) && change.rate() == null, "A purge takes no filter or rate.");

@@ -1,7 +1,10 @@
 package io.gq.console.api;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.gq.core.queue.Attempt;
 import io.gq.core.queue.Job;
+import io.gq.core.queue.Settlement;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -22,11 +25,19 @@ record JobView(
         @Nullable String result,
         @Nullable String deadLetter,
         List<Attempt> history,
-        @Nullable Bytes payload) {
+        @Nullable Bytes payload,
+        @Nullable Long enqueuedMs,
+        @Nullable Long startedMs,
+        @Nullable Long endedMs,
+        @Nullable Boolean resultDropped,
+        @Nullable String batch,
+        @Nullable String afterBatch) {
 
     static JobView of(Job job, int bytesMax) {
         List<Attempt> history = job.history();
         String last = history.isEmpty() ? "" : history.get(history.size() - 1).text();
+        boolean completed = job.state() == Job.State.COMPLETED;
+        boolean dropped = completed && last.equals(Settlement.RESULT_DROPPED);
         return new JobView(
                 job.id(),
                 job.key(),
@@ -37,13 +48,23 @@ record JobView(
                 Texts.label(job.state()),
                 job.attempts(),
                 Texts.orNull(job.worker()),
-                job.dueMs() == 0 ? null : job.dueMs(),
-                job.retryAtMs() == 0 ? null : job.retryAtMs(),
+                Texts.timeOrNull(job.dueMs()),
+                Texts.timeOrNull(job.retryAtMs()),
                 Texts.orNull(job.progress()),
-                job.state() == Job.State.COMPLETED ? last : null,
+                completed && !dropped ? last : null,
                 job.letter() == null ? null : LocalLetters.id(job.letter()),
                 history,
-                Bytes.of(job.payload(), bytesMax));
+                Bytes.of(job.payload(), bytesMax),
+                Texts.timeOrNull(job.times().enqueuedMs()),
+                Texts.timeOrNull(job.times().startedMs()),
+                Texts.timeOrNull(job.times().endedMs()),
+                dropped ? true : null,
+                Texts.orNull(job.batch()),
+                Texts.orNull(job.afterBatch()));
+    }
+
+    long recencyMs() {
+        return new Job.Times(requireNonNullElse(enqueuedMs, 0L), 0, requireNonNullElse(endedMs, 0L)).recencyMs();
     }
 
     boolean in(Job.State expected) {

@@ -12,72 +12,59 @@ import io.gq.console.cluster.Deadline;
 import io.gq.console.http.Failures;
 import io.gq.console.http.Inputs;
 import io.gq.console.http.Request;
-import io.gq.console.http.Response;
 import io.gq.console.http.Routes;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
-import io.gq.core.Feature;
 import io.gq.core.queue.Job;
 import io.gq.core.record.Murmur2;
 import io.gq.core.service.QueueService.Queue;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Enqueues, finds, awaits and changes single jobs. */
+/** Lists jobs, and finds, awaits and changes single ones. */
 final class JobsResource {
 
     private static final long POLL_FIRST_MS = 20;
     private static final long POLL_MAX_MS = 500;
 
-    private record Enqueued(String id, boolean created) {}
-
     private final Cluster cluster;
-    private final RecordWriter writer;
+
     private final QueueChanges changes;
     private final Call<QueueScan, QueueScan.Step<JobView>> scan;
+    private final Call<QueueScan, QueueScan.Step<JobView>> scanNewest;
 
-    JobsResource(Cluster cluster, RecordWriter writer, QueueChanges changes) {
+    JobsResource(Cluster cluster, QueueChanges changes) {
         this.cluster = cluster;
-        this.writer = writer;
+
         this.changes = changes;
         scan = cluster.defineRead("jobs.scan", QueueScan.class, new TypeReference<>() {}, new LocalJobs(cluster)::scan);
+        scanNewest = cluster.defineRead(
+                "jobs.scan-newest", QueueScan.class, new TypeReference<>() {}, new LocalJobs(cluster)::scanNewest);
     }
 
     void register(Routes routes) {
-        routes.data("/queues/{queue}/jobs", this::enqueue);
-        routes.get(
-                "/queues/{queue}/jobs",
-                request -> new QueuePager<>(cluster, request, scan).run(),
-                "limit",
-                "after",
-                "q",
-                "state",
-                "type",
-                "key");
+
+        routes.get("/queues/{queue}/jobs", this::list, "limit", "after", "q", "state", "type", "key", "batch", "order");
         routes.get("/queues/{queue}/jobs/{job}", this::get, "key", "wait_ms");
         routes.change("POST", "/queues/{queue}/jobs/{job}/cancel", request -> change(request, Action.CANCEL), "key");
         routes.change("POST", "/queues/{queue}/jobs/{job}/retry", request -> change(request, Action.REDRIVE), "key");
         routes.change("POST", "/queues/{queue}/jobs/{job}/run-now", request -> change(request, Action.RUN_NOW), "key");
     }
 
-    private CompletableFuture<?> enqueue(Request request) {
-        NewJob job = request.body(NewJob.class);
-        String header = request.header("Idempotency-Key");
-        Inputs.check(
-                header == null || header.chars().allMatch(c -> c < 128),
-                "The Idempotency-Key header must be ASCII. Use the field id instead.");
-        Inputs.check(
-                header == null || job.id() == null || header.equals(job.id()),
-                "The Idempotency-Key header differs from the job's id.");
-        String id = Objects.requireNonNullElseGet(job.id() == null ? header : job.id(), cluster::randomId);
-        if (job.replace()) {
-            cluster.require(Feature.STORED_TABLES, "Replacing a cancelled job");
-        }
-        Queue queue = cluster.queue(request.principal(), request.path("queue"));
-        return writer.write(request.principal(), queue.topic(), job.draft(queue, id))
-                .thenApply(written -> Response.created(!written.known(), new Enqueued(id, !written.known())));
+    private CompletableFuture<?> list(Request request) {
+        QueueFilter.of(request).checkSupported(cluster);
+        return request.choice("order", "oldest", "newest").equals("newest")
+                ? new NewestJobs(cluster, request, scanNewest).run()
+                : new QueuePager<>(cluster, request, scan).run();
+    }
+
+    /** Returns the job that was enqueued with this id and without a key. */
+    CompletableFuture<Optional<JobView>> withoutKey(Request request, Queue queue, String id) {
+        int partition = Murmur2.partition(UTF_8.encode(id), queue.partitions());
+        return lookUp(request, queue, partition, QueueFilter.job(id, id), false)
+                .thenApply(found -> found.stream().findFirst());
     }
 
     private CompletableFuture<?> get(Request request) {
@@ -159,7 +146,11 @@ final class JobsResource {
         Queue queue = cluster.queue(request.principal(), request.path("queue"));
         return cluster.retry(() -> find(request, queue).thenCompose(job -> {
             if (!action.appliesTo(job)) {
-                throw Failures.conflict("Job " + Failures.quote(job.id()) + " is " + job.state() + ".");
+                throw Failures.conflict("Job " + Failures.quote(job.id())
+                        + (job.afterBatch() == null
+                                ? " is " + job.state()
+                                : " waits for batch " + Failures.quote(job.afterBatch()))
+                        + ".");
             }
             QueueFilter filter = job.deadLetter() != null && action.onLetters()
                     ? QueueFilter.letters(List.of(job.deadLetter()))

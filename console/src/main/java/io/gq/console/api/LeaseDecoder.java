@@ -2,10 +2,12 @@ package io.gq.console.api;
 
 import io.gq.console.api.Leases.Item;
 import io.gq.core.BrokerException;
+import io.gq.core.queue.BatchResult;
 import io.gq.core.queue.JobEncoding;
 import io.gq.core.queue.LeaseCursor;
 import io.gq.core.queue.Leased;
 import io.gq.core.queue.Settlement;
+import io.gq.core.record.BatchHeaders;
 import io.gq.core.record.BrokerHeaders;
 import io.gq.core.record.CorruptBatchException;
 import io.gq.core.record.DecodeGate;
@@ -92,6 +94,8 @@ final class LeaseDecoder {
                 JobEncoding.header(record.headers(), BrokerHeaders.ID).orElse(null),
                 JobEncoding.header(record.headers(), BrokerHeaders.JOB_TYPE).orElse(null),
                 timeoutMs > 0 ? timeoutMs : null,
+                Texts.orNull(BatchHeaders.member(record.headers())),
+                BatchResult.in(record.headers()).orElse(null),
                 RecordView.of(range.partition(), record, recordBytesMax));
     }
 }

@@ -7,9 +7,11 @@ import io.gq.console.cluster.Async;
 import io.gq.console.cluster.Call;
 import io.gq.console.cluster.Cluster;
 import io.gq.console.http.Failures;
+import io.gq.console.http.Problem;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.NodeId;
+import io.gq.core.queue.BatchResult;
 import io.gq.core.queue.LeaseRequest;
 import io.gq.core.queue.Leased;
 import io.gq.core.queue.Settlement;
@@ -17,9 +19,11 @@ import io.gq.core.service.LargeCharge;
 import io.gq.core.service.Principal;
 import io.gq.core.service.QueueService;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -43,9 +47,31 @@ final class Leases {
             @Nullable String jobId,
             @Nullable String type,
             @Nullable Long timeoutMs,
+            @Nullable String batch,
+            @Nullable BatchResult batchResult,
             RecordView record) {}
 
     private record Settle(String queue, LeaseId lease, Settlement.Kind kind, long delayMs, String text) {}
+
+    /** What a worker reports about one lease. */
+    record Report(LeaseId lease, Settlement.Kind kind, long delayMs, String text) {
+
+        Settlement settlement() {
+            return new Settlement(
+                    kind,
+                    lease.partition(),
+                    lease.offset(),
+                    lease.offset() + 1,
+                    lease.token(),
+                    Duration.ofMillis(delayMs),
+                    text);
+        }
+    }
+
+    /** @param error null if the report took effect */
+    record Outcome(@Nullable Problem error) {}
+
+    private record SettleAll(String queue, List<Report> reports) {}
 
     private record PollKey(Principal principal, long call) {}
 
@@ -53,6 +79,7 @@ final class Leases {
     private final Call<Poll, List<Item>> poll;
     private final Call<Long, Void> endPoll;
     private final Call<Settle, Void> settle;
+    private final Call<SettleAll, List<Outcome>> settleAll;
     private final Map<PollKey, CompletableFuture<QueueService.Lease>> waiting = new ConcurrentHashMap<>();
 
     Leases(Cluster cluster) {
@@ -60,6 +87,8 @@ final class Leases {
         poll = cluster.defineWrite("leases.poll", Poll.class, new TypeReference<>() {}, this::localPoll);
         endPoll = cluster.defineWrite("leases.end-poll", Long.class, new TypeReference<>() {}, this::localEndPoll);
         settle = cluster.defineWrite("leases.settle", Settle.class, new TypeReference<>() {}, this::localSettle);
+        settleAll = cluster.defineWrite(
+                "leases.settle-all", SettleAll.class, new TypeReference<>() {}, this::localSettleAll);
     }
 
     CompletableFuture<List<Item>> poll(NodeId leader, Principal principal, Poll request) {
@@ -71,29 +100,63 @@ final class Leases {
         logFailure(cluster.at(leader, principal, endPoll, call));
     }
 
-    CompletableFuture<Void> settle(
-            Principal principal,
-            QueueService.Queue queue,
-            LeaseId lease,
-            Settlement.Kind kind,
-            long delayMs,
-            String text) {
+    CompletableFuture<Void> settle(Principal principal, QueueService.Queue queue, Report report) {
+        LeaseId lease = report.lease();
         if (lease.queue() != LeaseId.hash(queue)) {
-            throw new BrokerException(
-                    ErrorCode.LEASE_LOST, "The lease belongs to another queue, or the queue was recreated.");
+            throw otherQueue();
         }
         return cluster.atLeader(
                 principal,
                 queue.topic(),
                 lease.partition(),
                 settle,
-                new Settle(queue.name(), lease, kind, delayMs, text));
+                new Settle(queue.name(), lease, report.kind(), report.delayMs(), report.text()));
+    }
+
+    /** Returns an outcome for each report, in order. The partitions succeed or fail separately. */
+    CompletableFuture<List<Outcome>> settleAll(Principal principal, QueueService.Queue queue, List<Report> reports) {
+        Outcome[] outcomes = new Outcome[reports.size()];
+        Map<Integer, List<Integer>> byPartition = new TreeMap<>();
+        for (int i = 0; i < outcomes.length; i++) {
+            LeaseId lease = reports.get(i).lease();
+            if (lease.queue() == LeaseId.hash(queue)) {
+                byPartition
+                        .computeIfAbsent(lease.partition(), partition -> new ArrayList<>())
+                        .add(i);
+            } else {
+                outcomes[i] = new Outcome(Problem.of(otherQueue()));
+            }
+        }
+        return Async.map(List.copyOf(byPartition.entrySet()), part -> {
+                    List<Integer> indexes = part.getValue();
+                    var call = new SettleAll(
+                            queue.name(), indexes.stream().map(reports::get).toList());
+                    return cluster.atLeader(principal, queue.topic(), part.getKey(), settleAll, call)
+                            .handle((results, failure) -> {
+                                if (failure != null && Failures.cause(failure).code() == ErrorCode.UNAUTHORIZED) {
+                                    throw Failures.cause(failure);
+                                }
+                                for (int i = 0; i < indexes.size(); i++) {
+                                    outcomes[indexes.get(i)] =
+                                            failure == null ? results.get(i) : new Outcome(Problem.of(failure));
+                                }
+                                return part;
+                            });
+                })
+                .thenApply(done -> List.of(outcomes));
+    }
+
+    private static BrokerException otherQueue() {
+        return new BrokerException(
+                ErrorCode.LEASE_LOST, "The lease belongs to another queue, or the queue was recreated.");
     }
 
     /** Returns items that no worker has received. If that fails, their leases expire. */
     void release(Principal principal, QueueService.Queue queue, List<Item> items) {
         logFailure(Async.map(
-                items, item -> settle(principal, queue, LeaseId.parse(item.lease()), Settlement.Kind.RELEASE, 0, "")));
+                items,
+                item -> settle(
+                        principal, queue, new Report(LeaseId.parse(item.lease()), Settlement.Kind.RELEASE, 0, ""))));
     }
 
     private CompletableFuture<List<Item>> localPoll(Principal principal, Poll request) {
@@ -146,19 +209,30 @@ final class Leases {
     }
 
     private CompletableFuture<Void> localSettle(Principal principal, Settle request) {
-        LeaseId lease = request.lease();
-        Settlement settlement = new Settlement(
-                request.kind(),
-                lease.partition(),
-                lease.offset(),
-                lease.offset() + 1,
-                lease.token(),
-                Duration.ofMillis(request.delayMs()),
-                request.text());
+        Settlement settlement =
+                new Report(request.lease(), request.kind(), request.delayMs(), request.text()).settlement();
         return cluster.local()
                 .queues()
                 .settle(principal, request.queue(), List.of(settlement))
                 .thenAccept(Failures::throwFirst);
+    }
+
+    private CompletableFuture<List<Outcome>> localSettleAll(Principal principal, SettleAll request) {
+        List<Settlement> settlements =
+                request.reports().stream().map(Report::settlement).toList();
+        return cluster.local()
+                .queues()
+                .settle(principal, request.queue(), settlements)
+                .thenApply(failures -> {
+                    if (failures.stream()
+                            .allMatch(
+                                    failure -> failure != null && failure.code().retriable())) {
+                        Failures.throwFirst(failures); // so that the caller waits for the next leader
+                    }
+                    return failures.stream()
+                            .map(failure -> new Outcome(failure == null ? null : Problem.of(failure)))
+                            .toList();
+                });
     }
 
     private List<Item> decode(Principal principal, QueueService.Queue queue, QueueService.Lease lease) {

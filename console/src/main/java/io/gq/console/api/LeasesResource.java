@@ -2,23 +2,31 @@ package io.gq.console.api;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.gq.console.api.Leases.Report;
 import io.gq.console.cluster.Cluster;
+import io.gq.console.http.Failures;
 import io.gq.console.http.Inputs;
 import io.gq.console.http.Payload;
 import io.gq.console.http.Request;
 import io.gq.console.http.Routes;
+import io.gq.core.BrokerException;
 import io.gq.core.queue.QueuePolicy;
 import io.gq.core.queue.Settlement.Kind;
 import io.gq.core.service.QueueService;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The requests of workers. */
 record LeasesResource(Cluster cluster, Leases leases) {
 
-    private static final int ITEMS_MAX = 100;
+    private static final int ITEMS_MAX = QueueService.PAGE_MAX;
     private static final long LEASE_MS_MAX = Duration.ofDays(1).toMillis();
 
     private record Wanted(
@@ -28,32 +36,88 @@ record LeasesResource(Cluster cluster, Leases leases) {
             @Nullable Set<String> tags,
             @Nullable Set<String> types) {}
 
-    private record Extension(long leaseMs, @Nullable String progress) {}
+    private record Extension(long leaseMs, @Nullable String progress) {
 
-    private record Completion(@Nullable Payload result) {}
+        Report report(String lease) {
+            return new Report(
+                    LeaseId.parse(lease),
+                    Kind.EXTEND,
+                    Inputs.range("lease_ms", leaseMs, 0, LEASE_MS_MAX),
+                    requireNonNullElse(progress, ""));
+        }
+    }
+
+    private record Completion(@Nullable Payload result) {
+
+        Report report(String lease) {
+            return new Report(
+                    LeaseId.parse(lease), Kind.ACKNOWLEDGE, 0, requireNonNullElse(Payload.textOf(result), ""));
+        }
+    }
 
     private record Failure(
             @Nullable String cause,
             @Nullable Boolean retry,
-            @Nullable Long delayMs) {}
+            @Nullable Long delayMs) {
 
-    private record Release(long delayMs) {}
+        Report report(String lease) {
+            boolean retries = requireNonNullElse(retry, true);
+            Inputs.check(retries || delayMs == null, "The field delay_ms requires a retry.");
+            // To the service, a delay of zero means the queue's backoff.
+            long backoffMs = delayMs == null ? 0 : Math.max(1, checkDelay(delayMs));
+            return new Report(
+                    LeaseId.parse(lease),
+                    retries ? Kind.RETRY : Kind.REJECT,
+                    backoffMs,
+                    Inputs.required("cause", cause));
+        }
+    }
+
+    private record Release(long delayMs) {
+
+        Report report(String lease) {
+            return new Report(LeaseId.parse(lease), Kind.RELEASE, checkDelay(delayMs), "");
+        }
+    }
+
+    /** One of the four requests above, under the name of its operation. */
+    private record Settlement(
+            @Nullable String lease,
+            @Nullable Completion complete,
+            @Nullable Failure fail,
+            @Nullable Release release,
+            @Nullable Extension extend) {
+
+        Report report() {
+            String id = Inputs.required("lease", lease);
+            List<Report> given = Stream.of(
+                            complete == null ? null : complete.report(id),
+                            fail == null ? null : fail.report(id),
+                            release == null ? null : release.report(id),
+                            extend == null ? null : extend.report(id))
+                    .filter(Objects::nonNull)
+                    .toList();
+            Inputs.check(given.size() == 1, "Send exactly one of complete, fail, release and extend.");
+            return given.get(0);
+        }
+    }
+
+    private record Settlements(@Nullable List<Settlement> items) {}
 
     void register(Routes routes) {
         routes.data("/queues/{queue}/leases", this::lease);
-        routes.data("/queues/{queue}/leases/{lease}/extend", this::extend);
+        routes.data("/queues/{queue}/settlements", this::settleAll);
+        routes.data(
+                "/queues/{queue}/leases/{lease}/extend",
+                request -> settle(request, request.body(Extension.class)::report));
         routes.data(
                 "/queues/{queue}/leases/{lease}/complete",
-                request -> settle(
-                        request,
-                        Kind.ACKNOWLEDGE,
-                        0,
-                        Payload.textOf(request.body(Completion.class).result())));
-        routes.data("/queues/{queue}/leases/{lease}/fail", this::fail);
+                request -> settle(request, request.body(Completion.class)::report));
+        routes.data(
+                "/queues/{queue}/leases/{lease}/fail", request -> settle(request, request.body(Failure.class)::report));
         routes.data(
                 "/queues/{queue}/leases/{lease}/release",
-                request -> settle(
-                        request, Kind.RELEASE, request.body(Release.class).delayMs(), null));
+                request -> settle(request, request.body(Release.class)::report));
     }
 
     private CompletableFuture<?> lease(Request request) {
@@ -72,33 +136,28 @@ record LeasesResource(Cluster cluster, Leases leases) {
                 .thenApply(Page::of);
     }
 
-    private CompletableFuture<?> extend(Request request) {
-        Extension extension = request.body(Extension.class);
-        return settle(
-                request,
-                Kind.EXTEND,
-                Inputs.range("lease_ms", extension.leaseMs(), 0, LEASE_MS_MAX),
-                extension.progress());
+    private CompletableFuture<?> settle(Request request, Function<String, Report> report) {
+        QueueService.Queue queue = cluster.queue(request.principal(), request.path("queue"));
+        return leases.settle(request.principal(), queue, report.apply(request.path("lease")));
     }
 
-    private CompletableFuture<?> fail(Request request) {
-        Failure failure = request.body(Failure.class);
-        boolean retry = requireNonNullElse(failure.retry(), true);
-        Inputs.check(retry || failure.delayMs() == null, "The field delay_ms requires a retry.");
-        // To the service, a delay of zero means the queue's backoff.
-        long delayMs = failure.delayMs() == null
-                ? 0
-                : Math.max(1, Inputs.range("delay_ms", failure.delayMs(), 0, QueuePolicy.DELAY_MAX.toMillis()));
-        return settle(request, retry ? Kind.RETRY : Kind.REJECT, delayMs, Inputs.required("cause", failure.cause()));
+    private CompletableFuture<?> settleAll(Request request) {
+        List<Settlement> items =
+                Inputs.required("items", request.body(Settlements.class).items());
+        Inputs.range("number of items", items.size(), 0, ITEMS_MAX);
+        QueueService.Queue queue = cluster.queue(request.principal(), request.path("queue"));
+        List<Report> reports = new ArrayList<>();
+        for (Settlement item : items) {
+            try {
+                reports.add(item.report());
+            } catch (BrokerException e) {
+                throw Failures.inItem(reports.size(), e);
+            }
+        }
+        return leases.settleAll(request.principal(), queue, reports).thenApply(Page::of);
     }
 
-    private CompletableFuture<?> settle(Request request, Kind kind, long delayMs, @Nullable String text) {
-        return leases.settle(
-                request.principal(),
-                cluster.queue(request.principal(), request.path("queue")),
-                LeaseId.parse(request.path("lease")),
-                kind,
-                delayMs,
-                requireNonNullElse(text, ""));
+    private static long checkDelay(long delayMs) {
+        return Inputs.range("delay_ms", delayMs, 0, QueuePolicy.DELAY_MAX.toMillis());
     }
 }

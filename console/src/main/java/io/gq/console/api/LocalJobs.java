@@ -28,18 +28,24 @@ record LocalJobs(Cluster cluster) {
     CompletableFuture<QueueScan.Step<JobView>> scan(Principal principal, QueueScan scan) {
         QueueFilter filter = scan.filter();
         if (filter.jobId() == null || filter.key() == null) {
-            return read(principal, scan, null);
+            return read(principal, scan, null, false);
         }
         // A job's status shows only the start of a long key, and either form must find the job.
-        return read(principal, scan, filter.key())
-                .thenCompose(step -> step.items().isEmpty() ? read(principal, scan, null) : completedFuture(step));
+        return read(principal, scan, filter.key(), false)
+                .thenCompose(
+                        step -> step.items().isEmpty() ? read(principal, scan, null, false) : completedFuture(step));
+    }
+
+    /** The cursors are exclusive upper bounds. */
+    CompletableFuture<QueueScan.Step<JobView>> scanNewest(Principal principal, QueueScan scan) {
+        return read(principal, scan, null, true);
     }
 
     private CompletableFuture<QueueScan.Step<JobView>> read(
-            Principal principal, QueueScan scan, @Nullable String completeKey) {
+            Principal principal, QueueScan scan, @Nullable String completeKey, boolean newestFirst) {
         QueueFilter filter = completeKey == null ? scan.filter() : scan.filter().withoutKey();
         boolean byId = filter.jobId() != null;
-        boolean sparse = filter.key() != null || filter.type() != null || filter.q() != null;
+        boolean sparse = filter.key() != null || filter.type() != null || filter.q() != null || filter.batch() != null;
         long from = scan.cursor().isEmpty() ? 0 : Inputs.number("after", scan.cursor(), 0, Long.MAX_VALUE);
         var query = new QueueService.JobQuery(
                 byId ? List.of(filter.jobId()) : List.of(),
@@ -47,7 +53,8 @@ record LocalJobs(Cluster cluster) {
                 scan.values(),
                 filter.state() == null ? null : Job.State.valueOf(filter.state().toUpperCase(Locale.ROOT)),
                 sparse ? QueueService.PAGE_MAX : Math.min(QueueService.PAGE_MAX, scan.limit() + 1),
-                Map.of(scan.partition(), from));
+                Map.of(scan.partition(), from),
+                newestFirst);
         int bytesMax = Bytes.complete(cluster, principal);
         return cluster.local().queues().jobs(principal, scan.queue(), query).thenApply(page -> {
             if (!page.partitions().contains(scan.partition())) {
@@ -55,7 +62,7 @@ record LocalJobs(Cluster cluster) {
             }
             List<Job> matches = page.jobs().stream().filter(filter::matches).toList();
             Long next = matches.size() > scan.limit()
-                    ? Long.valueOf(matches.get(scan.limit()).offset())
+                    ? Long.valueOf(matches.get(scan.limit()).offset() + (newestFirst ? 1 : 0))
                     : page.nextOffsets().get(scan.partition());
             return new QueueScan.Step<>(
                     matches.stream()

@@ -2,15 +2,22 @@ package io.gq.console.api;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.gq.console.cluster.Cluster;
 import io.gq.console.http.Failures;
 import io.gq.console.http.Inputs;
 import io.gq.console.http.Payload;
+import io.gq.core.Feature;
 import io.gq.core.queue.JobEncoding;
+import io.gq.core.queue.JobExtras;
+import io.gq.core.record.BatchHeaders;
+import io.gq.core.record.BrokerHeaders;
 import io.gq.core.service.QueueService;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** A job to enqueue. */
@@ -24,10 +31,23 @@ record NewJob(
         long delayMs,
         long timeoutMs,
         @Nullable Integer maxAttempts,
+        @Nullable Integer maxRetry,
         @Nullable List<String> tags,
-        boolean replace) {
+        boolean replace,
+        @Nullable Long runAtMs,
+        @Nullable Map<String, String> headers,
+        @Nullable String batch) {
 
-    RecordDraft draft(QueueService.Queue queue, String jobId) {
+    RecordDraft draft(Cluster cluster, QueueService.Queue queue, String jobId) {
+        return draft(cluster, queue, jobId, "");
+    }
+
+    RecordDraft completionDraft(Cluster cluster, QueueService.Queue queue, String awaited) {
+        Inputs.check(id == null, "A completion job can have no id. Its id is BATCH@completion.");
+        return draft(cluster, queue, JobEncoding.completionId(awaited), awaited);
+    }
+
+    private RecordDraft draft(Cluster cluster, QueueService.Queue queue, String jobId, String awaited) {
         if (!queue.policy().jobs()) {
             throw Failures.conflict("Queue " + queue.name()
                     + " is not a job queue. Write records to its topic, or convert it with: gq-admin alter-queue "
@@ -36,6 +56,21 @@ record NewJob(
         if (!queue.policy().priorities()) {
             Inputs.range("priority", priority, 0, 0);
         }
+        if (replace) {
+            cluster.require(Feature.STORED_TABLES, "Replacing a cancelled job");
+        }
+        JobExtras extras = Inputs.parsed(() -> new JobExtras(
+                runAtMs == null ? OptionalLong.empty() : OptionalLong.of(runAtMs),
+                requireNonNullElse(headers, Map.of()),
+                batch == null ? "" : BatchHeaders.checkName(batch),
+                awaited));
+        if (extras.usesBatches()) {
+            cluster.require(Feature.JOB_BATCHES, "A batch of jobs");
+        }
+        long latestMs = cluster.backend().clock().millis() + BrokerHeaders.TIME_MS_MAX;
+        if (runAtMs != null && runAtMs > latestMs) {
+            throw Failures.invalid("run_at_ms", runAtMs, "milliseconds since 1970, at most a year ahead");
+        }
         JobEncoding job = new JobEncoding(
                 jobId,
                 key,
@@ -43,9 +78,10 @@ record NewJob(
                 Duration.ofMillis(timeoutMs),
                 Duration.ofMillis(delayMs),
                 priority,
-                maxAttempts == null ? OptionalInt.empty() : OptionalInt.of(maxAttempts),
+                attempts(),
                 requireNonNullElse(tags, List.of()),
-                replace);
+                replace,
+                extras);
         ByteBuffer value = requireNonNullElse(
                 Inputs.bytes("payload", Payload.textOf(payload), payloadBase64), ByteBuffer.allocate(0));
         return new RecordDraft(
@@ -53,5 +89,13 @@ record NewJob(
                 job.recordKey(),
                 value,
                 Inputs.parsed(() -> job.validated("max_attempts").headers()));
+    }
+
+    private OptionalInt attempts() {
+        if (maxRetry == null) {
+            return maxAttempts == null ? OptionalInt.empty() : OptionalInt.of(maxAttempts);
+        }
+        Inputs.check(maxAttempts == null, "A job can have either max_attempts or max_retry.");
+        return OptionalInt.of(1 + (int) Inputs.range("max_retry", maxRetry, 0, BrokerHeaders.ATTEMPTS_MAX_MAX - 1));
     }
 }

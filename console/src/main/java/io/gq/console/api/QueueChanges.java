@@ -46,7 +46,7 @@ final class QueueChanges {
             return switch (this) {
                 case REDRIVE, DISCARD -> job.in(Job.State.DEAD) || job.in(Job.State.ENDED);
                 case CANCEL, PURGE -> job.active();
-                case RUN_NOW -> job.in(Job.State.SCHEDULED);
+                case RUN_NOW -> job.in(Job.State.SCHEDULED) && job.afterBatch() == null;
             };
         }
     }
@@ -101,6 +101,7 @@ final class QueueChanges {
             int partition,
             boolean apply,
             Observer observer) {
+        selection.filter().checkSupported(cluster);
         AtomicReference<String> cursor = new AtomicReference<>("");
         return Async.repeat(() -> {
             int limit = observer.allowance();

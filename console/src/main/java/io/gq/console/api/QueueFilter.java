@@ -1,7 +1,9 @@
 package io.gq.console.api;
 
+import io.gq.console.cluster.Cluster;
 import io.gq.console.http.Inputs;
 import io.gq.console.http.Request;
+import io.gq.core.Feature;
 import io.gq.core.queue.Job;
 import io.gq.core.service.QueueService;
 import java.util.List;
@@ -16,9 +18,10 @@ record QueueFilter(
         @Nullable String key,
         @Nullable String state,
         @Nullable String type,
-        @Nullable String q) {
+        @Nullable String q,
+        @Nullable String batch) {
 
-    static final QueueFilter ALL = new QueueFilter(null, null, null, null, null, null, null);
+    static final QueueFilter ALL = new QueueFilter(null, null, null, null, null, null, null, null);
 
     QueueFilter {
         // The service would read an empty selection as "all".
@@ -27,6 +30,7 @@ record QueueFilter(
         }
         Inputs.check(
                 !"".equals(cause) && !"".equals(q), "The filter's cause or q is empty. Omit it to match all items.");
+        Inputs.check(!"".equals(batch), "The filter's batch is empty. Omit it to match all items.");
         if (state != null) {
             Inputs.oneOf(
                     "state",
@@ -43,23 +47,32 @@ record QueueFilter(
                 request.query("key"),
                 request.query("state"),
                 request.query("type"),
-                request.query("q"));
+                request.query("q"),
+                request.query("batch"));
     }
 
     static QueueFilter letters(List<String> ids) {
-        return new QueueFilter(ids, null, null, null, null, null, null);
+        return new QueueFilter(ids, null, null, null, null, null, null, null);
     }
 
     static QueueFilter job(String id, @Nullable String key) {
-        return new QueueFilter(null, null, id, key, null, null, null);
+        return new QueueFilter(null, null, id, key, null, null, null, null);
     }
 
     QueueFilter withoutKey() {
-        return new QueueFilter(ids, cause, jobId, null, state, type, q);
+        return new QueueFilter(ids, cause, jobId, null, state, type, q, batch);
+    }
+
+    /** A leader of an earlier version would ignore the batch, and match every job. */
+    void checkSupported(Cluster cluster) {
+        if (batch != null) {
+            cluster.require(Feature.JOB_BATCHES, "Selecting jobs by batch");
+        }
     }
 
     boolean matches(Job job) {
         return (key == null || key.equals(job.key()))
+                && (batch == null || batch.equals(job.batch()))
                 && (type == null || type.equals(job.type()))
                 && (state == null || state.equals(Texts.label(job.state())))
                 && (q == null

@@ -48,11 +48,14 @@ record RecordDraft(
         Inputs.parsed(() -> BrokerHeaders.of(headers));
         RecordBatchBuilder builder = new RecordBatchBuilder(compression, RecordBatch.HEADER_BYTES);
         builder.append(timestampMs, key, value, headers);
-        ByteBuffer batch = builder.build();
+        return limited("record", builder.build(), bytesMax);
+    }
+
+    static ByteBuffer limited(String name, ByteBuffer batch, int bytesMax) {
         if (batch.remaining() > bytesMax) {
             throw new BrokerException(
                     ErrorCode.MESSAGE_TOO_LARGE,
-                    "record: " + batch.remaining() + " bytes (expected: <= " + bytesMax + ")");
+                    name + ": " + batch.remaining() + " bytes (expected: <= " + bytesMax + ")");
         }
         return batch;
     }

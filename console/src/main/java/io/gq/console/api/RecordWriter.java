@@ -5,6 +5,7 @@ import io.gq.console.cluster.Call;
 import io.gq.console.cluster.Cluster;
 import io.gq.core.record.Compression;
 import io.gq.core.service.Principal;
+import io.gq.core.service.ProduceService;
 import io.gq.core.service.TopicDescription;
 import io.gq.core.service.TopicSpec;
 import java.nio.ByteBuffer;
@@ -47,18 +48,23 @@ final class RecordWriter {
     }
 
     private CompletableFuture<Written> localAppend(Principal principal, Append request) {
-        // The service takes ownership of the buffer, and a retry needs the original.
-        ByteBuffer batch = ByteBuffer.allocate(request.batch().remaining())
-                .put(request.batch().duplicate())
-                .flip();
-        cluster.backend().producedBytes().accept(batch.remaining());
-        return cluster.local()
-                .produce()
-                .produce(
-                        principal, TopicSpec.named(request.topic()), request.partition(), batch, Cluster.COMMIT_TIMEOUT)
+        return produce(cluster, principal, request.topic(), request.partition(), request.batch())
                 .thenApply(produced -> new Written(
                         request.partition(),
                         produced.baseOffset(),
                         !produced.known().isEmpty()));
+    }
+
+    /** Appends a batch to a partition that this broker leads. */
+    static CompletableFuture<ProduceService.Produced> produce(
+            Cluster cluster, Principal principal, String topic, int partition, ByteBuffer original) {
+        // The service takes ownership of the buffer, and a retry needs the original.
+        ByteBuffer batch = ByteBuffer.allocate(original.remaining())
+                .put(original.duplicate())
+                .flip();
+        cluster.backend().producedBytes().accept(batch.remaining());
+        return cluster.local()
+                .produce()
+                .produce(principal, TopicSpec.named(topic), partition, batch, Cluster.COMMIT_TIMEOUT);
     }
 }

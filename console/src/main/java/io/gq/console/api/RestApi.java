@@ -22,7 +22,10 @@ public record RestApi(Routes routes, Cluster cluster) {
 
         // Routes are matched in order, so those of workers and producers come first.
         new LeasesResource(cluster, new Leases(cluster)).register(routes);
-        new JobsResource(cluster, writer, changes).register(routes);
+        new EnqueueResource(cluster, writer, new BulkWriter(cluster)).register(routes);
+        JobsResource jobs = new JobsResource(cluster, changes);
+        jobs.register(routes);
+        new BatchesResource(cluster, writer, jobs).register(routes);
         records.register(routes);
         new SessionResource(cluster).register(routes);
         overview.register(routes);
@@ -41,6 +44,7 @@ public record RestApi(Routes routes, Cluster cluster) {
         new BulkResource(cluster, logs, changes, operations).register(routes);
         new ScheduleLists(cluster).register(routes);
         new SchedulesResource(cluster).register(routes);
+        new NamedSchedules(cluster).register(routes);
         new SettingsResource(backend.config()).register(routes);
         new MovesResource(cluster).register(routes);
         new ScalingResource(cluster).register(routes);

@@ -8,9 +8,7 @@ import io.gq.console.cluster.Cluster;
 import io.gq.console.http.Failures;
 import io.gq.console.http.Request;
 import io.gq.console.http.Routes;
-import io.gq.core.record.Repeat;
 import io.gq.core.service.Principal;
-import io.gq.core.service.ScheduleService;
 import io.gq.core.service.ScheduleService.Position;
 import io.gq.core.service.SortedPage;
 import io.gq.core.service.TopicDescription;
@@ -20,47 +18,11 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Lists delayed records and schedules. */
 final class ScheduleLists {
-
-    private record Schedule(
-            int partition,
-            long offset,
-            long dueMs,
-            @Nullable String name,
-            @Nullable String cron,
-            @Nullable String zone,
-            @Nullable Long everyMs,
-            @Nullable String jobId,
-            @Nullable String jobType,
-            @Nullable Bytes key,
-            @Nullable Bytes value) {
-
-        static Schedule of(ScheduleService.Listed listed) {
-            Position at = listed.position();
-            Optional<Repeat> cron = listed.repeat().filter(repeat -> repeat.everyMs() == 0);
-            return new Schedule(
-                    at.partition(),
-                    at.offset(),
-                    at.dueMs(),
-                    Texts.orNull(listed.name()),
-                    cron.map(Repeat::cron).orElse(null),
-                    cron.map(Repeat::zone).orElse(null),
-                    listed.repeat().map(Repeat::everyMs).filter(ms -> ms > 0).orElse(null),
-                    Texts.orNull(listed.jobId()),
-                    Texts.orNull(listed.jobType()),
-                    Bytes.of(listed.key(), Bytes.PREVIEW),
-                    Bytes.of(listed.value(), Bytes.PREVIEW));
-        }
-
-        Position position() {
-            return new Position(dueMs, partition, offset);
-        }
-    }
 
     private record ScheduledTopic(String name, long waiting) {}
 

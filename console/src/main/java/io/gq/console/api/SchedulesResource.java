@@ -9,6 +9,7 @@ import io.gq.console.cluster.Cluster;
 import io.gq.console.http.Inputs;
 import io.gq.console.http.Request;
 import io.gq.console.http.Routes;
+import io.gq.core.Feature;
 import io.gq.core.record.BrokerHeaders;
 import io.gq.core.record.Compression;
 import io.gq.core.record.Murmur2;
@@ -28,9 +29,10 @@ final class SchedulesResource {
             @Nullable String zone,
             @Nullable Long everyMs,
             @Nullable NewRecord record,
-            @Nullable NewJob job) {}
+            @Nullable NewJob job,
+            boolean skipIfOpen) {}
 
-    private record Put(String topic, String name, int partition, ByteBuffer batch) {}
+    private record Put(String topic, String name, int partition, ByteBuffer batch, boolean skipIfOpen) {}
 
     private record Named(String topic, String name) {}
 
@@ -54,7 +56,8 @@ final class SchedulesResource {
                                 TopicSpec.named(call.topic()),
                                 call.name(),
                                 call.partition(),
-                                call.batch().duplicate()));
+                                call.batch().duplicate(),
+                                call.skipIfOpen()));
         delete = cluster.defineWrite(
                 "schedules.delete",
                 Named.class,
@@ -111,11 +114,15 @@ final class SchedulesResource {
         Inputs.check((body.cron() == null) != (body.everyMs() == null), "Send either cron or every_ms.");
         Inputs.check(body.zone() == null || body.cron() != null, "The field zone requires cron.");
         Inputs.check((body.record() == null) != (job == null), "Send either record or job.");
+        if (body.skipIfOpen()) {
+            cluster.require(Feature.SCHEDULE_STATUS, "The field skip_if_open");
+        }
         String name = request.path("schedule");
         TopicDescription topic = cluster.topic(request.principal(), request.path("topic"));
         RecordDraft once = job == null
                 ? body.record().draft()
-                : job.draft(cluster.queue(request.principal(), topic.name()), requireNonNullElse(job.id(), name));
+                : job.draft(
+                        cluster, cluster.queue(request.principal(), topic.name()), requireNonNullElse(job.id(), name));
         RecordDraft record = body.cron() == null
                 ? once.withHeader(BrokerHeaders.EVERY, body.everyMs())
                 : once.withHeader(BrokerHeaders.ZONE, requireNonNullElse(body.zone(), "UTC"))
@@ -127,6 +134,11 @@ final class SchedulesResource {
                 topic.name(),
                 ScheduleService.NAMES_PARTITION,
                 put,
-                new Put(topic.name(), name, partition, record.batch(Compression.NONE, 0, Repeat.BYTES_MAX)));
+                new Put(
+                        topic.name(),
+                        name,
+                        partition,
+                        record.batch(Compression.NONE, 0, Repeat.BYTES_MAX),
+                        body.skipIfOpen()));
     }
 }

@@ -15,4 +15,8 @@ final class Texts {
     static String label(Enum<?> constant) {
         return constant.name().toLowerCase(Locale.ROOT);
     }
+
+    static @Nullable Long timeOrNull(long timeMs) {
+        return timeMs == 0 ? null : timeMs;
+    }
 }

@@ -60,6 +60,11 @@ public final class Failures {
         return invalid(name + ": " + quote(value) + " (expected: " + expected + ")");
     }
 
+    /** Names the item of a request that an error is about. */
+    public static BrokerException inItem(int index, BrokerException error) {
+        return new BrokerException(error.code(), "item " + index + ": " + error.getMessage(), error);
+    }
+
     public static BrokerException invalidCursor(String cursor) {
         return invalid("after", cursor, "the next field of the previous page");
     }

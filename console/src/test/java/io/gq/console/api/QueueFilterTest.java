@@ -8,9 +8,9 @@ class QueueFilterTest {
 
     @Test
     void shouldRejectEmptyTextThatWouldMatchEverything() {
-        assertThatThrownBy(() -> new QueueFilter(null, "", null, null, null, null, null))
+        assertThatThrownBy(() -> new QueueFilter(null, "", null, null, null, null, null, null))
                 .hasMessageContaining("is empty");
-        assertThatThrownBy(() -> new QueueFilter(null, null, null, null, null, null, ""))
+        assertThatThrownBy(() -> new QueueFilter(null, null, null, null, null, null, "", null))
                 .hasMessageContaining("is empty");
     }
 }

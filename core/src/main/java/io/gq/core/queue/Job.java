@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param history the most recent attempts, oldest first
  * @param letter the dead letter of a dead job, once it has been written
  * @param payload null unless it was requested and retention has not deleted it
+ * @param batch the batch that counts the job, or empty
+ * @param afterBatch the batch that a completion job still waits for, or empty
  */
 public record Job(
         String id,
@@ -31,7 +33,26 @@ public record Job(
         List<Attempt> history,
         String progress,
         @Nullable LetterId letter,
-        @Nullable ByteBuffer payload) {
+        @Nullable ByteBuffer payload,
+        Times times,
+        String batch,
+        String afterBatch) {
+
+    /**
+     * Wall times, or 0 if a time is unknown or has not come.
+     *
+     * @param enqueuedMs when the job entered the queue; it does so again when its delay ends or it is redriven
+     * @param startedMs when it was last leased to a worker
+     */
+    public record Times(long enqueuedMs, long startedMs, long endedMs) {
+
+        public static final Times UNKNOWN = new Times(0, 0, 0);
+
+        /** The time by which the partitions of a list are merged, newest first. */
+        public long recencyMs() {
+            return enqueuedMs == 0 ? endedMs : enqueuedMs;
+        }
+    }
 
     public enum State {
         /** Delayed, or waiting for its next attempt. */

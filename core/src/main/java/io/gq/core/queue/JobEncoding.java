@@ -7,6 +7,7 @@ import io.gq.core.record.BrokerHeaders;
 import io.gq.core.record.RecordHeader;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -23,10 +24,21 @@ public record JobEncoding(
         int priority,
         OptionalInt attemptsMax,
         List<String> tags,
-        boolean replace) {
+        boolean replace,
+        JobExtras extras) {
 
     private static final String TIMEOUT_MS = "gq-job-timeout-ms";
     private static final Duration TIME_MAX = Duration.ofMillis(BrokerHeaders.TIME_MS_MAX);
+
+    /** The id and key of a batch's completion job. Its identity makes sealing safe to repeat. */
+    public static String completionId(String batch) {
+        return batch + "@completion";
+    }
+
+    /** The id of the job that a schedule enqueues for a due time. */
+    public static String firingId(String id, long dueMs) {
+        return id + "@" + Instant.ofEpochMilli(dueMs);
+    }
 
     /**
      * Returns this job if its fields are within the limits of their headers.
@@ -44,6 +56,13 @@ public record JobEncoding(
         check(attemptsName, attemptsMax.orElse(1), 1, BrokerHeaders.ATTEMPTS_MAX_MAX);
         check("timeout_ms", timeout);
         check("delay_ms", delay);
+        if (extras.runAtMs().isPresent() && !delay.isZero()) {
+            throw new IllegalArgumentException("A job can have either delay_ms or run_at_ms.");
+        }
+        if (!extras.afterBatch().isEmpty()
+                && (key != null || !delay.isZero() || extras.runAtMs().isPresent())) {
+            throw new IllegalArgumentException("A completion job can have no key, delay_ms or run_at_ms.");
+        }
         return this;
     }
 
@@ -74,6 +93,7 @@ public record JobEncoding(
         add(headers, !tags.isEmpty(), BrokerHeaders.TAGS, Tags.text(tags));
         add(headers, replace, BrokerHeaders.REPLACE, true);
         add(headers, attemptsMax.isPresent(), BrokerHeaders.ATTEMPTS_MAX, attemptsMax.orElse(0));
+        headers.addAll(extras.encode());
         return headers;
     }
 

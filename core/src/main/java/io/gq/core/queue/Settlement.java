@@ -12,10 +12,19 @@ import java.time.Duration;
  */
 public record Settlement(Kind kind, int partition, long from, long to, long token, Duration delay, String text) {
 
-    /** The maximum length of a result, in characters. */
+    /** The largest result that is stored, in UTF-8. A larger one completes the job with {@link #RESULT_DROPPED}. */
+    public static final int RESULT_BYTES_MAX = 64 << 10;
+
+    /** Stored in place of a result that is too large. */
+    public static final String RESULT_DROPPED = "[The result was larger than 64 KB and was not stored.]";
+
+    /** In characters, the longest result for more than one record, and the longest that feature level 3 stores. */
     public static final int RESULT_MAX = 4_000;
 
-    /** Longer causes and progress reports are shortened to this many characters. */
+    /** Longer causes are shortened to this many characters, and below feature level 4 to {@link #TEXT_MAX}. */
+    public static final int CAUSE_MAX = 4_000;
+
+    /** Longer progress reports are shortened to this many characters. */
     public static final int TEXT_MAX = 500;
 
     public enum Kind {

@@ -66,6 +66,9 @@ public record BrokerHeaders(
     /** Of every time here. */
     public static final long TIME_MS_MAX = 366L * 24 * 60 * 60 * 1000;
 
+    /** The due time of a paused schedule and of a batch's completion job: the end of the year 9999. */
+    public static final long NEVER_MS = 253_402_300_799_000L;
+
     public static final int ID_MAX = 255;
 
     /** Leaves room for the due time, which each firing adds to the id. */

@@ -3,6 +3,7 @@ package io.gq.core.service;
 import io.gq.core.BrokerException;
 import io.gq.core.QueueId;
 import io.gq.core.TopicId;
+import io.gq.core.queue.BatchTally;
 import io.gq.core.queue.Job;
 import io.gq.core.queue.LeaseRequest;
 import io.gq.core.queue.Leased;
@@ -96,6 +97,7 @@ public interface QueueService {
      * @param state without ids: only jobs in this state; null for any
      * @param max without ids: the limit for each partition
      * @param fromOffsets the partitions to search, each from an offset; if empty, all from the start
+     * @param newestFirst without ids: list in descending order. The offsets here and in the page are then exclusive upper bounds
      */
     record JobQuery(
             List<String> ids,
@@ -103,7 +105,8 @@ public interface QueueService {
             boolean payloads,
             Job.@Nullable State state,
             int max,
-            Map<Integer, Long> fromOffsets) {}
+            Map<Integer, Long> fromOffsets,
+            boolean newestFirst) {}
 
     /**
      * @param partitions the requested partitions that this broker leads
@@ -112,6 +115,9 @@ public interface QueueService {
     record JobPage(List<Job> jobs, List<Integer> partitions, Map<Integer, Long> nextOffsets) {}
 
     CompletableFuture<JobPage> jobs(Principal principal, String queue, JobQuery query);
+
+    /** Counts the jobs of a batch in all partitions, whichever brokers lead them. All counts are zero for an unknown batch. */
+    CompletableFuture<BatchTally> batch(Principal principal, String queue, String batch);
 
     /** Removes the records that are ready or in retry backoff, and a job queue's delayed jobs. Returns their number. May fail partway. */
     CompletableFuture<Long> purge(Principal principal, String queue, int partition);

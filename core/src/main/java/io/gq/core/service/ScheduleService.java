@@ -35,7 +35,43 @@ public interface ScheduleService {
         }
     }
 
-    /** A delayed record or schedule, with its value truncated. Texts that do not apply are empty. */
+    /**
+     * What a named schedule has besides its rule.
+     *
+     * @param skipIfOpen whether a firing is skipped while the job of the last one has not ended
+     * @param lastFiredMs the due time of the last firing, or 0
+     * @param lastSkippedMs the due time of the last firing that was skipped, or 0
+     */
+    record Status(boolean paused, boolean skipIfOpen, long lastFiredMs, long lastSkippedMs) {
+
+        public static final Status NONE = new Status(false, false, 0, 0);
+
+        public Status paused(boolean value) {
+            return new Status(value, skipIfOpen, lastFiredMs, lastSkippedMs);
+        }
+
+        public Status skipIfOpen(boolean value) {
+            return new Status(paused, value, lastFiredMs, lastSkippedMs);
+        }
+
+        public Status after(long dueMs, boolean skipped) {
+            return new Status(paused, skipIfOpen, skipped ? lastFiredMs : dueMs, skipped ? dueMs : lastSkippedMs);
+        }
+    }
+
+    enum Control {
+        PAUSE,
+        /** Continues with the next regular firing. Those that fell into the pause are not made up for. */
+        RESUME,
+        /** Adds a firing now, even if the schedule is paused. The regular firings are not affected. */
+        FIRE
+    }
+
+    /**
+     * A delayed record or schedule, with its value truncated. Texts that do not apply are empty.
+     *
+     * @param afterBatch the batch that a completion job waits for
+     */
     record Listed(
             Position position,
             @Nullable ByteBuffer key,
@@ -43,7 +79,9 @@ public interface ScheduleService {
             Optional<Repeat> repeat,
             String name,
             String jobId,
-            String jobType) {}
+            String jobType,
+            Status status,
+            String afterBatch) {}
 
     /** One page of the {@code waiting} records in {@code partitions}. */
     record Page(List<Integer> partitions, long waiting, List<Listed> records, boolean more) {}
@@ -71,8 +109,19 @@ public interface ScheduleService {
      *
      * @param partition receives the firings
      * @param batch one uncompressed record with a cron expression or an interval
+     * @param skipIfOpen see {@link Status}; needs a job and feature level 4
      */
-    CompletableFuture<Saved> put(Principal principal, TopicSpec topic, String name, int partition, ByteBuffer batch);
+    CompletableFuture<Saved> put(
+            Principal principal, TopicSpec topic, String name, int partition, ByteBuffer batch, boolean skipIfOpen);
+
+    /** Returns the named schedules from a name on, inclusive, sorted by name. Only the leader of partition 0 serves it. */
+    CompletableFuture<List<Listed>> named(Principal principal, TopicSpec topic, String fromName, int max);
+
+    /**
+     * Changes a named schedule and returns it. FIRE completes once the firing was appended or skipped, and is not safe to retry after an
+     * unknown outcome. Fails with UNKNOWN_SCHEDULE, and with UNSUPPORTED_VERSION below feature level 4.
+     */
+    CompletableFuture<Listed> control(Principal principal, TopicSpec topic, String name, Control control);
 
     /** Deletes a named schedule. Fails like {@link #cancel}. */
     CompletableFuture<Void> delete(Principal principal, TopicSpec topic, String name);

@@ -26,7 +26,8 @@ class JobEncodingTest {
                 4,
                 OptionalInt.of(5),
                 List.of("gpu", "eu"),
-                true);
+                true,
+                JobExtras.NONE);
 
         assertThat(job.headers())
                 .map(RecordHeader::toString)
@@ -46,7 +47,16 @@ class JobEncodingTest {
     @Test
     void shouldOmitDefaultsAndPartitionByTheId() {
         JobEncoding job = new JobEncoding(
-                "foobar", null, "", Duration.ZERO, Duration.ZERO, 0, OptionalInt.empty(), List.of(), false);
+                "foobar",
+                null,
+                "",
+                Duration.ZERO,
+                Duration.ZERO,
+                0,
+                OptionalInt.empty(),
+                List.of(),
+                false,
+                JobExtras.NONE);
 
         assertThat(job.headers()).map(RecordHeader::toString).containsExactly("gq-id=foobar");
         assertThat(JobEncoding.timeoutOf(job.headers())).isZero();
@@ -56,8 +66,8 @@ class JobEncodingTest {
     @Test
     void shouldQuoteOnlyWholeCharactersOfALongId() {
         String id = "x" + Character.toString(0x1F600).repeat(200);
-        JobEncoding job =
-                new JobEncoding(id, null, "", Duration.ZERO, Duration.ZERO, 0, OptionalInt.empty(), List.of(), false);
+        JobEncoding job = new JobEncoding(
+                id, null, "", Duration.ZERO, Duration.ZERO, 0, OptionalInt.empty(), List.of(), false, JobExtras.NONE);
 
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> job.validated("attempts"))
@@ -84,7 +94,8 @@ class JobEncodingTest {
                 priority,
                 OptionalInt.of(attempts),
                 List.of(),
-                false);
+                false,
+                JobExtras.NONE);
 
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> job.validated("tries"))

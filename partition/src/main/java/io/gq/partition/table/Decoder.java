@@ -66,6 +66,11 @@ public final class Decoder {
         return length == 0 ? "" : new String(raw(length), StandardCharsets.UTF_8);
     }
 
+    public String longText() {
+        int length = Short.toUnsignedInt(in.getShort());
+        return new String(raw(length == 0xffff ? i32() : length), StandardCharsets.UTF_8);
+    }
+
     public byte[] raw(int length) {
         byte[] bytes = new byte[checked(length)];
         in.get(bytes);

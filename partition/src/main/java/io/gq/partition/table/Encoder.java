@@ -58,6 +58,15 @@ public final class Encoder {
         return fixed(utf8.length, Short.BYTES).raw(utf8);
     }
 
+    /** Like {@link #text}, without its limit: from 65,535 bytes on, that length is followed by the real one as i32. */
+    public Encoder longText(String value) {
+        byte[] utf8 = value.getBytes(StandardCharsets.UTF_8);
+        return (utf8.length < 0xffff
+                        ? fixed(utf8.length, Short.BYTES)
+                        : fixed(0xffff, Short.BYTES).i32(utf8.length))
+                .raw(utf8);
+    }
+
     public Encoder raw(byte[] value) {
         reserve(value.length);
         System.arraycopy(value, 0, bytes, size, value.length);

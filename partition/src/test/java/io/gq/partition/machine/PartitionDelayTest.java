@@ -292,7 +292,7 @@ class PartitionDelayTest {
         assertThat(partition.listed()).containsExactly(5L, 2L, 4L, 6L, 0L);
         assertThat(LongStream.range(-1, 9).filter(offset -> records.find(offset).isPresent()))
                 .containsExactly(0L, 2L, 4L, 5L, 6L);
-        assertThat(records.fromOffset(1, 3))
+        assertThat(records.between(1, Long.MAX_VALUE, 3))
                 .extracting(found -> found.record().offset())
                 .containsExactly(2L, 4L, 5L);
     }

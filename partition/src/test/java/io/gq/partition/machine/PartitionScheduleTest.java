@@ -30,7 +30,7 @@ class PartitionScheduleTest {
     private final DelayedPartition other = new DelayedPartition(3);
 
     private CompletableFuture<ScheduleService.Saved> put(String name, int target, Record record) {
-        return partition.dispatcher.put(name, target, batch(Compression.NONE, List.of(record)));
+        return partition.dispatcher.put(name, target, batch(Compression.NONE, List.of(record)), false);
     }
 
     private static Record every(String value, long ms) {

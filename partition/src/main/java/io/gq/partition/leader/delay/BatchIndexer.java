@@ -1,9 +1,13 @@
 package io.gq.partition.leader.delay;
 
+import io.gq.core.Feature;
+import io.gq.core.record.BatchHeaders;
+import io.gq.core.record.BrokerHeaders;
 import io.gq.core.record.DelayedRecords;
 import io.gq.core.record.DelayedRecords.Delayed;
 import io.gq.core.record.Record;
 import io.gq.core.record.RecordBatch;
+import io.gq.core.record.RecordHeader;
 import io.gq.core.record.RecordLimits;
 import io.gq.partition.machine.PartitionStateMachine;
 import io.gq.partition.state.delay.DelayChanges;
@@ -24,6 +28,9 @@ final class BatchIndexer {
 
     /** Bounds the reading for one draft, in the log's bytes. */
     private static final long SCANNED_BYTES_MAX = 2 << 20;
+
+    /** This many characters in the names of batches can take as much of the command as the rest of an entry. */
+    private static final int NAME_CHARS_PER_RECORD = 12;
 
     private final PartitionStateMachine machine;
     private final PayloadReader reader;
@@ -66,7 +73,18 @@ final class BatchIndexer {
                         batch,
                         machine.delays(),
                         delayed -> delayed.dueMs() == batch.dueMs()
-                                && delayed.repeat().isEmpty());
+                                && delayed.repeat().isEmpty()
+                                && batchesOf(delayed).equals(DelayEntry.Batches.NONE));
+    }
+
+    private DelayEntry.Batches batchesOf(Delayed delayed) {
+        List<RecordHeader> headers = delayed.record().headers();
+        if (!machine.features().has(Feature.JOB_BATCHES) || delayed.repeat().isPresent()) {
+            return DelayEntry.Batches.NONE;
+        }
+        return new DelayEntry.Batches(
+                BatchHeaders.member(headers),
+                delayed.dueMs() == BrokerHeaders.NEVER_MS ? BatchHeaders.awaited(headers) : "");
     }
 
     void index(List<DelayedBatch> batches) {
@@ -82,9 +100,13 @@ final class BatchIndexer {
 
     private boolean reserve(Delayed delayed) {
         int size = DelayDraft.bytesOf(delayed.record());
-        full = records == DelayDraft.RECORDS_MAX || (records > 0 && bytes + size > DelayDraft.PAYLOAD_BYTES_MAX);
+        DelayEntry.Batches batches = batchesOf(delayed);
+        int nameChars = batches.member().length() + batches.awaited().length();
+        int weight = nameChars == 0 ? 1 : 2 + nameChars / NAME_CHARS_PER_RECORD;
+        full = records + weight > DelayDraft.RECORDS_MAX
+                || (records > 0 && bytes + size > DelayDraft.PAYLOAD_BYTES_MAX);
         if (!full) {
-            records++;
+            records += weight;
             bytes += size;
         }
         return !full;
@@ -106,7 +128,8 @@ final class BatchIndexer {
                     produced.compression(),
                     delayed.repeat().isPresent(),
                     null,
-                    null);
+                    null,
+                    batchesOf(delayed));
             if (copy) {
                 draft.putCopy(entry, record);
             } else {

@@ -1,5 +1,6 @@
 package io.gq.partition.leader.delay;
 
+import io.gq.core.Features;
 import io.gq.core.record.Compression;
 import io.gq.core.record.DelayedRecords;
 import io.gq.core.record.DelayedRecords.Delayed;
@@ -111,11 +112,11 @@ final class DelayDraft {
         commandBytes += Long.BYTES;
     }
 
-    void cancel(Delayed delayed) {
+    void cancel(Delayed delayed, Features features) {
         Record record = delayed.record();
         remove(record.offset());
         if (delayed.repeat().isEmpty() && !identities(0, record).isEmpty()) {
-            Mark mark = Mark.ofJob(record);
+            Mark mark = Mark.ofJob(record).storable(features);
             cancelledJobs.add(new DelayChanges.CancelledJob(record.offset(), mark));
             Encoder encoded = new Encoder().i64(record.offset());
             mark.encode(encoded);

@@ -2,7 +2,9 @@ package io.gq.partition.leader.delay;
 
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.Feature;
 import io.gq.core.record.DelayedRecords.Delayed;
+import io.gq.core.record.Repeat;
 import io.gq.core.service.ScheduleService;
 import io.gq.core.service.ScheduleService.Cancelled;
 import io.gq.partition.machine.PartitionStateMachine;
@@ -56,7 +58,7 @@ record DelayRequests(PartitionStateMachine machine, DelayProposer proposer, Dela
             int cancelled = 0;
             for (; seen < records.size() && !draft.isFull(); seen++) {
                 if (filter.test(records.get(seen))) {
-                    draft.cancel(records.get(seen));
+                    draft.cancel(records.get(seen), machine.features());
                     cancelled++;
                 }
             }
@@ -78,6 +80,12 @@ record DelayRequests(PartitionStateMachine machine, DelayProposer proposer, Dela
                         ErrorCode.INVALID_REQUEST,
                         "Offset " + offset + " is a schedule; only a delayed record can be delivered early.");
             }
+            if (!entry.batches().awaited().isEmpty()) {
+                throw new BrokerException(
+                        ErrorCode.INVALID_REQUEST,
+                        "The job waits for batch '" + entry.batches().awaited()
+                                + "'. To run it now, cancel the batch's open jobs.");
+            }
             long nowMs = outside.now().get().orElse(machine.lastTimestampMs());
             draft.remove(offset);
             draft.deliver(
@@ -89,7 +97,7 @@ record DelayRequests(PartitionStateMachine machine, DelayProposer proposer, Dela
         });
     }
 
-    CompletableFuture<ScheduleService.Saved> put(String name, int partition, ByteBuffer batch) {
+    CompletableFuture<ScheduleService.Saved> put(String name, int partition, ByteBuffer batch, boolean skipIfOpen) {
         return proposer.commit(draft -> {
                     int bytesMax = machine.config().batchBytesMax();
                     if (batch.remaining() > bytesMax) {
@@ -97,7 +105,10 @@ record DelayRequests(PartitionStateMachine machine, DelayProposer proposer, Dela
                                 ErrorCode.MESSAGE_TOO_LARGE,
                                 "schedule: " + batch.remaining() + " bytes (expected: <= " + bytesMax + ")");
                     }
-                    ScheduleDefinition definition = ScheduleDefinition.of(name, partition, batch, outside);
+                    if (skipIfOpen) {
+                        checkStatusSupported();
+                    }
+                    ScheduleDefinition definition = ScheduleDefinition.of(name, partition, batch, skipIfOpen, outside);
                     DelayEntry entry = definition.entry(machine.delays().read(index -> index.named(name)));
                     draft.putCopy(entry, definition.first().record());
                     return entry;
@@ -108,6 +119,36 @@ record DelayRequests(PartitionStateMachine machine, DelayProposer proposer, Dela
                     return new ScheduleService.Saved(
                             replaced ? entry.id() : committed.offset(), entry.dueMs(), replaced);
                 });
+    }
+
+    /** Returns the changed entry, or nothing if the schedule does not exist. */
+    CompletableFuture<Optional<DelayEntry>> control(String name, ScheduleService.Control control) {
+        return proposer.submit(draft -> {
+            checkStatusSupported();
+            ScheduleDefinition.checkName(name);
+            DelayEntry entry = machine.delays().read(index -> index.named(name));
+            if (entry == null) {
+                return Optional.empty();
+            }
+            long nowMs = outside.now()
+                    .get()
+                    .orElseThrow(
+                            () -> new BrokerException(ErrorCode.NOT_READY, "The brokers do not agree on the time."));
+            Repeat repeat = new PayloadReader(machine).read(entry).repeat().orElseThrow();
+            DelayEntry changed = new ScheduleTiming(entry, repeat, outside.calendar()).after(control, nowMs);
+            if (!changed.equals(entry)) {
+                draft.put(changed);
+            }
+            return Optional.of(changed);
+        });
+    }
+
+    private void checkStatusSupported() {
+        if (!machine.features().has(Feature.SCHEDULE_STATUS)) {
+            throw new BrokerException(
+                    ErrorCode.UNSUPPORTED_VERSION,
+                    "This operation needs feature level 4; run gq-admin finalize-upgrade once every broker is upgraded.");
+        }
     }
 
     /** Returns whether the schedule existed. */

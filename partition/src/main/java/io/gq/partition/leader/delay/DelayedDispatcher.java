@@ -45,6 +45,7 @@ public final class DelayedDispatcher {
     private final DelayRequests requests;
     private final DuePlanner planner;
     private final Relocation relocation;
+    private final CompletionJobs completions;
     private final AtomicBoolean dispatching = new AtomicBoolean();
     private volatile long pausedUntilMs = Long.MIN_VALUE;
 
@@ -75,6 +76,7 @@ public final class DelayedDispatcher {
         requests = new DelayRequests(machine, proposer, outside);
         planner = new DuePlanner(machine, outside.calendar());
         relocation = new Relocation(machine);
+        completions = new CompletionJobs(machine, proposer, outside.now());
     }
 
     /** The wall time of the next delivery, indexing or relocation; {@code Long.MAX_VALUE} if nothing waits. Takes no lock. */
@@ -165,8 +167,8 @@ public final class DelayedDispatcher {
     private void send(int partition, List<DuePlanner.Outgoing> firings) {
         var unused = outside.firings()
                 .send(machine.group(), partition, planner.pack(firings))
-                .thenCompose(arrived -> proposer.run(draft ->
-                        planner.confirm(draft, firings, outside.now().get().orElse(0))))
+                .thenCompose(skipped -> proposer.run(draft -> planner.confirm(
+                        draft, firings, skipped, outside.now().get().orElse(0))))
                 .exceptionally(failure -> {
                     LOG.debug(
                             "firings will be resent group={} partition={} cause={}",
@@ -177,9 +179,9 @@ public final class DelayedDispatcher {
                 });
     }
 
-    /** Appends firings of the topic's named schedules, each only once. */
-    public CompletableFuture<Void> receive(Firings firings) {
-        return proposer.run(draft -> planner.receive(draft, firings));
+    /** Appends firings of the topic's named schedules, each only once, and returns the sequence numbers of the skipped ones. */
+    public CompletableFuture<List<Long>> receive(Firings firings) {
+        return proposer.submit(draft -> planner.receive(draft, firings));
     }
 
     /** Requests that waiting records below the offset are copied to the end of the log. May read the disk. */
@@ -188,6 +190,10 @@ public final class DelayedDispatcher {
         if (machine.upgraded() && machine.ids().backfillFrom().isEmpty()) {
             outside.now().get().ifPresent(nowMs -> relocation.request(offset, nowMs));
         }
+    }
+
+    public CompletionJobs completions() {
+        return completions;
     }
 
     public WaitingRecords records() {
@@ -228,16 +234,31 @@ public final class DelayedDispatcher {
     }
 
     /** As {@link ScheduleService#put}. Only for partition 0. */
-    public CompletableFuture<ScheduleService.Saved> put(String name, int partition, ByteBuffer batch) {
-        return requests.put(name, partition, batch);
+    public CompletableFuture<ScheduleService.Saved> put(
+            String name, int partition, ByteBuffer batch, boolean skipIfOpen) {
+        return requests.put(name, partition, batch, skipIfOpen);
+    }
+
+    /** As {@link ScheduleService#control}, but does not wait for a firing. Returns the schedule's due time, which for FIRE is that of the firing. */
+    public CompletableFuture<Long> control(String name, ScheduleService.Control control) {
+        return confirmed(() -> requests.control(name, control))
+                .thenApply(entry -> entry.orElseThrow(() -> unknownName(name)).dueMs());
+    }
+
+    /** As {@link ScheduleService#named}. */
+    public CompletableFuture<List<ScheduleService.Listed>> named(String fromName, int max) {
+        return leader.confirm().thenApplyAsync(leads -> records().named(fromName, max), outside.reads());
+    }
+
+    public static BrokerException unknownName(String name) {
+        return new BrokerException(ErrorCode.UNKNOWN_SCHEDULE, "The topic has no schedule named '" + name + "'.");
     }
 
     /** As {@link ScheduleService#delete}. */
     public CompletableFuture<Void> delete(String name) {
         return confirmed(() -> requests.delete(name)).thenAccept(existed -> {
             if (!existed) {
-                throw new BrokerException(
-                        ErrorCode.UNKNOWN_SCHEDULE, "The topic has no schedule named '" + name + "'.");
+                throw unknownName(name);
             }
         });
     }

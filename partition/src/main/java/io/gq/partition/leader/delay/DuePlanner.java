@@ -1,5 +1,7 @@
 package io.gq.partition.leader.delay;
 
+import io.gq.core.Feature;
+import io.gq.core.queue.JobEncoding;
 import io.gq.core.record.BrokerHeaders;
 import io.gq.core.record.Compression;
 import io.gq.core.record.DelayedRecords.Delayed;
@@ -10,16 +12,17 @@ import io.gq.core.record.RecordHeader;
 import io.gq.core.record.RecordHeaders;
 import io.gq.core.record.Repeat;
 import io.gq.core.service.ScheduleService;
+import io.gq.core.service.ScheduleService.Status;
 import io.gq.partition.machine.PartitionStateMachine;
 import io.gq.partition.state.delay.DelayEntry;
 import io.gq.partition.state.delay.DelayIndex;
 import io.gq.partition.state.delay.DelayTable;
 import io.gq.partition.state.delay.DelayedBatch;
 import java.nio.charset.StandardCharsets;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,6 +39,7 @@ final class DuePlanner {
 
     private final PartitionStateMachine machine;
     private final Repeat.Calendar calendar;
+    private final Overlap overlap;
 
     /** A firing for another partition, to be sent once the draft that numbers it is committed. */
     record Outgoing(int partition, long sequence, Record record, Repeat repeat) {}
@@ -43,6 +47,7 @@ final class DuePlanner {
     DuePlanner(PartitionStateMachine machine, Repeat.Calendar calendar) {
         this.machine = machine;
         this.calendar = calendar;
+        this.overlap = new Overlap(machine);
     }
 
     /** @param postpone whether schedules stay due instead of firing */
@@ -70,15 +75,15 @@ final class DuePlanner {
                 draft.remove(entry.id());
                 draft.deliver(delayed.record(), entry.dueMs(), entry.compression(), machine.contents());
             } else if (named == null || named.partition() == ScheduleService.NAMES_PARTITION) {
-                draft.fire(firing(delayed, entry.dueMs()), entry.compression());
-                advance(draft, entry, delayed.repeat().orElseThrow(), nowMs);
+                boolean skipped = !fire(draft, firing(delayed, entry.dueMs(), named), entry.compression());
+                advance(draft, entry, delayed.repeat().orElseThrow(), nowMs, skipped);
             } else {
                 DelayEntry.Named pending = named.sequence() == 0 ? named.firing(++sequence, entry.dueMs()) : named;
                 draft.put(entry.rescheduled(nowMs + RESEND_MS, pending));
                 outgoing.add(new Outgoing(
                         named.partition(),
                         pending.sequence(),
-                        firing(delayed, pending.firingMs()),
+                        firing(delayed, pending.firingMs(), named),
                         delayed.repeat().orElseThrow()));
             }
         }
@@ -126,35 +131,62 @@ final class DuePlanner {
                 machine.delays().read(DelayIndex::confirmedBelow));
     }
 
-    /** Appends the firings that this partition does not have yet. */
-    void receive(DelayDraft draft, Firings firings) {
+    /** Appends the firings that this partition does not have yet, and returns the sequence numbers of the skipped ones. */
+    List<Long> receive(DelayDraft draft, Firings firings) {
+        List<Long> skipped = new ArrayList<>();
         Iterator<Long> sequences = firings.sequences().iterator();
         for (Record record :
                 RecordBatch.at(firings.batch(), firings.batch().position()).records()) {
             long sequence = sequences.next();
-            if (!machine.delays().received(sequence)) {
-                draft.fire(record, Compression.NONE);
+            boolean repeated = machine.delays().received(sequence);
+            if (repeated ? overlap.wasSkipped(record) : !fire(draft, record, Compression.NONE)) {
+                skipped.add(sequence);
+            }
+            if (!repeated) {
                 draft.received(sequence, firings.confirmedBelow());
             }
         }
+        return skipped;
+    }
+
+    /** Returns false if the firing is skipped. */
+    private boolean fire(DelayDraft draft, Record firing, Compression compression) {
+        if (overlap.skips(firing)) {
+            return false;
+        }
+        draft.fire(Overlap.unguarded(firing), compression);
+        return true;
     }
 
     /** Advances the schedules whose firings have arrived, unless they were replaced or deleted meanwhile. */
-    void confirm(DelayDraft draft, List<Outgoing> arrived, long nowMs) {
+    void confirm(DelayDraft draft, List<Outgoing> arrived, List<Long> skipped, long nowMs) {
         for (Outgoing firing : arrived) {
             DelayEntry entry =
                     machine.delays().read(index -> index.find(firing.record().offset()));
             DelayEntry.Named named = entry == null ? null : entry.named();
             if (entry != null && named != null && named.sequence() == firing.sequence()) {
-                advance(draft, entry.rescheduled(named.firingMs(), named.firing(0, 0)), firing.repeat(), nowMs);
+                advance(
+                        draft,
+                        entry.rescheduled(named.firingMs(), named.firing(0, 0)),
+                        firing.repeat(),
+                        nowMs,
+                        skipped.contains(firing.sequence()));
             }
         }
     }
 
-    private void advance(DelayDraft draft, DelayEntry fired, Repeat repeat, long nowMs) {
+    private void advance(DelayDraft draft, DelayEntry fired, Repeat repeat, long nowMs, boolean skipped) {
+        DelayEntry.Named named = fired.named();
         try {
-            draft.put(fired.rescheduled(
-                    repeat.nextMs(fired.dueMs(), Math.max(nowMs, fired.dueMs()), calendar), fired.named()));
+            if (named == null) {
+                draft.put(fired.rescheduled(
+                        repeat.nextMs(fired.dueMs(), Math.max(nowMs, fired.dueMs()), calendar), null));
+            } else {
+                Status status = machine.features().has(Feature.SCHEDULE_STATUS)
+                        ? named.status().after(fired.dueMs(), skipped)
+                        : named.status();
+                draft.put(new ScheduleTiming(fired, repeat, calendar).afterFiring(status, nowMs));
+            }
         } catch (IllegalArgumentException e) {
             LOG.warn(
                     "schedule has no next firing and ends group={} offset={} cause=\"{}\"",
@@ -166,7 +198,7 @@ final class DuePlanner {
     }
 
     /** Each firing of a recurring job is a job of its own, so its id includes the due time. */
-    private static Record firing(Delayed schedule, long dueMs) {
+    private static Record firing(Delayed schedule, long dueMs, DelayEntry.@Nullable Named named) {
         Record record = schedule.record();
         List<RecordHeader> headers = schedule.headers();
         String id = RecordHeaders.lastText(headers, BrokerHeaders.ID);
@@ -176,8 +208,9 @@ final class DuePlanner {
                     headers,
                     header -> header.key().equals(BrokerHeaders.ID),
                     List.of(new RecordHeader(
-                            BrokerHeaders.ID, StandardCharsets.UTF_8.encode(id + "@" + Instant.ofEpochMilli(dueMs)))));
+                            BrokerHeaders.ID, StandardCharsets.UTF_8.encode(JobEncoding.firingId(id, dueMs)))));
         }
-        return new Record(record.offset(), dueMs, record.key(), record.value(), headers);
+        Record firing = new Record(record.offset(), dueMs, record.key(), record.value(), headers);
+        return named == null ? firing : Overlap.guarded(firing, id, named.status());
     }
 }

@@ -22,10 +22,10 @@ public record Firings(ByteBuffer batch, List<Long> sequences, long confirmedBelo
     public interface Sender {
 
         /**
-         * Completes once the firings are committed. Safe to retry.
+         * Completes once the firings are committed, with the sequence numbers of those that were skipped. Safe to retry.
          *
          * @param source the group of partition 0
          */
-        CompletableFuture<Void> send(GroupId source, int partition, Firings firings);
+        CompletableFuture<List<Long>> send(GroupId source, int partition, Firings firings);
     }
 }

@@ -9,6 +9,7 @@ import io.gq.core.record.DelayedRecords.Delayed;
 import io.gq.core.record.RecordBatch;
 import io.gq.core.record.RecordBatches;
 import io.gq.core.record.Repeat;
+import io.gq.core.service.ScheduleService.Status;
 import io.gq.partition.state.delay.DelayEntry;
 import io.gq.partition.state.delay.TimedBatch;
 import io.gq.partition.table.Encoder;
@@ -22,7 +23,8 @@ record ScheduleDefinition(DelayEntry.Named named, Delayed first) {
     private static final int NAME_MAX = 200;
 
     /** @throws BrokerException INVALID_REQUEST or MESSAGE_TOO_LARGE; NOT_READY if the brokers agree on no time */
-    static ScheduleDefinition of(String name, int partition, ByteBuffer batch, DelayedDispatcher.Outside outside) {
+    static ScheduleDefinition of(
+            String name, int partition, ByteBuffer batch, boolean skipIfOpen, DelayedDispatcher.Outside outside) {
         checkName(name);
         RecordBatches.checkProduced(batch, Repeat.BYTES_MAX);
         RecordBatch header = RecordBatch.at(batch, batch.position());
@@ -38,6 +40,10 @@ record ScheduleDefinition(DelayEntry.Named named, Delayed first) {
         Repeat repeat = first.repeat().orElseThrow();
         BrokerHeaders options =
                 BrokerHeaders.of(header.records().iterator().next().headers());
+        if (skipIfOpen && options.id().isEmpty()) {
+            throw new BrokerException(
+                    ErrorCode.INVALID_REQUEST, "Only a schedule of jobs can skip a firing while the last job is open.");
+        }
         UUID timing = UUID.nameUUIDFromBytes(new Encoder()
                 .text(repeat.cron())
                 .text(repeat.everyMs() == 0 ? repeat.zone() : "")
@@ -45,7 +51,8 @@ record ScheduleDefinition(DelayEntry.Named named, Delayed first) {
                 .i64(options.deliverAtMs().orElse(-1))
                 .i64(options.deliverAfterMs().orElse(-1))
                 .toArray());
-        return new ScheduleDefinition(new DelayEntry.Named(name, partition, timing, 0, 0), first);
+        return new ScheduleDefinition(
+                new DelayEntry.Named(name, partition, timing, 0, 0, Status.NONE.skipIfOpen(skipIfOpen), 0), first);
     }
 
     static void checkName(String name) {
@@ -56,7 +63,7 @@ record ScheduleDefinition(DelayEntry.Named named, Delayed first) {
         }
     }
 
-    /** Returns the schedule's entry. A replacement keeps the id, and also the next firing if the timing is the same. */
+    /** Returns the schedule's entry. A replacement keeps the id, a pause and the last firing, and also the next firing if the timing is the same. */
     DelayEntry entry(@Nullable DelayEntry replaced) {
         DelayEntry entry = new DelayEntry(
                 replaced == null ? DelayEntry.UNASSIGNED : replaced.id(),
@@ -67,8 +74,16 @@ record ScheduleDefinition(DelayEntry.Named named, Delayed first) {
                 null,
                 named);
         DelayEntry.Named before = replaced == null ? null : replaced.named();
-        if (replaced == null || before == null || !before.timing().equals(named.timing())) {
+        if (replaced == null || before == null) {
             return entry;
+        }
+        Status status = before.status().skipIfOpen(named.status().skipIfOpen());
+        if (!before.timing().equals(named.timing())) {
+            if (before.sequence() != 0 && status.skipIfOpen()) {
+                // Without the outcome of that firing, the next one would not know which job to wait for.
+                throw new BrokerException(ErrorCode.NOT_READY, "The schedule is firing; try again.");
+            }
+            return ScheduleTiming.waiting(entry, named, status, first.dueMs());
         }
         if (before.sequence() != 0 && before.partition() != named.partition()) {
             // Only the old partition knows whether that firing has arrived.
@@ -76,6 +91,8 @@ record ScheduleDefinition(DelayEntry.Named named, Delayed first) {
                     ErrorCode.NOT_READY,
                     "The schedule is firing into partition " + before.partition() + "; try again.");
         }
-        return entry.rescheduled(replaced.dueMs(), named.firing(before.sequence(), before.firingMs()));
+        return entry.rescheduled(
+                replaced.dueMs(),
+                named.firing(before.sequence(), before.firingMs()).with(status, before.regularMs()));
     }
 }

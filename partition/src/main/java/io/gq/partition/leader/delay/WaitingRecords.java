@@ -2,6 +2,7 @@ package io.gq.partition.leader.delay;
 
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.record.BatchHeaders;
 import io.gq.core.record.BrokerHeaders;
 import io.gq.core.record.DecodeGate;
 import io.gq.core.record.DelayedRecords.Delayed;
@@ -15,13 +16,17 @@ import io.gq.partition.state.delay.DelayEntry;
 import io.gq.partition.state.delay.DelayTable;
 import io.gq.partition.state.delay.DelayedBatch;
 import io.gq.partition.state.level2.BatchDelays;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Looks up waiting records at either feature level, whether or not they are indexed yet. Reads the disk. */
 public record WaitingRecords(PartitionView log, DelayTable table) {
@@ -61,8 +66,34 @@ public record WaitingRecords(PartitionView log, DelayTable table) {
     }
 
     /** Returns delayed records, but no schedules, in offset order. Large records shorten the list; it is empty only if there are none. */
-    public List<Delayed> fromOffset(long offset, int max) {
-        return range(offset, Long.MAX_VALUE, max, delayed -> delayed.repeat().isEmpty());
+    public List<Delayed> between(long from, long to, int max) {
+        return from < to ? range(from, to, max, delayed -> delayed.repeat().isEmpty()) : List.of();
+    }
+
+    /** As {@link ScheduleService#named}. The rows are not in the order of the names, so this reads all names, but only the page's records. */
+    public List<Listed> named(String fromName, int max) {
+        NavigableSet<String> first = new TreeSet<>();
+        for (List<String> names = namesAfter(""); !names.isEmpty(); names = namesAfter(names.get(names.size() - 1))) {
+            names.stream().filter(name -> name.compareTo(fromName) >= 0).forEach(first::add);
+            while (first.size() > max) {
+                first.pollLast();
+            }
+        }
+        return first.stream().flatMap(name -> named(name).stream()).toList();
+    }
+
+    private List<String> namesAfter(String name) {
+        return table.read(index -> index.names(name, BATCHES_PAGE));
+    }
+
+    public Optional<Listed> named(String name) {
+        List<Listed> found = new ArrayList<>(1);
+        DelayEntry entry = table.read(index -> index.named(name));
+        if (entry != null) {
+            var position = new ScheduleService.Position(entry.dueMs(), ScheduleService.NAMES_PARTITION, entry.id());
+            reading(reader -> found.add(listed(position, reader.read(entry), entry.named(), VALUE_BYTES_LISTED)));
+        }
+        return found.stream().findFirst();
     }
 
     /** Returns the first matching records and schedules whose offsets are in the range. */
@@ -160,12 +191,7 @@ public record WaitingRecords(PartitionView log, DelayTable table) {
             for (DelayEntry entry :
                     table.read(index -> index.byDue(page.fromMs(), page.fromOffset(partition), page.max() + 1))) {
                 var position = new ScheduleService.Position(entry.dueMs(), partition, entry.id());
-                page.offer(
-                        position,
-                        () -> listed(
-                                position,
-                                reader.read(entry),
-                                entry.named() == null ? "" : entry.named().name()));
+                page.offer(position, () -> listed(position, reader.read(entry), entry.named(), Integer.MAX_VALUE));
             }
         });
     }
@@ -185,7 +211,7 @@ public record WaitingRecords(PartitionView log, DelayTable table) {
                 reader.visit(batch, table, delayed -> {
                     var position = new ScheduleService.Position(
                             delayed.dueMs(), partition, delayed.record().offset());
-                    page.offer(position, () -> listed(position, delayed, ""));
+                    page.offer(position, () -> listed(position, delayed, null, Integer.MAX_VALUE));
                     return true;
                 });
             }
@@ -211,15 +237,18 @@ public record WaitingRecords(PartitionView log, DelayTable table) {
         }
     }
 
-    private static Listed listed(ScheduleService.Position position, Delayed delayed, String name) {
+    private static Listed listed(
+            ScheduleService.Position position, Delayed delayed, DelayEntry.@Nullable Named named, int keyBytesMax) {
         Record record = delayed.record();
         return new Listed(
                 position,
-                PayloadReader.copy(record.key(), Integer.MAX_VALUE),
+                PayloadReader.copy(record.key(), keyBytesMax),
                 PayloadReader.copy(record.value(), VALUE_BYTES_LISTED),
                 delayed.repeat(),
-                name,
+                named == null ? "" : named.name(),
                 RecordHeaders.lastText(record.headers(), BrokerHeaders.ID),
-                RecordHeaders.lastText(record.headers(), BrokerHeaders.JOB_TYPE));
+                RecordHeaders.lastText(record.headers(), BrokerHeaders.JOB_TYPE),
+                named == null ? ScheduleService.Status.NONE : named.status(),
+                BatchHeaders.awaited(record.headers()));
     }
 }

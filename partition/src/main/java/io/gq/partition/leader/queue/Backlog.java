@@ -211,7 +211,7 @@ final class Backlog {
         Record record = draft.log.record(offset);
         Mark mark = record == null ? Mark.NONE : Mark.of(record, draft.layout);
         return queue.level3()
-                ? mark
+                ? mark.storable(queue.machine().features())
                 : QueueCommands.mark(mark.key(), mark.priority(), draft.layout.keys(), mark.tags());
     }
 }

@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class EntryDraft {
 
-    /** Raft accepts commands of up to 256 KB. A task that starts below this size may add up to 60 KB. */
-    static final int BYTES_MAX = 192 << 10;
+    /** Raft accepts commands of up to 256 KB. A task that starts below this size may add a result of 64 KB, or other steps of about that size. */
+    static final int BYTES_MAX = 184 << 10;
 
     private static final int READ_BYTES_MAX = 32 << 20;
 

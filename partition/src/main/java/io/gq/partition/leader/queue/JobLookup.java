@@ -2,6 +2,8 @@ package io.gq.partition.leader.queue;
 
 import io.gq.core.queue.Attempt;
 import io.gq.core.queue.Job;
+import io.gq.core.record.BatchHeaders;
+import io.gq.core.record.BrokerHeaders;
 import io.gq.core.record.DelayedRecords;
 import io.gq.core.record.Record;
 import io.gq.partition.leader.delay.WaitingRecords;
@@ -146,24 +148,48 @@ public final class JobLookup {
      * @param state null for all
      */
     public List<Job> list(Job.@Nullable State state, long fromOffset, int max) {
-        return log.decoding(() -> listByState(state, fromOffset, max));
+        return log.decoding(() -> listByState(state, fromOffset, Long.MAX_VALUE, max));
     }
 
-    private List<Job> listByState(Job.@Nullable State state, long fromOffset, int max) {
+    /** Like {@link #list}, in descending order from an offset, exclusive. */
+    public List<Job> listNewest(Job.@Nullable State state, long beforeOffset, int max) {
+        List<Job> jobs = new ArrayList<>();
+        long end = Math.min(beforeOffset, machine.appliedOffset());
+        // The tables are read forwards, so this adapts a window until it holds no more jobs than are wanted.
+        for (long span = max; jobs.size() < max && end > 0; ) {
+            int wanted = max - jobs.size();
+            long from = Math.max(0, end - span);
+            long to = end;
+            List<Job> window = log.decoding(() -> listByState(state, from, to, wanted + 1));
+            if (window.size() > wanted) {
+                span = Math.max(wanted, (to - from) / 2);
+            } else {
+                for (int i = window.size() - 1; i >= 0; i--) {
+                    jobs.add(window.get(i));
+                }
+                end = from;
+                span = 2 * (to - from);
+            }
+        }
+        return jobs;
+    }
+
+    private List<Job> listByState(Job.@Nullable State state, long fromOffset, long toOffset, int max) {
         long backlog = queue.read(view -> view.head().next()).orElse(Long.MAX_VALUE);
         NavigableMap<Long, Job> jobs = new TreeMap<>();
         if (state == null || state == Job.State.SCHEDULED) {
-            listDelayed(fromOffset, max).forEach(job -> jobs.put(job.offset(), job));
+            listDelayed(fromOffset, toOffset, max).forEach(job -> jobs.put(job.offset(), job));
         }
-        listRows(state, fromOffset, max).forEach(job -> jobs.put(job.offset(), job));
+        listRows(state, fromOffset, toOffset, max).forEach(job -> jobs.put(job.offset(), job));
         if ((state == null || state == Job.State.PENDING)
                 && jobs.headMap(backlog).size() < max) {
-            listBacklog(Math.max(fromOffset, backlog), max).forEach(job -> jobs.putIfAbsent(job.offset(), job));
+            listBacklog(Math.max(fromOffset, backlog), toOffset, max)
+                    .forEach(job -> jobs.putIfAbsent(job.offset(), job));
         }
         return jobs.values().stream().limit(max).toList();
     }
 
-    private List<Job> listRows(Job.@Nullable State state, long fromOffset, int max) {
+    private List<Job> listRows(Job.@Nullable State state, long fromOffset, long toOffset, int max) {
         List<State> states = State.ALL.stream()
                 .filter(one -> state == null || one.ofJob() == state)
                 .toList();
@@ -171,8 +197,8 @@ public final class JobLookup {
         long next = fromOffset;
         while (jobs.size() < max) {
             long from = next;
-            List<Found> page = queue.read(view ->
-                            view.deliveries(states, from, Long.MAX_VALUE, Math.min(max, PAGE)).entrySet().stream()
+            List<Found> page = queue.read(
+                            view -> view.deliveries(states, from, toOffset, Math.min(max, PAGE)).entrySet().stream()
                                     .map(row -> found(view, row.getKey(), row.getValue()))
                                     .toList())
                     .orElse(List.of());
@@ -197,10 +223,10 @@ public final class JobLookup {
                 && holders(job.id(), job.key()).stream().anyMatch(holder -> holder.offset() > job.offset());
     }
 
-    private List<Job> listBacklog(long from, int max) {
+    private List<Job> listBacklog(long from, long to, int max) {
         List<Job> jobs = new ArrayList<>();
         long span = Math.min(
-                machine.lastStableOffset() - from,
+                Math.min(to, machine.lastStableOffset()) - from,
                 machine.config().deduplicationMs() > 0 ? Long.MAX_VALUE : PLAIN_BACKLOG_MAX);
         for (long next = nextRecord(from, from + span);
                 next - from < span && jobs.size() < max;
@@ -230,11 +256,11 @@ public final class JobLookup {
         return offset;
     }
 
-    private List<Job> listDelayed(long fromOffset, int max) {
+    private List<Job> listDelayed(long fromOffset, long toOffset, int max) {
         List<Job> jobs = new ArrayList<>();
         long next = fromOffset;
         while (jobs.size() < max) {
-            List<DelayedRecords.Delayed> page = delayed.fromOffset(next, Math.min(max, PAGE));
+            List<DelayedRecords.Delayed> page = delayed.between(next, toOffset, Math.min(max, PAGE));
             if (page.isEmpty()) {
                 break;
             }
@@ -296,7 +322,25 @@ public final class JobLookup {
                 found.history(),
                 lease == null ? "" : lease.progress(),
                 delivery.letter(),
-                payload && record != null ? copy(record.value()) : null);
+                payload && record != null ? copy(record.value()) : null,
+                times(found, record),
+                mark.batch(),
+                record != null && dueMs == BrokerHeaders.NEVER_MS ? BatchHeaders.awaited(record.headers()) : "");
+    }
+
+    private static Job.Times times(Found found, @Nullable Record record) {
+        Delivery delivery = found.delivery();
+        List<Attempt> history = found.history();
+        // A dead job's row has the time at which its letter was written.
+        long endedMs = found.state() == Job.State.DEAD && !history.isEmpty()
+                ? history.get(history.size() - 1).endedMs()
+                : State.ENDED.contains(delivery.state()) ? delivery.timeMs() : 0;
+        return new Job.Times(
+                delivery.enqueuedMs() == 0 && record != null
+                        ? Math.max(0, record.timestampMs())
+                        : delivery.enqueuedMs(),
+                delivery.startedMs(),
+                endedMs);
     }
 
     /** A slice would keep the whole decompressed batch in memory. */

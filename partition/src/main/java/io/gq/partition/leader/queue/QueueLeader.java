@@ -58,6 +58,7 @@ public final class QueueLeader {
     private final EntryPipeline pipeline;
     private final TailDelivery tailDelivery;
     private final LetterLedger letters;
+    private final BatchLedger batches;
     private final BacklogSize backlogSize;
     private final LargeBatchGate largeBatches;
     private final VerifiedBatches verified = new VerifiedBatches();
@@ -119,8 +120,9 @@ public final class QueueLeader {
         this.throttle = new FixedShare(policy.limits(), partition, partitions);
         this.startMs = machine.queues().read(id, queue -> queue.head().timeMs()).orElse(0L);
         this.startNs = outside.nanoTime().getAsLong();
-        this.pipeline = new EntryPipeline(
-                new LeaderContext(machine, group, outside.clock()), outside, this::newDraft, this::applied, this::wake);
+        LeaderContext leader = new LeaderContext(machine, group, outside.clock());
+        this.pipeline = new EntryPipeline(leader, outside, this::newDraft, this::applied, this::wake);
+        this.batches = new BatchLedger(this::context, pipeline, leader);
         this.letters = new LetterLedger(this::context, pipeline, appender, outside.agreedMs());
         this.tailDelivery = new TailDelivery(pipeline, this::context, this::logTimeMs, () -> {
             if (!listeners.isEmpty()) {
@@ -254,6 +256,10 @@ public final class QueueLeader {
 
     public JobLookup jobs() {
         return new JobLookup(context(), logTimeMs(), outside.clock().millis());
+    }
+
+    public BatchLedger batches() {
+        return batches;
     }
 
     public LetterLedger letters() {

@@ -1,10 +1,12 @@
 package io.gq.partition.leader.queue;
 
+import io.gq.core.Feature;
 import io.gq.core.queue.Settlement;
 import io.gq.partition.state.queue.Delivery;
 import io.gq.partition.state.queue.OffsetRange;
 import io.gq.partition.state.queue.QueueResult;
 import io.gq.partition.state.queue.QueueStep;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** Turns settlements into steps, and responds with the offsets of each that the worker no longer held. */
 final class SettleTask implements QueueTask<List<SettleTask.Rejected>> {
 
-    /** With one more piece, a task stays within what {@link EntryDraft#BYTES_MAX} leaves. */
+    /** Only a single result makes a task larger. Either stays within what {@link EntryDraft#BYTES_MAX} leaves. */
     private static final int BYTES_MAX = 40 << 10;
 
     private static final int STEP_BYTES = 40;
@@ -37,24 +39,42 @@ final class SettleTask implements QueueTask<List<SettleTask.Rejected>> {
         List<SettleTask> tasks = new ArrayList<>(List.of(new SettleTask()));
         for (int i = 0; i < settlements.size(); i++) {
             Settlement settlement = settlements.get(i);
-            String text = shortened(settlement);
+            String text = limited(settlement, true);
+            int bytes = STEP_BYTES + UTF8_BYTES_PER_CHAR * text.length();
             long size = settlement.kind() == Settlement.Kind.RETRY ? 1 : settlement.to() - settlement.from();
             for (long from = settlement.from(); from < settlement.to(); from += size) {
-                if (tasks.get(tasks.size() - 1).bytes >= BYTES_MAX) {
+                int taken = tasks.get(tasks.size() - 1).bytes;
+                if (taken > 0 && taken + bytes > BYTES_MAX) {
                     tasks.add(new SettleTask());
                 }
                 SettleTask task = tasks.get(tasks.size() - 1);
                 task.pieces.add(new Piece(i, settlement, new OffsetRange(from, from + size), text));
-                task.bytes += STEP_BYTES + UTF8_BYTES_PER_CHAR * text.length();
+                task.bytes += bytes;
             }
         }
         return tasks;
     }
 
-    /** Keeps both ends of a long text: an exception starts with its point, and a program's output ends with it. */
-    private static String shortened(Settlement settlement) {
+    /** @param details whether the cluster has {@link Feature#JOB_DETAILS} */
+    private static String limited(Settlement settlement, boolean details) {
         String text = settlement.text();
-        int max = settlement.kind() == Settlement.Kind.ACKNOWLEDGE ? Settlement.RESULT_MAX : Settlement.TEXT_MAX;
+        return switch (settlement.kind()) {
+            case ACKNOWLEDGE ->
+                details ? storedResult(text) : text.substring(0, Math.min(text.length(), Settlement.RESULT_MAX));
+            case RETRY, REJECT -> shortened(text, details ? Settlement.CAUSE_MAX : Settlement.TEXT_MAX);
+            default -> shortened(text, Settlement.TEXT_MAX);
+        };
+    }
+
+    /** A part of a result would be taken for the whole, and a rejection would run the job again. */
+    private static String storedResult(String text) {
+        boolean fits = UTF8_BYTES_PER_CHAR * (long) text.length() <= Settlement.RESULT_BYTES_MAX
+                || text.getBytes(StandardCharsets.UTF_8).length <= Settlement.RESULT_BYTES_MAX;
+        return fits ? text : Settlement.RESULT_DROPPED;
+    }
+
+    /** Keeps both ends of a long text: an exception starts with its point, and a program's output ends with it. */
+    private static String shortened(String text, int max) {
         if (text.length() <= max) {
             return text;
         }
@@ -87,15 +107,18 @@ final class SettleTask implements QueueTask<List<SettleTask.Rejected>> {
         OffsetRange offsets = piece.offsets();
         long token = piece.settlement().token();
         Duration delay = piece.settlement().delay();
+        boolean details =
+                draft.queue.level3() && draft.queue.machine().features().has(Feature.JOB_DETAILS);
+        String text = details ? piece.text() : limited(piece.settlement(), false);
         return switch (kind) {
-            case ACKNOWLEDGE -> new QueueStep.Acknowledge(offsets, token, piece.text());
+            case ACKNOWLEDGE -> new QueueStep.Acknowledge(offsets, token, text);
             case RELEASE -> new QueueStep.Release(offsets, token, draft.nowMs + delay.toMillis(), 0);
             case EXTEND, START ->
                 new QueueStep.Extend(
                         offsets,
                         token,
                         draft.nowMs + (delay.isZero() ? draft.queue.policy().lease() : delay).toMillis(),
-                        piece.text(),
+                        text,
                         kind == Settlement.Kind.START);
             case RETRY -> {
                 // The worker learned its token from an applied entry, so no forecast is needed.
@@ -104,9 +127,9 @@ final class SettleTask implements QueueTask<List<SettleTask.Rejected>> {
                         .orElse(null);
                 yield delivery == null
                         ? new QueueStep.Retry(offsets, token, draft.nowMs, "")
-                        : draft.failure(offsets.from(), delivery, token, delay, piece.text());
+                        : draft.failure(offsets.from(), delivery, token, delay, text);
             }
-            case REJECT -> new QueueStep.Bury(offsets, token, piece.text());
+            case REJECT -> new QueueStep.Bury(offsets, token, text);
             case CANCEL -> new QueueStep.Cancel(offsets);
             case RUN_NOW -> new QueueStep.RunNow(offsets);
             case UNRECEIVED ->

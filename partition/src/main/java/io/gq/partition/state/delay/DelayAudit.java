@@ -14,6 +14,8 @@ public record DelayAudit(RowAudit audit, Payloads payloads) {
 
     private static final String ENTRIES = "delayed records";
     private static final String SCHEDULES = "schedules";
+    private static final String MEMBERS = "delayed jobs by batch";
+    private static final String COMPLETIONS = "completion jobs by batch";
     private static final String COUNTERPART = "the same delayed record in each index";
     private static final int BATCH_BYTES = 2 * Long.BYTES + Integer.BYTES;
 
@@ -62,6 +64,8 @@ public record DelayAudit(RowAudit audit, Payloads payloads) {
                 new byte[0],
                 COUNTERPART);
         audit.balance(ENTRIES, -1);
+        audit.balance(MEMBERS, -weight(entry.batches().member()));
+        audit.balance(COMPLETIONS, -weight(entry.batches().awaited()));
         audit.balance(SCHEDULES, entry.recurring() ? -1 : 0);
     }
 
@@ -90,8 +94,19 @@ public record DelayAudit(RowAudit audit, Payloads payloads) {
             case 0 -> audit.require(row.value().length == Long.BYTES, "the id of a schedule");
             case 2 -> audit.requireSizes(row, 2, Long.BYTES);
             case 1, 3 -> audit.requireSizes(row, 2 + Long.BYTES, 0);
+            case 4 -> {
+                long weight = weight(key.text());
+                Decoder counts = new Decoder(row.value());
+                audit.balance(MEMBERS, weight * counts.i64());
+                audit.balance(COMPLETIONS, weight * counts.i64());
+            }
             default -> {}
         }
+    }
+
+    /** One weighted sum checks the counters of all batches. */
+    private static long weight(String batch) {
+        return batch.isEmpty() ? 0 : batch.hashCode() | 1;
     }
 
     private void counted(Row row, Decoder key) {

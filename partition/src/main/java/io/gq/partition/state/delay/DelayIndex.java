@@ -1,5 +1,6 @@
 package io.gq.partition.state.delay;
 
+import io.gq.core.queue.BatchTally;
 import io.gq.partition.table.Decoder;
 import io.gq.partition.table.Encoder;
 import io.gq.partition.table.OrderedRows;
@@ -20,12 +21,14 @@ import org.jspecify.annotations.Nullable;
  *   e storedAt i64, id i64    empty
  *   n 0 name text             id i64
  *   n 1 sequence i64          empty; a firing that is not yet confirmed
+ *   n 4 batch text            its delayed jobs i64, the completion jobs that wait for it i64
  * </pre>
  */
 public final class DelayIndex {
 
     private static final byte[] HEAD = RowPrefix.DELAY_BATCHES.key(0);
     private static final byte[] NAMES = RowPrefix.SCHEDULES.key(0);
+    private static final byte[] BATCHES = RowPrefix.SCHEDULES.key(4);
     private static final byte[] EMPTY = {};
 
     private final Rows rows;
@@ -69,6 +72,7 @@ public final class DelayIndex {
                 lastSequence = Math.max(lastSequence, named.sequence());
             }
         }
+        count(entry.batches(), 1);
         entries++;
         schedules += entry.recurring() ? 1 : 0;
     }
@@ -86,8 +90,31 @@ public final class DelayIndex {
             rows.delete(nameKey(named.name()));
             unconfirmed.delete(unconfirmed.key().i64(named.sequence()));
         }
+        count(entry.batches(), -1);
         entries--;
         schedules -= entry.recurring() ? 1 : 0;
+    }
+
+    private void count(DelayEntry.Batches batches, int change) {
+        count(batches.member(), change, 0);
+        count(batches.awaited(), 0, change);
+    }
+
+    private void count(String batch, int open, int waiting) {
+        if (batch.isEmpty()) {
+            return;
+        }
+        BatchTally tally = batch(batch);
+        if (tally.open() + open == 0 && tally.waiting() + waiting == 0) {
+            rows.delete(batchKey(batch));
+        } else {
+            rows.put(
+                    batchKey(batch),
+                    new Encoder()
+                            .i64(tally.open() + open)
+                            .i64(tally.waiting() + waiting)
+                            .toArray());
+        }
     }
 
     /** Ends the changes of one entry. */
@@ -142,6 +169,23 @@ public final class DelayIndex {
         return id == null ? null : find(Decoder.lastI64(id));
     }
 
+    /** Returns the names of schedules that follow one, or the first for the empty name, in the order of their rows. */
+    public List<String> names(String after, int max) {
+        return rows.scan(Rows.after(nameKey(after)), Rows.after(NAMES), max).stream()
+                .map(row -> new Decoder(row.key(), NAMES.length).text())
+                .toList();
+    }
+
+    /** Counts the delayed jobs of a batch, and the completion jobs that wait for it. */
+    public BatchTally batch(String name) {
+        byte[] row = entries == 0 ? null : rows.get(batchKey(name));
+        if (row == null) {
+            return BatchTally.NONE;
+        }
+        Decoder in = new Decoder(row);
+        return new BatchTally(in.i64(), 0, 0, 0, in.i64(), 0, 0);
+    }
+
     /** Returns the first entries in id order, starting at the given id. */
     public List<DelayEntry> byId(long id, int max) {
         return decode(byId.scan(byId.key().i64(id), max));
@@ -168,6 +212,10 @@ public final class DelayIndex {
         return found.stream()
                 .map(row -> DelayEntry.decode(new Decoder(row.value())))
                 .toList();
+    }
+
+    private static byte[] batchKey(String batch) {
+        return new Encoder(BATCHES).text(batch).toArray();
     }
 
     private static byte[] nameKey(String name) {

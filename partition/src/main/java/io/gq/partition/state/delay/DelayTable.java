@@ -229,6 +229,11 @@ public final class DelayTable implements FeatureTable {
                 max);
     }
 
+    /** Returns the first batches, by offset, that the leader has neither indexed nor found to be uniform. */
+    public List<DelayedBatch> unindexed(int max) {
+        return read(unused -> unindexed.byOffset(0, max));
+    }
+
     /** As {@link DelayedBatches#byDue}, for uniform batches. */
     public List<DelayedBatch> uniformByDue(long dueMs, long offset, int max) {
         return read(unused -> uniform.byDue(dueMs, offset, max));

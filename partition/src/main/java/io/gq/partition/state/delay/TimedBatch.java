@@ -2,6 +2,7 @@ package io.gq.partition.state.delay;
 
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.record.BatchHeaders;
 import io.gq.core.record.BatchLimit;
 import io.gq.core.record.BrokerHeaders;
 import io.gq.core.record.DecodeGate;
@@ -33,8 +34,10 @@ import java.util.stream.Stream;
  * @param batches end to end
  * @param delayed of these, with offsets counted from the first record
  * @param ids of the records, except schedules: only their firings are jobs. At most one more than {@link RecordIds#MAX}
+ * @param seals whether one of the records is the completion job of a batch of jobs
  */
-public record TimedBatch(ByteBuffer batches, List<DelayedBatch> delayed, List<RecordIds.Id> ids, Recurring recurring) {
+public record TimedBatch(
+        ByteBuffer batches, List<DelayedBatch> delayed, List<RecordIds.Id> ids, Recurring recurring, boolean seals) {
 
     /** Which schedules the batch creates. */
     public enum Recurring {
@@ -49,6 +52,10 @@ public record TimedBatch(ByteBuffer batches, List<DelayedBatch> delayed, List<Re
         ids = List.copyOf(ids);
     }
 
+    public TimedBatch(ByteBuffer batches, List<DelayedBatch> delayed, List<RecordIds.Id> ids, Recurring recurring) {
+        this(batches, delayed, ids, recurring, false);
+    }
+
     private static final int REPEATED_MAX = 2_000;
 
     /** Every run becomes a batch, and all of them share one entry. */
@@ -61,6 +68,7 @@ public record TimedBatch(ByteBuffer batches, List<DelayedBatch> delayed, List<Re
         /** Of a record that is to come again: its first time is written into it. */
         private boolean changed;
 
+        private boolean seals;
         private final boolean waits;
         private long dueMs = Long.MAX_VALUE;
 
@@ -121,7 +129,8 @@ public record TimedBatch(ByteBuffer batches, List<DelayedBatch> delayed, List<Re
                 }
             }
         }
-        return Optional.of(new TimedBatch(join(parts), delayed, ids, recurring));
+        return Optional.of(new TimedBatch(
+                join(parts), delayed, ids, recurring, runs.stream().anyMatch(run -> run.seals)));
     }
 
     /** A delayed record must still fit into a batch when the broker has recompressed it. */
@@ -155,7 +164,8 @@ public record TimedBatch(ByteBuffer batches, List<DelayedBatch> delayed, List<Re
         int number = 0;
         for (Record record : records) {
             BrokerHeaders asked = asked(record, number);
-            long dueMs = asked.delayed() ? dueMs(asked, now, calendar, number) : Long.MIN_VALUE;
+            boolean seals = seals(record, asked, number);
+            long dueMs = asked.delayed() ? dueMs(asked, seals, now, calendar, number) : Long.MIN_VALUE;
             boolean waits = asked.repeat().isPresent() || (asked.delayed() && dueMs > now.orElseThrow());
             if (waits) {
                 checkDeliverable(batch, record, number);
@@ -176,6 +186,7 @@ public record TimedBatch(ByteBuffer batches, List<DelayedBatch> delayed, List<Re
             if (firstFirings.size() > REPEATED_MAX) {
                 throw tooManyRecurring(firstFirings.size());
             }
+            run.seals |= seals;
             run.changed |= asked.repeat().isPresent();
             run.dueMs = Math.min(run.dueMs, dueMs);
             number++;
@@ -191,6 +202,14 @@ public record TimedBatch(ByteBuffer batches, List<DelayedBatch> delayed, List<Re
         }
     }
 
+    private static boolean seals(Record record, BrokerHeaders asked, int number) {
+        try {
+            return BatchHeaders.check(record.headers(), asked);
+        } catch (IllegalArgumentException e) {
+            throw new InvalidRecordsException(ErrorCode.INVALID_REQUEST, number, String.valueOf(e.getMessage()), e);
+        }
+    }
+
     private static Record dated(Record record, long dueMs) {
         return new Record(
                 record.offset(),
@@ -200,7 +219,8 @@ public record TimedBatch(ByteBuffer batches, List<DelayedBatch> delayed, List<Re
                 DelayedRecords.until(dueMs, record.headers()));
     }
 
-    private static long dueMs(BrokerHeaders asked, OptionalLong now, Repeat.Calendar calendar, int number) {
+    private static long dueMs(
+            BrokerHeaders asked, boolean seals, OptionalLong now, Repeat.Calendar calendar, int number) {
         if (now.isEmpty()) {
             throw new BrokerException(
                     ErrorCode.NOT_READY,
@@ -208,7 +228,7 @@ public record TimedBatch(ByteBuffer batches, List<DelayedBatch> delayed, List<Re
                             + " (expected: clocks that are right)");
         }
         long dueMs = firstMs(asked, now.getAsLong(), calendar, number);
-        if (asked.deliverAtMs().isPresent() && dueMs - now.getAsLong() > BrokerHeaders.TIME_MS_MAX) {
+        if (!seals && asked.deliverAtMs().isPresent() && dueMs - now.getAsLong() > BrokerHeaders.TIME_MS_MAX) {
             throw new InvalidRecordsException(
                     ErrorCode.INVALID_REQUEST,
                     number,

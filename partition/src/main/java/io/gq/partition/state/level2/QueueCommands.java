@@ -112,7 +112,8 @@ public final class QueueCommands {
                     SALT,
                     DETACH_LETTER,
                     ATTACH_LETTER,
-                    FORGET_LETTER -> throw unsupported();
+                    FORGET_LETTER,
+                    FORGET_BATCH -> throw unsupported();
         };
     }
 

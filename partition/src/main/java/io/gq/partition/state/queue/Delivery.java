@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  * @param suspicion raised when its lease expires; from {@link #SUSPECT} on it is isolated from other suspects
  * @param history how many {@link Attempt} rows were ever written for it
  * @param letter the dead letter of a BURIED job, until retention deletes it
+ * @param enqueuedMs the wall time at which it was entered; stored only if the mark is {@linkplain Mark#timed timed}, and otherwise 0
+ * @param startedMs likewise, the wall time of its last lease
  */
 public record Delivery(
         State state,
@@ -33,7 +35,9 @@ public record Delivery(
         int suspicion,
         int history,
         Mark mark,
-        @Nullable LetterId letter) {
+        @Nullable LetterId letter,
+        long enqueuedMs,
+        long startedMs) {
 
     public static final int SUSPECT = 2;
 
@@ -64,6 +68,11 @@ public record Delivery(
         }
     }
 
+    public Delivery(
+            State state, long timeMs, int attempts, int suspicion, int history, Mark mark, @Nullable LetterId letter) {
+        this(state, timeMs, attempts, suspicion, history, mark, letter, 0, 0);
+    }
+
     /** A record without any history. */
     public static Delivery of(State state, Mark mark) {
         return new Delivery(state, 0, 0, 0, 0, mark, null);
@@ -74,39 +83,58 @@ public record Delivery(
     }
 
     Delivery in(State newState, long newTimeMs) {
-        return new Delivery(newState, newTimeMs, attempts, suspicion, history, mark, letter);
+        return new Delivery(newState, newTimeMs, attempts, suspicion, history, mark, letter, enqueuedMs, startedMs);
+    }
+
+    Delivery enqueuedAt(long wallMs) {
+        return new Delivery(state, timeMs, attempts, suspicion, history, mark, letter, wallMs, startedMs);
+    }
+
+    Delivery leasedAt(long wallMs) {
+        return new Delivery(State.LEASED, 0, attempts, suspicion, history, mark, letter, enqueuedMs, wallMs);
     }
 
     Delivery failed() {
-        return new Delivery(state, timeMs, attempts + 1, suspicion, history, mark, letter);
+        return new Delivery(state, timeMs, attempts + 1, suspicion, history, mark, letter, enqueuedMs, startedMs);
     }
 
     Delivery withSuspicion(int level) {
-        return new Delivery(state, timeMs, attempts, Math.min(SUSPECT, level), history, mark, letter);
+        return new Delivery(
+                state, timeMs, attempts, Math.min(SUSPECT, level), history, mark, letter, enqueuedMs, startedMs);
     }
 
     Delivery withHistory(int count) {
-        return new Delivery(state, timeMs, attempts, suspicion, count, mark, letter);
+        return new Delivery(state, timeMs, attempts, suspicion, count, mark, letter, enqueuedMs, startedMs);
     }
 
     Delivery withMark(Mark newMark) {
-        return new Delivery(state, timeMs, attempts, suspicion, history, newMark, letter);
+        return new Delivery(state, timeMs, attempts, suspicion, history, newMark, letter, enqueuedMs, startedMs);
     }
 
     Delivery withLetter(@Nullable LetterId newLetter) {
-        return new Delivery(state, timeMs, attempts, suspicion, history, mark, newLetter);
+        return new Delivery(state, timeMs, attempts, suspicion, history, mark, newLetter, enqueuedMs, startedMs);
     }
 
     /** The state is part of the row's key. */
     byte[] encode() {
         Encoder out = mark.encode(
                 new Encoder().i64(timeMs).i32(attempts).u8(suspicion).i32(history));
+        if (mark.timed()) {
+            out.i64(enqueuedMs).i64(startedMs);
+        }
         return (letter == null ? out : out.letter(letter)).toArray();
     }
 
     static Delivery decode(State state, byte[] row) {
         Decoder in = new Decoder(row);
-        return new Delivery(
-                state, in.i64(), in.i32(), in.u8(), in.i32(), Mark.decode(in), in.hasRemaining() ? in.letter() : null);
+        long timeMs = in.i64();
+        int attempts = in.i32();
+        int suspicion = in.u8();
+        int history = in.i32();
+        Mark mark = Mark.decode(in);
+        long enqueuedMs = mark.timed() ? in.i64() : 0;
+        long startedMs = mark.timed() ? in.i64() : 0;
+        LetterId letter = in.hasRemaining() ? in.letter() : null;
+        return new Delivery(state, timeMs, attempts, suspicion, history, mark, letter, enqueuedMs, startedMs);
     }
 }

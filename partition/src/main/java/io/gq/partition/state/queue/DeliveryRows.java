@@ -108,7 +108,7 @@ final class DeliveryRows {
                 new Encoder()
                         .i64(attempt.endedMs())
                         .text(attempt.worker())
-                        .text(attempt.text())
+                        .longText(attempt.text())
                         .toArray());
         return delivery.withHistory(delivery.history() + 1);
     }
@@ -117,7 +117,7 @@ final class DeliveryRows {
         List<Attempt> history = new ArrayList<>();
         for (int n = firstKept(delivery); n < delivery.history(); n++) {
             Decoder in = new Decoder(Objects.requireNonNull(rows.get(attemptKey(offset, n))));
-            history.add(new Attempt(in.i64(), in.text(), in.text()));
+            history.add(new Attempt(in.i64(), in.text(), in.longText()));
         }
         return history;
     }

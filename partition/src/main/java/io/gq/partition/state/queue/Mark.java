@@ -1,5 +1,8 @@
 package io.gq.partition.state.queue;
 
+import io.gq.core.Feature;
+import io.gq.core.Features;
+import io.gq.core.record.BatchHeaders;
 import io.gq.core.record.BrokerHeaders;
 import io.gq.core.record.Record;
 import io.gq.core.record.RecordHeader;
@@ -18,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param id the job's id, or empty
  * @param keyText the start of a job's key, for display
  * @param hasOptions whether the record may have its own time to live, attempt limit or backoff
+ * @param timed whether its {@link Delivery} stores times, which a job's does from feature level 4 on
+ * @param batch the batch that counts the job, or empty
  */
 public record Mark(
         long key,
@@ -27,7 +32,9 @@ public record Mark(
         String type,
         String id,
         String keyText,
-        boolean hasOptions) {
+        boolean hasOptions,
+        boolean timed,
+        String batch) {
 
     public static final long NO_KEY = 0;
 
@@ -41,12 +48,27 @@ public record Mark(
     private static final int LIMITED = 2;
     private static final int OPTIONS = 4;
     private static final int KEY_IS_ID = 8;
+    private static final int TIMED = 16;
+    private static final int IN_BATCH = 32;
 
     public Mark {
         if (priority < 0 || priority > BrokerHeaders.PRIORITY_MAX) {
             throw new IllegalArgumentException(
                     "priority: " + priority + " (expected: 0 to " + BrokerHeaders.PRIORITY_MAX + ")");
         }
+    }
+
+    /** A mark as feature level 3 stores it. */
+    public Mark(
+            long key,
+            boolean limited,
+            int priority,
+            String tags,
+            String type,
+            String id,
+            String keyText,
+            boolean hasOptions) {
+        this(key, limited, priority, tags, type, id, keyText, hasOptions, false, "");
     }
 
     public static Mark of(Record record, QueueLayout layout) {
@@ -65,7 +87,16 @@ public record Mark(
                 headers.id().isPresent() ? text(record.key()) : "",
                 headers.timeToLiveMs().isPresent()
                         || headers.attemptsMax().isPresent()
-                        || !headers.retryMs().isEmpty());
+                        || !headers.retryMs().isEmpty(),
+                headers.id().isPresent(),
+                headers.id().isPresent() ? BatchHeaders.member(record.headers()) : "");
+    }
+
+    /** Returns the part of this mark that every broker of the cluster can read. */
+    public Mark storable(Features features) {
+        return !timed || features.has(Feature.JOB_DETAILS)
+                ? this
+                : new Mark(key, limited, priority, tags, type, id, keyText, hasOptions);
     }
 
     /** Describes a job that is in no ready index. */
@@ -114,18 +145,23 @@ public record Mark(
         return key != NO_KEY && limited;
     }
 
-    /** Writes: flags u8, key i64 if there is one, priority u8, tags, type, id, and the key's text unless it equals the id. */
+    /** Writes: flags u8, key i64 if there is one, priority u8, tags, type, id, the key's text unless it equals the id, and any batch. */
     public Encoder encode(Encoder out) {
         boolean keyIsId = keyText.equals(id);
         out.u8((key != NO_KEY ? KEYED : 0)
                 | (limited ? LIMITED : 0)
                 | (hasOptions ? OPTIONS : 0)
-                | (keyIsId ? KEY_IS_ID : 0));
+                | (keyIsId ? KEY_IS_ID : 0)
+                | (timed ? TIMED : 0)
+                | (batch.isEmpty() ? 0 : IN_BATCH));
         if (key != NO_KEY) {
             out.i64(key);
         }
         out.u8(priority).text(tags).text(type).text(id);
-        return keyIsId ? out : out.text(keyText);
+        if (!keyIsId) {
+            out.text(keyText);
+        }
+        return batch.isEmpty() ? out : out.text(batch);
     }
 
     public static Mark decode(Decoder in) {
@@ -143,6 +179,8 @@ public record Mark(
                 type,
                 id,
                 (flags & KEY_IS_ID) != 0 ? id : in.text(),
-                (flags & OPTIONS) != 0);
+                (flags & OPTIONS) != 0,
+                (flags & TIMED) != 0,
+                (flags & IN_BATCH) != 0 ? in.text() : "");
     }
 }

@@ -56,7 +56,7 @@ public final class QueueAudit {
                 key.raw(Long.BYTES + Integer.BYTES);
                 value.i64();
                 value.text();
-                value.text();
+                value.longText();
             }
             case 'l' -> lease(Lease.decode(row), key.i64());
             case 'r' -> ready(slot(row, key));
@@ -83,6 +83,7 @@ public final class QueueAudit {
                 key.letter();
                 balance("dead letters", -1);
             }
+            case 'g' -> BatchCounters.check(key.text(), row.value());
             case 'u' -> DetachedLetter.decode(key.letter(), row.value());
             default -> {
                 return; // nothing reads it

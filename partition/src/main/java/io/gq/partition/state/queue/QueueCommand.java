@@ -64,7 +64,7 @@ public record QueueCommand(QueueId queue, long timeMs, List<QueueStep> steps) {
             }
             case ACKNOWLEDGE -> {
                 var acknowledge = (QueueStep.Acknowledge) step;
-                yield range(step, out).i64(acknowledge.token()).text(acknowledge.result());
+                yield range(step, out).i64(acknowledge.token()).longText(acknowledge.result());
             }
             case RELEASE -> {
                 var release = (QueueStep.Release) step;
@@ -104,6 +104,8 @@ public record QueueCommand(QueueId queue, long timeMs, List<QueueStep> steps) {
             case ATTACH_LETTER ->
                 out.letter(((QueueStep.AttachLetter) step).detached())
                         .letter(((QueueStep.AttachLetter) step).restored());
+            case FORGET_BATCH ->
+                out.text(((QueueStep.ForgetBatch) step).batch()).i64(((QueueStep.ForgetBatch) step).changes());
             case FORGET_LETTER -> out.letter(((QueueStep.ForgetLetter) step).detached());
         };
     }
@@ -130,7 +132,7 @@ public record QueueCommand(QueueId queue, long timeMs, List<QueueStep> steps) {
                         in.list(one -> new QueueStep.Marked(one.i64(), Mark.decode(one))));
             case GRANT ->
                 new QueueStep.Grant(OffsetRange.decode(in), in.text(), in.i64(), in.i64(), in.flag(), in.flag());
-            case ACKNOWLEDGE -> new QueueStep.Acknowledge(OffsetRange.decode(in), in.i64(), in.text());
+            case ACKNOWLEDGE -> new QueueStep.Acknowledge(OffsetRange.decode(in), in.i64(), in.longText());
             case RELEASE -> new QueueStep.Release(OffsetRange.decode(in), in.i64(), in.i64(), in.u8());
             case RELEASE_CALL -> new QueueStep.ReleaseCall(in.i64(), in.i64());
             case RETRY -> new QueueStep.Retry(OffsetRange.decode(in), in.i64(), in.i64(), in.text());
@@ -147,6 +149,7 @@ public record QueueCommand(QueueId queue, long timeMs, List<QueueStep> steps) {
             case FINISH_ADOPTION -> new QueueStep.FinishAdoption();
             case DETACH_LETTER -> new QueueStep.DetachLetter(in.letter());
             case ATTACH_LETTER -> new QueueStep.AttachLetter(in.letter(), in.letter());
+            case FORGET_BATCH -> new QueueStep.ForgetBatch(in.text(), in.i64());
             case FORGET_LETTER -> new QueueStep.ForgetLetter(in.letter());
             case SALT -> new QueueStep.Salt(in.i32());
         };

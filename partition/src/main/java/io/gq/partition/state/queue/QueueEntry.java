@@ -95,6 +95,10 @@ public final class QueueEntry {
             case ATTACH_LETTER ->
                 queue.outcomes.attach(
                         ((QueueStep.AttachLetter) step).detached(), ((QueueStep.AttachLetter) step).restored());
+            case FORGET_BATCH ->
+                transitions
+                        .batches()
+                        .forget(((QueueStep.ForgetBatch) step).batch(), ((QueueStep.ForgetBatch) step).changes());
             case FORGET_LETTER -> queue.outcomes.forgetDetached(((QueueStep.ForgetLetter) step).detached());
         }
         if (offsets != null) {
@@ -147,13 +151,32 @@ public final class QueueEntry {
         if (step.level2Limits().any()) {
             head.layout = new QueueLayout(false, false, false, step.level2Limits());
         }
+        if (step.marks().isEmpty()) {
+            takeBacklog(step.offsets(), part -> {});
+            return;
+        }
+        if (step.offsets().from() == head.next && step.offsets().to() <= highWatermark) {
+            markCancelled(step);
+        }
         takeBacklog(step.offsets(), part -> {
-            for (long offset = part.from(); offset < part.to() && !step.marks().isEmpty(); offset++) {
+            for (long offset = part.from(); offset < part.to(); offset++) {
                 transitions.move(
-                        offset, null, Delivery.of(State.READY, step.marks().get((int)
-                                (offset - step.offsets().from()))));
+                        offset,
+                        null,
+                        Delivery.of(State.READY, step.mark(offset)).enqueuedAt(entryMs));
             }
         });
+    }
+
+    /** A job that was cancelled in the backlog has a row without a mark, and its batch has not counted it. */
+    private void markCancelled(QueueStep.Enter step) {
+        deliveries.forEach(
+                List.of(State.CANCELLED), step.offsets().from(), step.offsets().to(), (offset, row) -> {
+                    if (step.mark(offset).timed() && !row.mark().isJob()) {
+                        transitions.move(
+                                offset, row, row.withMark(step.mark(offset)).enqueuedAt(row.timeMs()));
+                    }
+                });
     }
 
     /** If the backlog starts with the range, removes it and visits the parts that were not cancelled. */
@@ -186,7 +209,7 @@ public final class QueueEntry {
                 offset++) {
             Delivery delivery = deliveries.get(offset, State.UNLEASED);
             if (delivery != null && transitions.mayLease(offset, delivery)) {
-                transitions.move(offset, delivery, delivery.in(State.LEASED, 0));
+                transitions.move(offset, delivery, delivery.leasedAt(entryMs));
                 queue.leases.add(
                         lease.over(offset, offset + 1).as(delivery.isSuspect() ? ofSuspect : Lease.Kind.TRACKED));
                 accept(offset, offset + 1);

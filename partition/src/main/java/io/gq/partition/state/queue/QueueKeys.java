@@ -25,6 +25,7 @@ import java.util.Arrays;
  *     x timeMs i64, list i64           the offsets of jobs that ended then
  *     b letter                         a dead letter: the offset of its record
  *     u letter                         {@link DetachedLetter}
+ *     g batch text                     {@link BatchCounters}
  * </pre>
  */
 final class QueueKeys {
@@ -47,6 +48,7 @@ final class QueueKeys {
     final byte[] ended;
     final byte[] letters;
     final byte[] detached;
+    final byte[] batches;
 
     QueueKeys(int number) {
         all = RowPrefix.QUEUE_ROWS.encoder().i32(number).toArray();
@@ -62,6 +64,7 @@ final class QueueKeys {
         ended = table('x');
         letters = table('b');
         detached = table('u');
+        batches = table('g');
     }
 
     private byte[] table(char letter) {

@@ -2,6 +2,7 @@ package io.gq.partition.state.queue;
 
 import io.gq.core.QueueId;
 import io.gq.core.queue.Attempt;
+import io.gq.core.queue.BatchTally;
 import io.gq.core.queue.Job;
 import io.gq.core.queue.LetterId;
 import io.gq.partition.state.queue.Delivery.State;
@@ -9,6 +10,7 @@ import io.gq.partition.table.DraftRows;
 import io.gq.partition.table.Rows;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
@@ -43,7 +45,14 @@ final class QueueState implements QueueView {
         this.window = window;
         deliveries = new DeliveryRows(rows, keys, head);
         ReadyIndex ready = new ReadyIndex(rows, keys, head);
-        transitions = new Transitions(rows, keys, head, deliveries, ready, new KeyLanes(rows, keys, head, ready));
+        transitions = new Transitions(
+                rows,
+                keys,
+                head,
+                deliveries,
+                ready,
+                new KeyLanes(rows, keys, head, ready),
+                new BatchCounters(rows, keys));
         outcomes = new Outcomes(transitions, window);
     }
 
@@ -217,6 +226,16 @@ final class QueueState implements QueueView {
     @Override
     public List<DetachedLetter> detachedLetters(@Nullable LetterId after, int max) {
         return outcomes.detached(after, max);
+    }
+
+    @Override
+    public BatchTally batch(String name) {
+        return transitions.batches().get(name);
+    }
+
+    @Override
+    public Map<String, BatchTally> batches(String after, int max) {
+        return transitions.batches().after(after, max);
     }
 
     @Override

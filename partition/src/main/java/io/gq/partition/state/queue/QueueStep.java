@@ -41,7 +41,8 @@ public sealed interface QueueStep {
         SALT,
         DETACH_LETTER,
         ATTACH_LETTER,
-        FORGET_LETTER
+        FORGET_LETTER,
+        FORGET_BATCH
     }
 
     Kind kind();
@@ -95,6 +96,10 @@ public sealed interface QueueStep {
             if (!marks.isEmpty() && marks.size() != offsets.size()) {
                 throw new IllegalArgumentException("marks: " + marks.size() + " (expected: " + offsets.size() + ")");
             }
+        }
+
+        Mark mark(long offset) {
+            return marks.get((int) (offset - offsets.from()));
         }
 
         public static Enter skip(long from, long to) {
@@ -287,6 +292,14 @@ public sealed interface QueueStep {
         @Override
         public Kind kind() {
             return Kind.FORGET_LETTER;
+        }
+    }
+
+    /** Deletes the counts of a batch of jobs if their number of changes is still this one. Feature level 4. */
+    record ForgetBatch(String batch, long changes) implements QueueStep {
+        @Override
+        public Kind kind() {
+            return Kind.FORGET_BATCH;
         }
     }
 }

@@ -162,6 +162,7 @@ public final class QueueTable implements FeatureTable {
         changeAll(queue -> {
             Delivery inBacklog = offset < queue.head.next ? null : queue.deliveries.get(offset, State.CANCELLED);
             if (inBacklog == null) {
+                queue.transitions.batches().redriven(queue.deliveries.get(offset, State.BURIED));
                 queue.outcomes.forget(offset);
             } else {
                 // The row still keeps the record from being delivered. The first sweep after the queue has passed it
@@ -175,7 +176,10 @@ public final class QueueTable implements FeatureTable {
     public boolean redrive(QueueId id, LetterId letter) {
         QueueState queue = queues.get(id);
         if (queue == null
-                || !queue.outcomes.resolve(letter, (offset, job) -> queue.transitions.move(offset, job, null))) {
+                || !queue.outcomes.resolve(letter, (offset, job) -> {
+                    queue.transitions.batches().redriven(job);
+                    queue.transitions.move(offset, job, null);
+                })) {
             return false;
         }
         queue.save();

@@ -1,10 +1,12 @@
 package io.gq.partition.state.queue;
 
 import io.gq.core.queue.Attempt;
+import io.gq.core.queue.BatchTally;
 import io.gq.core.queue.Job;
 import io.gq.core.queue.LetterId;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -95,6 +97,12 @@ public interface QueueView {
     List<LetterId> letters(@Nullable LetterId after, int max);
 
     List<DetachedLetter> detachedLetters(@Nullable LetterId after, int max);
+
+    /** Counts the jobs of a batch that the queue has entered. */
+    BatchTally batch(String name);
+
+    /** Returns the batches that follow one, or the first for the empty name, in the order of their rows. */
+    Map<String, BatchTally> batches(String after, int max);
 
     /** Returns a private copy on which the leader can try out steps. It reads unchanged rows from this queue. */
     QueueEntry fork(long timeMs, long highWatermark);

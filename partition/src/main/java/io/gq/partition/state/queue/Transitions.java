@@ -7,9 +7,15 @@ import io.gq.partition.table.Rows;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Moves records between states, and keeps the ready index, the backoff index and the key order consistent with them. */
+/** Moves records between states, and keeps the ready index, the backoff index, the key order and the batches consistent with them. */
 record Transitions(
-        Rows rows, QueueKeys keys, QueueHead head, DeliveryRows deliveries, ReadyIndex ready, KeyLanes lanes) {
+        Rows rows,
+        QueueKeys keys,
+        QueueHead head,
+        DeliveryRows deliveries,
+        ReadyIndex ready,
+        KeyLanes lanes,
+        BatchCounters batches) {
 
     /** Bounds the timers that one entry handles; the leader proposes another entry while more are due. */
     private static final int TIMERS_MAX = 2_000;
@@ -22,6 +28,7 @@ record Transitions(
             unindex(offset, before);
         }
         deliveries.replace(offset, before, after);
+        batches.moved(before, after);
         if (orderedKey(before) != orderedKey(after)) {
             leaveOrder(orderedKey(before), offset);
             joinOrder(orderedKey(after), offset);

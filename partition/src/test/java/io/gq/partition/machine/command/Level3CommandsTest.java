@@ -90,6 +90,7 @@ class Level3CommandsTest {
             case ATTACH_LETTER ->
                 new Golden(new QueueStep.AttachLetter(LETTER, LETTER), "18" + LETTER_HEX + LETTER_HEX);
             case FORGET_LETTER -> new Golden(new QueueStep.ForgetLetter(LETTER), "19" + LETTER_HEX);
+            case FORGET_BATCH -> new Golden(new QueueStep.ForgetBatch("b", 2), "1a 0001 62 0000000000000002");
             case SALT -> new Golden(new QueueStep.Salt(1), "16 00000001");
         };
     }
@@ -105,6 +106,17 @@ class Level3CommandsTest {
     void shouldKeepTheBytesOfStepsWithoutTheirOptionalParts() throws Exception {
         assertEncoding(new Golden(QueueStep.Enter.skip(3, 5), "04" + RANGE_HEX + "00000000"));
         assertEncoding(new Golden(new QueueStep.Copied(RANGE, null), "0e" + RANGE_HEX + "00"));
+    }
+
+    @Test
+    void shouldKeepTheBytesOfTimedMarksAndLongResults() throws Exception {
+        Mark mark = new Mark(Mark.NO_KEY, false, 0, "", "", "c", "c", false, true, "b");
+        assertEncoding(new Golden(
+                new QueueStep.Enter(RANGE, List.of(mark, mark), KeyLimits.NONE),
+                "04" + RANGE_HEX + "00000002" + "38 00 0000 0000 0001 63 0001 62".repeat(2)));
+        assertEncoding(new Golden(
+                new QueueStep.Acknowledge(RANGE, 1, "r".repeat(65_535)),
+                "07" + RANGE_HEX + "0000000000000001 ffff 0000ffff" + "72".repeat(65_535)));
     }
 
     @Test

@@ -1,0 +1,72 @@
+package io.gq.console.api;
+
+import io.gq.console.cluster.Cluster;
+import io.gq.console.http.Failures;
+import io.gq.console.http.Inputs;
+import io.gq.console.http.Request;
+import io.gq.console.http.Response;
+import io.gq.console.http.Routes;
+import io.gq.core.BrokerException;
+import io.gq.core.record.BrokerHeaders;
+import io.gq.core.service.QueueService;
+import io.gq.core.service.QueueService.Queue;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Enqueues jobs, one or many at a time. */
+record EnqueueResource(Cluster cluster, RecordWriter writer, BulkWriter bulk) {
+
+    record Enqueued(String id, boolean created) {}
+
+    private record NewJobs(@Nullable List<NewJob> items) {}
+
+    void register(Routes routes) {
+        routes.data("/queues/{queue}/jobs", this::enqueue);
+        routes.data("/queues/{queue}/enqueue", this::enqueueAll);
+    }
+
+    private CompletableFuture<?> enqueue(Request request) {
+        NewJob job = request.body(NewJob.class);
+        String header = request.header("Idempotency-Key");
+        Inputs.check(
+                header == null || header.chars().allMatch(c -> c < 128),
+                "The Idempotency-Key header must be ASCII. Use the field id instead.");
+        Inputs.check(
+                header == null || job.id() == null || header.equals(job.id()),
+                "The Idempotency-Key header differs from the job's id.");
+        String id = Objects.requireNonNullElseGet(job.id() == null ? header : job.id(), cluster::randomId);
+        Queue queue = cluster.queue(request.principal(), request.path("queue"));
+        return writer.write(request.principal(), queue.topic(), job.draft(cluster, queue, id))
+                .thenApply(written -> Response.created(!written.known(), new Enqueued(id, !written.known())));
+    }
+
+    private CompletableFuture<?> enqueueAll(Request request) {
+        List<NewJob> jobs = Inputs.required("items", request.body(NewJobs.class).items());
+        Inputs.range("number of items", jobs.size(), 0, QueueService.PAGE_MAX);
+        Inputs.check(
+                request.header("Idempotency-Key") == null,
+                "The Idempotency-Key header is for a single job. Give each job an id instead.");
+        Queue queue = cluster.queue(request.principal(), request.path("queue"));
+        List<String> ids = jobs.stream()
+                .map(job -> Objects.requireNonNullElseGet(job.id(), cluster::randomId))
+                .toList();
+        List<RecordDraft> records = new ArrayList<>();
+        for (int i = 0; i < jobs.size(); i++) {
+            try {
+                RecordDraft record = jobs.get(i).draft(cluster, queue, ids.get(i));
+                var unused = Inputs.parsed(() -> BrokerHeaders.of(record.headers()));
+                records.add(record);
+            } catch (BrokerException e) {
+                throw Failures.inItem(i, e);
+            }
+        }
+        return bulk.write(request.principal(), queue.topic(), records)
+                .thenApply(known -> Page.of(IntStream.range(0, ids.size())
+                        .mapToObj(i -> new Enqueued(ids.get(i), !known.contains(i)))
+                        .toList()));
+    }
+}
