@@ -49,6 +49,14 @@ enum PlantedFault {
             "routes",
             "kill,partition",
             "DUPLICATE"),
+    BATCH_IS_COUNTED_ONCE(
+            "broker",
+            "queues/BatchDuty",
+            "first.entrySet().retainAll(byName(candidates, again).entrySet());",
+            "",
+            "batches",
+            "kill,partition",
+            "completion jobs? of b"),
     ABORT_IS_MARKED_AS_COMMIT(
             "coordinator",
             "MarkerDelivery",

@@ -98,8 +98,10 @@ public final class BackupWorkload implements Workload {
         int committedBefore = committed.size();
         try (Capture capture = new Capture(own)) {
             capture.take(topics);
-            List<Long> values = values(capture.read(topics.get(0)).records());
-            List<Long> others = values(capture.read(topics.get(1)).records());
+            List<Long> values =
+                    values(capture.read(topics.get(0)).partitions().get(0).records());
+            List<Long> others =
+                    values(capture.read(topics.get(1)).partitions().get(0).records());
             long offset = capture.committedOffset(NAME);
             stage.note(NAME + ": captured " + values.size() + " transactions, up to offset " + offset);
             require(values.equals(others), "A restore point has a part of a transaction: %s and %s", values, others);

@@ -34,7 +34,7 @@ import java.util.List;
 import java.util.Map;
 
 /** One attempt to capture a restore point on all reachable brokers, and the reads from it. Failures are {@link CallFailure}s. */
-final class Capture implements AutoCloseable {
+public final class Capture implements AutoCloseable {
 
     private final Router router;
     private final Map<Integer, BeginBackupResponse> sessions = new LinkedHashMap<>();
@@ -44,12 +44,12 @@ final class Capture implements AutoCloseable {
     private int metadataNode;
     private long timeMs;
 
-    Capture(Router router) {
+    public Capture(Router router) {
         this.router = router;
     }
 
     /** Captures every topic that has leaders, and fails unless these are among them. */
-    void take(List<Topic> required) {
+    public void take(List<Topic> required) {
         begin();
         List<String> omitted = new ArrayList<>();
         boolean complete = leaders.keySet().containsAll(cluster.getShardGroupsList());
@@ -104,14 +104,18 @@ final class Capture implements AutoCloseable {
                 .build();
     }
 
-    /** Reads a topic with one partition. */
-    CapturedTopic read(Topic topic) {
+    public CapturedTopic read(Topic topic) {
         TopicRecord definition = metadata().getTopicsList().stream()
                 .filter(one -> one.getName().equals(topic.name()))
                 .findFirst()
                 .orElseThrow(() -> new AssertionError("The restore point lacks topic " + topic.name() + "."));
-        String group = definition.getPartitions(0).getGroupId();
-        return new CapturedTopic(definition, captured.get(group).getEndOffset(), batches(group), rows(group));
+        List<CapturedTopic.Partition> partitions = new ArrayList<>();
+        for (var partition : definition.getPartitionsList()) {
+            String group = partition.getGroupId();
+            partitions.add(
+                    new CapturedTopic.Partition(captured.get(group).getEndOffset(), batches(group), rows(group)));
+        }
+        return new CapturedTopic(definition, partitions);
     }
 
     private ClusterImageRecord metadata() {

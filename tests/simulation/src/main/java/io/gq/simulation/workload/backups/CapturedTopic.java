@@ -7,18 +7,20 @@ import io.gq.proto.v1.TopicRecord;
 import io.gq.simulation.workload.client.StoredRecord;
 import java.util.List;
 
-/**
- * Everything that a restore point has of a topic with one partition.
- *
- * @param batches pages of consecutive batches, from offset 0 to the end offset
- * @param rows pages of the partition's tables
- */
-record CapturedTopic(TopicRecord definition, long endOffset, List<ByteString> batches, List<ByteString> rows) {
+/** Everything that a restore point has of a topic. */
+public record CapturedTopic(TopicRecord definition, List<Partition> partitions) {
 
-    List<StoredRecord> records() {
-        return batches.stream()
-                .flatMap(page -> StoredRecord.in(page, 0, Long.MAX_VALUE).stream())
-                .toList();
+    /**
+     * @param batches pages of consecutive batches, from offset 0 to the end offset
+     * @param rows pages of the partition's tables
+     */
+    record Partition(long endOffset, List<ByteString> batches, List<ByteString> rows) {
+
+        List<StoredRecord> records() {
+            return batches.stream()
+                    .flatMap(page -> StoredRecord.in(page, 0, Long.MAX_VALUE).stream())
+                    .toList();
+        }
     }
 
     static long endOffsetOf(ByteString page) {

@@ -19,23 +19,27 @@ import io.gq.simulation.workload.client.Topic;
 import io.grpc.StatusRuntimeException;
 
 /** Restores a captured topic and its queue under another name, and repeats each step until it succeeds. */
-final class Restore {
+public final class Restore {
 
     private final Router router;
     private final CapturedTopic source;
-    private final TopicPartition partition;
+    private TopicPartition partition;
     private LoadingPartition loading = LoadingPartition.getDefaultInstance();
 
-    Restore(Router router, CapturedTopic source, String name) {
+    public Restore(Router router, CapturedTopic source, String name) {
         this.router = router;
         this.source = source;
         this.partition = new TopicPartition(name, 0);
     }
 
-    void run() {
+    public void run() {
         step("create", this::create);
-        step("append", () -> router.atLeader(partition, this::append));
-        step("put the rows", this::putRows);
+        for (int number = 0; number < source.partitions().size(); number++) {
+            partition = new TopicPartition(partition.topic(), number);
+            loading = loading.toBuilder().setPartition(number).build();
+            step("append", () -> router.atLeader(partition, this::append));
+            step("put the rows", this::putRows);
+        }
         step("open", this::open);
         QueueSetup.awaitKnown(router, partition.topic());
     }
@@ -55,10 +59,14 @@ final class Restore {
         });
     }
 
+    private CapturedTopic.Partition current() {
+        return source.partitions().get(partition.partition());
+    }
+
     private void create() {
         CreateLoadingTopicRequest request = CreateLoadingTopicRequest.newBuilder()
                 .setName(partition.topic())
-                .setPartitions(1)
+                .setPartitions(source.partitions().size())
                 .setReplicas(Topic.REPLICAS)
                 .putAllConfig(source.definition().getConfigMap())
                 .setSource("restore")
@@ -73,7 +81,7 @@ final class Restore {
         long endOffset =
                 router.call(node, LoadsGrpc.getProgressMethod(), loading).getEndOffset();
         try (var stream = router.client().open(node, LoadsGrpc.getAppendMethod())) {
-            for (ByteString page : source.batches()) {
+            for (ByteString page : current().batches()) {
                 long pageEnd = CapturedTopic.endOffsetOf(page);
                 if (pageEnd > endOffset) {
                     stream.send(LoadRecordsRequest.newBuilder()
@@ -99,8 +107,8 @@ final class Restore {
         if (!router.atLeader(partition, LoadsGrpc.getProgressMethod(), loading).getComplete()) {
             LoadRowsRequest request = LoadRowsRequest.newBuilder()
                     .setPartition(loading)
-                    .setEndOffset(source.endOffset())
-                    .setRows(ByteString.copyFrom(source.rows()))
+                    .setEndOffset(current().endOffset())
+                    .setRows(ByteString.copyFrom(current().rows()))
                     .setLast(true)
                     .build();
             router.atLeader(partition, LoadsGrpc.getPutRowsMethod(), request);

@@ -111,7 +111,8 @@ public final class RestoreWorkload implements Workload {
                     .filter(value -> !queue.delivered().contains(value))
                     .forEach(owed::add);
             finished.addAll(acknowledgedBefore);
-            stage.note(NAME + ": captured " + captured.endOffset() + " offsets; the queue owes " + owed);
+            stage.note(NAME + ": captured " + captured.partitions().get(0).endOffset() + " offsets; the queue owes "
+                    + owed);
             return true;
         } catch (CallFailure e) {
             e.expect();
@@ -135,7 +136,8 @@ public final class RestoreWorkload implements Workload {
                     "The restored queue delivered %s, which was acknowledged before the capture.",
                     value);
         }
-        List<StoredRecord> before = Objects.requireNonNull(captured).records();
+        List<StoredRecord> before =
+                Objects.requireNonNull(captured).partitions().get(0).records();
         List<StoredRecord> after =
                 Log.read(router, partition).requireSameOnReplicas(router).records();
         require(

@@ -1,0 +1,5 @@
+/** The workload for batches of jobs. */
+@NullMarked
+package io.gq.simulation.workload.batches;
+
+import org.jspecify.annotations.NullMarked;
