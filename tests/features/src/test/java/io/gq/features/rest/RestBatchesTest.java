@@ -83,6 +83,22 @@ class RestBatchesTest {
     }
 
     @Test
+    void shouldForgetOnlyBatchesWithoutOpenJobsAfterTheWindow() {
+        api.send(200, "PATCH", "/topics/work", "{'set':{'deduplication_window_ms':'1000'}}");
+        api.post(201, QUEUE + "/jobs", "{'id':'open','type':'open','batch':'long'}");
+        for (int i = 0; i < 12; i++) {
+            api.post(
+                    201,
+                    QUEUE + "/jobs",
+                    "{'id':'j" + i + "','type':'t','batch':'" + (i < 6 ? "long" : "short") + "'}");
+            settle(lease("t"), "complete", "");
+        }
+        Api.eventually(() -> api.send(404, "GET", QUEUE + "/batches/short", ""));
+
+        assertThat(api.get(QUEUE + "/batches/long").toString()).contains("\"open\":1,\"completed\":6");
+    }
+
+    @Test
     void shouldNestBatchesInTheSdk(ClusterFixture cluster) {
         try (GqClient client = GqClient.connect(cluster.bootstrap());
                 JobQueue jobs = client.jobs("work");
