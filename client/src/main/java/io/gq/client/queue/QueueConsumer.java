@@ -63,7 +63,7 @@ public final class QueueConsumer implements AutoCloseable {
         return acknowledge(record, "");
     }
 
-    /** Marks the record as processed. The first 4,000 characters of the result appear in the job's status. */
+    /** Marks the record as processed. A result of up to 64 KB appears in the job's status. */
     public CompletableFuture<Void> acknowledge(QueueRecord record, String result) {
         return leases.settle(SettlementKind.SETTLEMENT_KIND_ACKNOWLEDGE, record, Duration.ZERO, result);
     }
@@ -75,7 +75,7 @@ public final class QueueConsumer implements AutoCloseable {
 
     /**
      * Reports a failed attempt. The record is redelivered after the queue's backoff, or becomes a dead letter if it has
-     * no attempts left. A cause longer than 500 characters keeps its start and its end.
+     * no attempts left. A cause longer than 4,000 characters keeps its start and its end.
      */
     public CompletableFuture<Void> retry(QueueRecord record, String cause) {
         return retry(record, Duration.ZERO, cause);

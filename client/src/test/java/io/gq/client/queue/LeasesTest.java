@@ -365,12 +365,12 @@ class LeasesTest {
         broker.offer(record(0), record(1));
         run(1, record -> {
             if (record.record().offset() == 0) {
-                throw new AssertionError("x".repeat(600), new IOException("disk full"));
+                throw new AssertionError("x".repeat(5_000), new IOException("disk full"));
             }
         });
         awaitSettled(SETTLEMENT_KIND_ACKNOWLEDGE, 1L);
         assertThat(broker.settlements(SETTLEMENT_KIND_RETRY).get(0).getCause())
-                .hasSize(500)
+                .hasSize(4_000)
                 .startsWith("java.lang.AssertionError")
                 .endsWith("disk full");
     }
