@@ -179,7 +179,11 @@ public final class Broker implements AutoCloseable {
                         services.queuePeer(),
                         load::report,
                         state.images(),
-                        directory::raiseFeatureLevel));
+                        level -> {
+                            directory.raiseFeatureLevel(level);
+                            state.images().accepted(level);
+                        }));
+        state.images().accepted(directory.featureLevel());
         state.images().onImage(image -> directory.raiseFeatureLevel(image.featureLevel()));
         liveness.heartbeats.onRemoved(cluster::removed);
 

@@ -263,7 +263,10 @@ final class NodeServices {
                         proposals,
                         versions,
                         replicas,
-                        storage.directory()::raiseFeatureLevel));
+                        level -> {
+                            storage.directory().raiseFeatureLevel(level);
+                            state.images().accepted(level);
+                        }));
     }
 
     private PartitionRecovery.Replicated controllerGroup() {

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -23,6 +24,7 @@ public final class ImageHolder implements Features {
     private final List<Waiter> waiters = new ArrayList<>();
     private volatile ClusterImage image;
     private volatile boolean current;
+    private final AtomicInteger accepted = new AtomicInteger();
 
     private record Waiter(long version, CompletableFuture<ClusterImage> arrived) {}
 
@@ -83,6 +85,16 @@ public final class ImageHolder implements Features {
     @Override
     public int level() {
         return image.featureLevel();
+    }
+
+    @Override
+    public int acceptedLevel() {
+        return Math.max(level(), accepted.get());
+    }
+
+    /** Records the level with which the data directory is marked. */
+    public void accepted(int level) {
+        accepted.accumulateAndGet(level, Math::max);
     }
 
     /** Adds a listener; it is first called with the present image. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gq.core.ErrorCode;
+import io.gq.core.Features;
 import io.gq.core.queue.BatchResult;
 import io.gq.core.queue.BatchTally;
 import io.gq.core.queue.Settlement;
@@ -77,6 +78,26 @@ class BatchCountsTest {
         jobs.direct.queue.purge().join();
 
         assertThat(counts()).containsExactly(0L, 0L, 0L, 1L);
+    }
+
+    @Test
+    void shouldNotEnterAJobWithoutItsBatchWhileTheMetadataLagsBehindAnUpgrade() {
+        jobs.direct.group.machine.observe(new Features() {
+            @Override
+            public int level() {
+                return 3;
+            }
+
+            @Override
+            public int acceptedLevel() {
+                return 4;
+            }
+        });
+        jobs.enqueue(member("a"));
+        assertFails(jobs.direct.queue.batches().catchUp(), ErrorCode.NOT_READY);
+        jobs.direct.group.machine.observe(() -> 4);
+
+        assertThat(counts()).containsExactly(1L, 0L, 0L, 0L);
     }
 
     @Test

@@ -79,12 +79,13 @@ final class BatchIndexer {
 
     private DelayEntry.Batches batchesOf(Delayed delayed) {
         List<RecordHeader> headers = delayed.record().headers();
-        if (!machine.features().has(Feature.JOB_BATCHES) || delayed.repeat().isPresent()) {
-            return DelayEntry.Batches.NONE;
-        }
-        return new DelayEntry.Batches(
+        var batches = new DelayEntry.Batches(
                 BatchHeaders.member(headers),
                 delayed.dueMs() == BrokerHeaders.NEVER_MS ? BatchHeaders.awaited(headers) : "");
+        boolean stored = !batches.equals(DelayEntry.Batches.NONE)
+                && delayed.repeat().isEmpty()
+                && machine.features().checkHas(Feature.JOB_BATCHES);
+        return stored ? batches : DelayEntry.Batches.NONE;
     }
 
     void index(List<DelayedBatch> batches) {

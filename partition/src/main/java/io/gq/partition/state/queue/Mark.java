@@ -94,9 +94,9 @@ public record Mark(
 
     /** Returns the part of this mark that every broker of the cluster can read. */
     public Mark storable(Features features) {
-        return !timed || features.has(Feature.JOB_DETAILS)
-                ? this
-                : new Mark(key, limited, priority, tags, type, id, keyText, hasOptions);
+        // Without its batch, a job would let the batch end too early.
+        boolean details = batch.isEmpty() ? features.has(Feature.JOB_DETAILS) : features.checkHas(Feature.JOB_BATCHES);
+        return !timed || details ? this : new Mark(key, limited, priority, tags, type, id, keyText, hasOptions);
     }
 
     /** Describes a job that is in no ready index. */

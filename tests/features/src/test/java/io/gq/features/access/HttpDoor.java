@@ -33,6 +33,9 @@ record HttpDoor(SecuredCluster cluster, int node) implements Door {
         return switch (name(route)) {
             case "POST /queues/{queue}/leases" -> "{'worker':'w'}";
             case "POST /queues/{queue}/leases/{lease}/fail" -> "{'cause':'c'}";
+            case "POST /queues/{queue}/enqueue" -> "{'items':[{}]}";
+            case "POST /queues/{queue}/settlements" ->
+                "{'items':[{'lease':'" + pathValue("lease") + "','complete':{}}]}";
             case "POST /groups/{group}/offsets" -> cluster.offsetReset();
             case "PATCH /routes/{route}" -> "{'paused':true}";
             case "PATCH /topics/{topic}" -> "{'set':{'retention_ms':'60000'}}";
