@@ -3,6 +3,7 @@ package io.gq.partition.state.delay;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gq.core.record.Compression;
+import io.gq.core.service.ScheduleService.Status;
 import io.gq.partition.table.Decoder;
 import io.gq.partition.table.Encoder;
 import java.util.HexFormat;
@@ -46,5 +47,20 @@ class DelayChangesTest {
 
         assertThat(changes.encode(new Encoder()).toArray()).isEqualTo(golden);
         assertThat(DelayChanges.decode(new Decoder(golden))).isEqualTo(changes);
+    }
+
+    @Test
+    void shouldKeepTheEncodingOfAStatusAndOfBatches() {
+        var named = new DelayEntry.Named("n", 7, new UUID(8, 9), 10, 11, new Status(true, false, 12, 13), 14);
+        var entry = new DelayEntry(1, 2, 3, Compression.NONE, true, null, named, new DelayEntry.Batches("m", "a"));
+        byte[] golden = HexFormat.of().parseHex("""
+                0000000000000001 0000000000000002 00000003 00 1d
+                0001 6e 00000007 0000000000000008 0000000000000009 000000000000000a 000000000000000b
+                01 00 000000000000000c 000000000000000d 000000000000000e
+                0001 6d 0001 61
+                """.replaceAll("\\s", ""));
+
+        assertThat(entry.encode(new Encoder()).toArray()).isEqualTo(golden);
+        assertThat(DelayEntry.decode(new Decoder(golden))).isEqualTo(entry);
     }
 }

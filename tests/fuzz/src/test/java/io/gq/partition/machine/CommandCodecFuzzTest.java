@@ -12,6 +12,7 @@ import io.gq.core.record.Compression;
 import io.gq.core.replication.LogPosition;
 import io.gq.core.route.RouteDefinition;
 import io.gq.core.route.RouteId;
+import io.gq.core.service.ScheduleService.Status;
 import io.gq.fuzz.Bounded;
 import io.gq.fuzz.Input;
 import io.gq.partition.log.CleaningProgress;
@@ -123,6 +124,21 @@ public final class CommandCodecFuzzTest {
                 true,
                 new DelayEntry.Copy(4, 5, 6),
                 new DelayEntry.Named("n", 7, new UUID(8, 9), 10, 11));
+        var withStatus = new DelayEntry(
+                1,
+                2,
+                3,
+                Compression.NONE,
+                true,
+                null,
+                new DelayEntry.Named("n", 7, new UUID(8, 9), 10, 11).with(new Status(true, true, 12, 13), 14),
+                new DelayEntry.Batches("m", "a"));
+        List<QueueStep> level4 = List.of(
+                new QueueStep.Enter(
+                        OffsetRange.of(3),
+                        List.of(new Mark(8, true, 9, "a", "b", "c", "d", false, true, "e")),
+                        KeyLimits.NONE),
+                new QueueStep.ForgetBatch("e", 1));
         var delays = new DelayChanges(
                 1,
                 List.of(),
@@ -142,6 +158,11 @@ public final class CommandCodecFuzzTest {
                 new PartitionCommand.Ids(9, new IdCommand.Backfill(4, List.of(id))),
                 "delay",
                 new PartitionCommand.Delay(9, delays),
+                "delay-level-4",
+                new PartitionCommand.Delay(
+                        9, new DelayChanges(1, List.of(), List.of(withStatus), List.of(), List.of(), List.of(), 0)),
+                "queue-level-4",
+                new PartitionCommand.Queue(9, new QueueCommand(QUEUE, 7, level4), true),
                 "queue-level-2",
                 new PartitionCommand.Queue(9, new QueueCommand(QUEUE, 7, level2), false),
                 "queue-level-3",
