@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# Checks the format, lint rules and types of all JavaScript, and that the console's library bundle is current.
+# Checks the format, lint rules and types of all JavaScript and TypeScript, and that the console's library bundle is current.
 set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 case ${1:-} in
   '' | --fix) ;;
-  -h | --help) printf 'usage: lint-js.sh [--fix]\n\nRuns Biome and TypeScript on all JavaScript. --fix formats it first. Needs Node.js 20.\n'; exit 0 ;;
+  -h | --help) printf 'usage: lint-js.sh [--fix]\n\nRuns Biome and tsc on all JavaScript and TypeScript. --fix formats it first. Needs Node.js 20.\n'; exit 0 ;;
   *) usage_error "$1: unknown option" ;;
 esac
 cd "$GQ_ROOT"

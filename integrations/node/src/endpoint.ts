@@ -1,0 +1,91 @@
+import { checkName } from './checks.js';
+import { GqError, hasCode } from './errors.js';
+import type { Logger, Settings } from './settings.js';
+import { type Request, Transport } from './transport.js';
+import type * as wire from './wire.js';
+
+const PARTITIONS = 6;
+/** Another broker can take a moment to learn of a new queue. */
+const CREATIONS_MAX = 3;
+
+/** One queue's part of the REST API. */
+export class Endpoint {
+  readonly name: string;
+  readonly path: string;
+  readonly logger: Logger;
+  readonly #transport: Transport;
+  readonly #creates: boolean;
+  #creation: Promise<void> | undefined;
+
+  constructor(name: string, settings: Settings) {
+    this.name = name;
+    this.path = `/queues/${segment('name', name)}`;
+    this.logger = settings.logger;
+    this.#transport = new Transport(settings);
+    this.#creates = settings.create;
+  }
+
+  send<Response>(request: Request): Promise<Response> {
+    return this.#transport.send(request);
+  }
+
+  /** Creates the queue only after a request has missed it, so that using one needs no permission to create it. */
+  async sendOrCreate<Response>(request: Request): Promise<Response> {
+    for (let creations = 0; ; creations++) {
+      try {
+        return await this.send(request);
+      } catch (error) {
+        if (!this.#creates || creations === CREATIONS_MAX || !hasCode(error, 'UNKNOWN_QUEUE', 'UNKNOWN_TOPIC')) {
+          throw error;
+        }
+      }
+      this.#creation ??= this.#create(PARTITIONS).finally(() => {
+        this.#creation = undefined;
+      });
+      await this.#creation;
+    }
+  }
+
+  async *items<Item>(path: string, query: Request['query'] = {}): AsyncGenerator<Item> {
+    let after: string | undefined;
+    do {
+      const page: wire.Page<Item> = await this.send({ method: 'GET', path, query: { ...query, limit: 500, after } });
+      checkComplete(page.unavailable_partitions);
+      yield* page.items;
+      after = page.next;
+    } while (after !== undefined);
+  }
+
+  close(): Promise<void> {
+    return this.#transport.close();
+  }
+
+  async #create(partitions?: number): Promise<void> {
+    try {
+      const body = JSON.stringify({ jobs: true, partitions });
+      const queue: wire.Queue = await this.send({ method: 'PUT', path: this.path, body, timeoutMs: 20_000 });
+      this.logger.info(`Created the job queue ${this.name} with ${queue.partitions} partitions.`);
+    } catch (error) {
+      // The topic of a deleted queue keeps its own number of partitions.
+      if (partitions !== undefined && hasCode(error, 'TOPIC_EXISTS')) return this.#create();
+      if (hasCode(error, 'UNAUTHORIZED')) {
+        const advice = `Create it with: gq-admin create-queue ${this.name} --jobs --partitions ${PARTITIONS}`;
+        throw new GqError(error.code, `The queue does not exist. ${error.message} ${advice}`, error);
+      }
+      if (!hasCode(error, 'QUEUE_EXISTS')) throw error;
+    }
+  }
+}
+
+/** Encodes a user's text as one segment of a path. */
+export function segment(name: string, text: string): string {
+  return encodeURIComponent(checkName(name, text));
+}
+
+/** A list or count that lacks some partitions would be taken for the whole. */
+export function checkComplete(unavailablePartitions: number[] = []): void {
+  if (unavailablePartitions.length > 0) {
+    const message = `The partitions ${unavailablePartitions.join(', ')} are unavailable; try again later.`;
+    throw new GqError('LEADER_NOT_AVAILABLE', message, { retriable: true });
+  }
+}

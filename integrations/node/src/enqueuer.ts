@@ -1,0 +1,58 @@
+import { randomUUID } from 'node:crypto';
+import { Batcher, ITEMS_MAX } from './batcher.js';
+import type { Endpoint } from './endpoint.js';
+import { EnqueueManyError, GqError } from './errors.js';
+import { EnqueuedJob } from './job-handle.js';
+import { ENQUEUE_OPTIONS, type EnqueueOptions, encodeJob } from './new-job.js';
+import type * as wire from './wire.js';
+
+export type UntypedJob = EnqueueOptions & { type: string; payload?: unknown };
+
+/** Sends a queue's new jobs in bulk requests, in the order of the calls. */
+export class Enqueuer {
+  readonly #endpoint: Endpoint;
+  readonly #batcher: Batcher<wire.Enqueued>;
+
+  constructor(endpoint: Endpoint) {
+    this.#endpoint = endpoint;
+    const path = `${endpoint.path}/enqueue`;
+    this.#batcher = new Batcher((body) => endpoint.sendOrCreate({ method: 'POST', path, body }), 1);
+  }
+
+  async one<Result>(type: string, payload: unknown, options: EnqueueOptions = {}): Promise<EnqueuedJob<Result>> {
+    const job = encodeJob(type, payload, options, ENQUEUE_OPTIONS);
+    job.id ??= randomUUID(); // before the first attempt, so that a retry cannot store the job twice
+    const { id, created } = await this.#batcher.add(job);
+    return new EnqueuedJob(this.#endpoint, id, job.key, created);
+  }
+
+  async many(jobs: readonly UntypedJob[]): Promise<EnqueuedJob[]> {
+    const outcomes: (EnqueuedJob | Error)[] = [];
+    let previous: Promise<(EnqueuedJob | Error)[]> = Promise.resolve([]);
+    // Each chunk is encoded while the previous one is in flight, and no more than these two are held as JSON.
+    for (let from = 0; from < jobs.length; from += ITEMS_MAX) {
+      const chunk = Promise.all(jobs.slice(from, from + ITEMS_MAX).map((job) => this.#outcome(job)));
+      const ended = await previous;
+      outcomes.push(...ended);
+      previous = chunk;
+      const outage = ended.find((outcome) => outcome instanceof GqError && outcome.retriable);
+      if (outage) {
+        const unsent = jobs.slice(from + ITEMS_MAX).map(() => outage);
+        throw new EnqueueManyError(outcomes.concat(await chunk, unsent));
+      }
+    }
+    outcomes.push(...(await previous));
+    if (outcomes.every((outcome) => outcome instanceof EnqueuedJob)) return outcomes;
+    throw new EnqueueManyError(outcomes);
+  }
+
+  idle(): Promise<void> {
+    return this.#batcher.idle();
+  }
+
+  #outcome({ type, payload, ...options }: UntypedJob): Promise<EnqueuedJob | Error> {
+    return this.one(type, payload, options).catch((error) =>
+      error instanceof Error ? error : new Error(String(error)),
+    );
+  }
+}

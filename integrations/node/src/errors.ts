@@ -1,0 +1,102 @@
+import { checkNumber, YEAR_MS } from './checks.js';
+import type { EnqueuedJob } from './job-handle.js';
+
+/** A request failed, or a broker rejected it. */
+export class GqError extends Error {
+  override name = 'GqError';
+  /** The broker's name for the error, such as `UNAUTHORIZED`, or one of this package's, such as `TLS_FAILED`. */
+  readonly code: string;
+  /** The HTTP status, if there was a response. */
+  readonly status: number | undefined;
+  /** Whether the same request may succeed later. */
+  readonly retriable: boolean;
+  /** Whether the request may have taken effect. */
+  readonly outcomeUnknown: boolean;
+  /** The pause that the broker requested before a retry, or 0. */
+  readonly retryAfterMs: number;
+
+  constructor(
+    code: string,
+    message: string,
+    details: {
+      status?: number;
+      retriable?: boolean;
+      outcomeUnknown?: boolean;
+      retryAfterMs?: number;
+      cause?: unknown;
+    } = {},
+  ) {
+    super(message, details.cause === undefined ? undefined : { cause: details.cause });
+    this.code = code;
+    this.status = details.status;
+    this.retriable = details.retriable ?? false;
+    this.outcomeUnknown = details.outcomeUnknown ?? false;
+    this.retryAfterMs = details.retryAfterMs ?? 0;
+  }
+}
+
+/** Some jobs of `enqueueMany` were not acknowledged. The others are stored. */
+export class EnqueueManyError extends Error {
+  override name = 'EnqueueManyError';
+
+  /** @param outcomes a handle or an error for each job, in order */
+  constructor(readonly outcomes: (EnqueuedJob | Error)[]) {
+    const first = outcomes.findIndex((outcome) => outcome instanceof Error);
+    const failed = outcomes.filter((outcome) => outcome instanceof Error);
+    super(`${failed.length} of ${outcomes.length} jobs failed to enqueue. Job ${first}: ${failed[0]?.message}`);
+    Object.defineProperty(this, 'outcomes', { enumerable: false }); // a log should not print thousands of handles
+  }
+}
+
+/** Throw it from a handler to fail the job without a retry. */
+export class PermanentError extends Error {
+  override name = 'PermanentError';
+}
+
+/** Throw it from a handler to fail the attempt and choose the delay before the next one. */
+export class RetryError extends Error {
+  override name = 'RetryError';
+  readonly delayMs: number;
+
+  constructor(message: string, options: { delayMs: number; cause?: unknown }) {
+    super(message, options);
+    checkNumber('delayMs', options.delayMs, 0, YEAR_MS);
+    this.delayMs = Math.ceil(options.delayMs);
+  }
+}
+
+/** An attempt, or the wait for a result, exceeded its timeout. */
+export class TimeoutError extends Error {
+  override name = 'TimeoutError';
+}
+
+/** The awaited job is dead. The message includes the cause of its last failure. */
+export class JobFailedError extends Error {
+  override name = 'JobFailedError';
+}
+
+/** The awaited job was cancelled, or a running job no longer belongs to its worker. */
+export class JobCancelledError extends Error {
+  override name = 'JobCancelledError';
+}
+
+/** The awaited job has ended, but its result was not stored. */
+export class ResultDroppedError extends Error {
+  override name = 'ResultDroppedError';
+}
+
+/** @internal */
+export function hasCode(error: unknown, ...codes: string[]): error is GqError {
+  return error instanceof GqError && codes.includes(error.code);
+}
+
+/** @internal Makes a lookup of something that does not exist return undefined. */
+export function ignoreNotFound(error: unknown): undefined {
+  if (hasCode(error, 'UNKNOWN_RESOURCE', 'UNKNOWN_SCHEDULE', 'UNKNOWN_QUEUE', 'UNKNOWN_TOPIC')) return undefined;
+  throw error;
+}
+
+/** @internal */
+export function messageOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}

@@ -1,0 +1,20 @@
+export { Batch } from './batch.js';
+export {
+  EnqueueManyError,
+  GqError,
+  JobCancelledError,
+  JobFailedError,
+  PermanentError,
+  ResultDroppedError,
+  RetryError,
+  TimeoutError,
+} from './errors.js';
+export { EnqueuedJob, JobHandle, type ResultOptions } from './job-handle.js';
+export type { EnqueueOptions, JobOptions, NewJob } from './new-job.js';
+export { type JobCounts, type ListOptions, Queue } from './queue.js';
+export { type NewSchedule, type Schedule, Schedules } from './schedules.js';
+export type { Logger, QueueOptions, TlsOptions } from './settings.js';
+export type { BatchCounts, BatchStatus, JobState, JobStatus } from './status.js';
+export type { AnyJobs, JobType, PayloadOf, ResultOf } from './types.js';
+export type { Handlers, Job } from './worker/job.js';
+export { Worker, type WorkerOptions } from './worker/worker.js';

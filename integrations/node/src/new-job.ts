@@ -1,0 +1,77 @@
+import { checkInteger, checkName, checkOptions, invalid, YEAR_MS } from './checks.js';
+import { encodePayload } from './codec.js';
+import type { AnyJobs, JobType, PayloadOf } from './types.js';
+
+/** The options of every job, including a schedule's and a batch's completion job. */
+export interface JobOptions {
+  /** 0 to 9. Higher priorities start first. */
+  priority?: number;
+  /** The time after which an attempt fails. */
+  timeoutMs?: number;
+  /** Includes the first attempt. The default is the queue's setting. */
+  maxAttempts?: number;
+  /** Capabilities that a worker needs. */
+  tags?: readonly string[];
+  /** Up to 100, such as `traceparent`. Names must not start with `gq-`. */
+  headers?: Record<string, string>;
+  /** The batch that counts the job. */
+  batch?: string;
+}
+
+export interface EnqueueOptions extends JobOptions {
+  /** Enqueueing a known key and id again has no effect. The default is a random id. */
+  id?: string;
+  /** Groups jobs for partitioning and per-key limits. The default is the id. */
+  key?: string;
+  delayMs?: number;
+  /** The earliest start. It excludes `delayMs`. */
+  runAt?: Date;
+  /** Replaces a cancelled job with the same key and id. */
+  replace?: boolean;
+}
+
+/** A job's type and payload, with options. */
+export type NewJob<Jobs = AnyJobs, Options = EnqueueOptions> = {
+  [Type in JobType<Jobs>]: Options & { type: Type } & (undefined extends PayloadOf<Jobs, Type>
+      ? { payload?: PayloadOf<Jobs, Type> }
+      : { payload: PayloadOf<Jobs, Type> });
+}[JobType<Jobs>];
+
+/** @internal */
+export const JOB_OPTIONS = ['priority', 'timeoutMs', 'maxAttempts', 'tags', 'headers', 'batch'] as const;
+/** @internal */
+export const ENQUEUE_OPTIONS = [...JOB_OPTIONS, 'id', 'key', 'delayMs', 'runAt', 'replace'] as const;
+
+/** @internal Returns the REST API's form. It checks what JSON would lose, such as NaN, and leaves the rest to the broker. */
+export function encodeJob(
+  type: string,
+  payload: unknown,
+  options: EnqueueOptions,
+  known: readonly (keyof EnqueueOptions)[],
+) {
+  checkOptions(options, known);
+  if (typeof type !== 'string') throw invalid('type', type, 'a string');
+  if (options.id !== undefined) checkName('id', options.id);
+  if (options.key !== undefined) checkName('key', options.key);
+  checkInteger('priority', options.priority, 0, 9);
+  checkInteger('timeoutMs', options.timeoutMs, 0, YEAR_MS);
+  checkInteger('delayMs', options.delayMs, 0, YEAR_MS);
+  checkInteger('maxAttempts', options.maxAttempts, 1, 2 ** 31 - 1);
+  const { runAt } = options;
+  if (runAt !== undefined && !(runAt instanceof Date && runAt.getTime() >= 0)) throw invalid('runAt', runAt, 'a Date');
+  return {
+    id: options.id,
+    key: options.key,
+    type,
+    priority: options.priority,
+    timeout_ms: options.timeoutMs,
+    delay_ms: options.delayMs,
+    run_at_ms: runAt?.getTime(),
+    max_attempts: options.maxAttempts,
+    tags: options.tags,
+    headers: options.headers,
+    batch: options.batch,
+    replace: options.replace,
+    ...encodePayload(payload),
+  };
+}

@@ -1,0 +1,108 @@
+import { randomUUID } from 'node:crypto';
+import { Batch } from './batch.js';
+import { checkName, checkOptions } from './checks.js';
+import { checkComplete, Endpoint } from './endpoint.js';
+import { Enqueuer } from './enqueuer.js';
+import { GqError } from './errors.js';
+import { type EnqueuedJob, JobHandle } from './job-handle.js';
+import type { EnqueueOptions, NewJob } from './new-job.js';
+import { Schedules } from './schedules.js';
+import { type QueueOptions, settingsOf } from './settings.js';
+import { type JobState, type JobStatus, statusOf } from './status.js';
+import type { AnyJobs, JobArguments, JobType, PayloadOf, ResultOf } from './types.js';
+import type * as wire from './wire.js';
+import type { Handlers } from './worker/job.js';
+import { Worker, type WorkerOptions } from './worker/worker.js';
+
+export interface ListOptions {
+  state?: JobState;
+  type?: string;
+  key?: string;
+  batch?: string;
+  /** The default is `newest`. `oldest` lists one partition after another. */
+  order?: 'newest' | 'oldest';
+}
+
+export type JobCounts = Record<Exclude<JobState, 'ended'>, number>;
+
+/**
+ * A job queue. It connects on first use, and keeps the process alive only while a call or a worker is active.
+ *
+ * @typeParam Jobs the job types, such as `{ resize: { payload: { url: string }; result: number } }`
+ */
+export class Queue<Jobs = AnyJobs> {
+  readonly name: string;
+  readonly schedules: Schedules<Jobs>;
+  readonly #endpoint: Endpoint;
+  readonly #enqueuer: Enqueuer;
+  readonly #workers = new Set<Worker>();
+  #closed = false;
+
+  constructor(name = 'jobs', options: QueueOptions = {}) {
+    this.name = name;
+    this.#endpoint = new Endpoint(name, settingsOf(options));
+    this.#enqueuer = new Enqueuer(this.#endpoint);
+    this.schedules = new Schedules(this.#endpoint);
+  }
+
+  /** Resolves once the job is stored. Concurrent calls share requests, keep their order, and fail separately. */
+  enqueue<Type extends JobType<Jobs>>(
+    type: Type,
+    ...[payload, options]: JobArguments<PayloadOf<Jobs, Type>, EnqueueOptions>
+  ): Promise<EnqueuedJob<ResultOf<Jobs, Type>>> {
+    return this.#enqueuer.one(type, payload, options);
+  }
+
+  /** Enqueues any number of jobs. It is not atomic: `EnqueueManyError` reports the outcome of each job. */
+  enqueueMany(jobs: readonly NewJob<Jobs>[]): Promise<EnqueuedJob[]> {
+    return this.#enqueuer.many(jobs);
+  }
+
+  /** Starts a worker, which receives only the types that have a handler. */
+  work(handlers: Handlers<Jobs>, options: WorkerOptions = {}): Worker {
+    if (this.#closed) throw new GqError('CLOSED', 'The queue is closed.');
+    const worker = new Worker(this.#endpoint, handlers as Handlers, options, () => this.#workers.delete(worker));
+    this.#workers.add(worker);
+    return worker;
+  }
+
+  /** Refers to a job without a request. The key is needed only if several jobs have the id. */
+  job<Type extends JobType<Jobs> = JobType<Jobs>>(id: string, key?: string): JobHandle<ResultOf<Jobs, Type>> {
+    return new JobHandle(this.#endpoint, checkName('id', id), key);
+  }
+
+  /** Refers to a batch without a request. The default name is random. */
+  batch(name: string = randomUUID()): Batch<Jobs> {
+    return new Batch(this.#endpoint, this.#enqueuer, name);
+  }
+
+  /** Lists jobs without their payloads, and requests further pages as the loop needs them. */
+  async *list(options: ListOptions = {}): AsyncGenerator<JobStatus> {
+    checkOptions(options, ['state', 'type', 'key', 'batch', 'order']);
+    const query = { ...options, order: options.order ?? 'newest' };
+    for await (const job of this.#endpoint.items<wire.Job>(`${this.#endpoint.path}/jobs`, query)) yield statusOf(job);
+  }
+
+  /** Counts jobs by state. Completed and cancelled jobs are counted since the queue was created. */
+  async counts(): Promise<JobCounts> {
+    const queue = await this.#endpoint.send<wire.Queue>({ method: 'GET', path: this.#endpoint.path });
+    checkComplete(queue.unavailable_partitions);
+    const { ready, leased, retrying, delayed, acknowledged, dead, cancelled } = queue.depth;
+    return {
+      scheduled: delayed + retrying,
+      pending: ready,
+      in_flight: leased,
+      completed: acknowledged,
+      dead,
+      cancelled,
+    };
+  }
+
+  /** Stops the queue's workers, waits for enqueues in flight, and closes the connections, which fails other calls. */
+  async close(): Promise<void> {
+    this.#closed = true;
+    await Promise.all([...this.#workers].map((worker) => worker.stop()));
+    await this.#enqueuer.idle();
+    await this.#endpoint.close();
+  }
+}

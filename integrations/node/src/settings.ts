@@ -1,0 +1,107 @@
+import { readFileSync } from 'node:fs';
+import { checkInteger, checkOptions, invalid, TIMER_MS_MAX } from './checks.js';
+import { messageOf } from './errors.js';
+
+export interface QueueOptions {
+  /** The brokers' HTTP addresses, tried in order. The default is `GQ_HTTP_URL`, or ports 8081 to 8083 on 127.0.0.1. */
+  urls?: string | readonly string[];
+  /** A function is called before every request, so it should cache its token. The default is `GQ_TOKEN`. */
+  token?: string | (() => string | Promise<string>);
+  tls?: TlsOptions;
+  /** How long a call is retried during an outage. The default is 30,000. */
+  retryForMs?: number;
+  /** Whether to create a missing queue. The default is true. */
+  create?: boolean;
+  /** The default writes to standard error. */
+  logger?: Logger;
+}
+
+/** Each value is the contents of a PEM file. */
+export interface TlsOptions {
+  /** The default is the file that `GQ_TLS_CA` names, or the authorities that Node.js trusts. */
+  ca?: string | Uint8Array;
+  cert?: string | Uint8Array;
+  key?: string | Uint8Array;
+}
+
+/** The console, pino and winston all fit. */
+export interface Logger {
+  info(message: string): void;
+  warn(message: string): void;
+}
+
+/** @internal */
+export interface Settings {
+  urls: URL[];
+  token: QueueOptions['token'];
+  tls: { ca?: Buffer; cert?: Buffer; key?: Buffer };
+  retryForMs: number;
+  create: boolean;
+  logger: Logger;
+}
+
+const DEFAULT_URLS = 'http://127.0.0.1:8081,http://127.0.0.1:8082,http://127.0.0.1:8083';
+const LOOPBACK = /^(localhost|127(\.\d+){3}|\[::1\])$/;
+const log = (message: string) => console.error('gq: %s', message);
+
+/** @internal Applies the environment and the defaults. */
+export function settingsOf(options: QueueOptions): Settings {
+  checkOptions(options, ['urls', 'token', 'tls', 'retryForMs', 'create', 'logger']);
+  checkInteger('retryForMs', options.retryForMs, 0, TIMER_MS_MAX);
+  const urls = parseUrls(options.urls ?? (process.env.GQ_HTTP_URL || DEFAULT_URLS));
+  const token = options.token ?? (process.env.GQ_TOKEN || undefined);
+  for (const url of urls.filter(({ protocol }) => protocol === 'http:')) {
+    if (options.tls) throw invalid('urls', url.origin, 'https, because the option tls is set');
+    if (token && !LOOPBACK.test(url.hostname)) {
+      throw invalid('urls or GQ_HTTP_URL', url.origin, 'https, because a token must not cross a network unencrypted');
+    }
+  }
+  return {
+    urls,
+    token,
+    tls: urls.some(({ protocol }) => protocol === 'https:') ? tlsOf(options.tls ?? {}) : {},
+    retryForMs: options.retryForMs ?? 30_000,
+    create: options.create ?? true,
+    logger: options.logger ?? { info: log, warn: log },
+  };
+}
+
+function parseUrls(urls: string | readonly string[]): URL[] {
+  const texts = typeof urls === 'string' ? urls.split(',') : urls;
+  if (texts.length === 0) throw invalid('urls', urls, 'at least one address');
+  return texts.map((text) => {
+    const url = URL.canParse(text) ? new URL(text) : undefined;
+    if (!url || !/^https?:$/.test(url.protocol) || url.href !== url.origin + url.pathname) {
+      const shown = text.replace(/\/\/.*@/, '//...@');
+      throw invalid('urls or GQ_HTTP_URL', shown, 'an HTTP address without a login, such as http://127.0.0.1:8081');
+    }
+    return url;
+  });
+}
+
+function tlsOf(tls: TlsOptions): Settings['tls'] {
+  checkOptions(tls, ['ca', 'cert', 'key']);
+  if (!tls.cert !== !tls.key) throw new TypeError('The options tls.cert and tls.key must be set together.');
+  return {
+    ca: pem('tls.ca', tls.ca) ?? caOfEnvironment(),
+    cert: pem('tls.cert', tls.cert),
+    key: pem('tls.key', tls.key),
+  };
+}
+
+function caOfEnvironment(): Buffer | undefined {
+  const file = process.env.GQ_TLS_CA;
+  if (!file || file === 'system') return undefined;
+  try {
+    return readFileSync(file);
+  } catch (error) {
+    throw new TypeError(`The file in GQ_TLS_CA cannot be read: ${messageOf(error)}`);
+  }
+}
+
+function pem(name: string, value: string | Uint8Array | undefined): Buffer | undefined {
+  if (value === undefined) return undefined;
+  const bytes = Buffer.from(value);
+  if (!bytes.includes('-----BEGIN')) throw new TypeError(`The option ${name} must be the contents of a PEM file.`);
+  return bytes;
+}

@@ -1,0 +1,186 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Agent } from 'undici';
+import { GqError, messageOf } from './errors.js';
+import type { Settings } from './settings.js';
+import type * as wire from './wire.js';
+
+export interface Request {
+  method: 'GET' | 'POST' | 'PUT' | 'DELETE';
+  path: string;
+  query?: Record<string, string | number | undefined>;
+  /** JSON text. */
+  body?: string;
+  /** How long one broker may take before the next one is tried. */
+  timeoutMs?: number;
+  retryForMs?: number;
+  /** Set if a repetition is harmful after an attempt that may have taken effect. */
+  atMostOnce?: boolean;
+  signal?: AbortSignal;
+}
+
+/** A broker waits up to 5 s for an election before it responds. */
+export const RESPONSE_MS = 8_000;
+const CONNECT_MS = 3_000;
+const BACKOFF_MS_MAX = 1_000;
+
+const NOT_SENT = /^(ECONNREFUSED|ENOTFOUND|EAI_AGAIN|EHOSTUNREACH|ENETUNREACH|UND_ERR_CONNECT_TIMEOUT)$/;
+const TLS_FAILURE = /CERT|^ERR_SSL_|^ERR_OSSL_|^UNABLE_TO_/;
+
+type Outcome = { value: unknown } | { error: GqError };
+
+/** Sends requests to one broker for as long as it responds, and then to the next. Idle connections are unreferenced. */
+export class Transport {
+  readonly #settings: Settings;
+  readonly #agent: Agent;
+  #current = 0;
+
+  constructor(settings: Settings) {
+    this.#settings = settings;
+    this.#agent = new Agent({ connect: { ...settings.tls, timeout: CONNECT_MS }, keepAliveTimeout: 30_000 });
+  }
+
+  /** Tries every broker at least once, however short the retry period is. */
+  async send<Response>(request: Request): Promise<Response> {
+    const { urls, retryForMs } = this.#settings;
+    const deadline = performance.now() + (request.retryForMs ?? retryForMs);
+    const errors = new Map<number, GqError>();
+    let outcomeUnknown = false;
+    let index = this.#current;
+    for (let attempt = 1; ; attempt++) {
+      const outcome = await this.#attempt(urls[index] as URL, request);
+      if ('value' in outcome) return outcome.value as Response;
+      const { error } = outcome;
+      outcomeUnknown ||= error.outcomeUnknown;
+      errors.set(index, error);
+      if ((!error.retriable && error.code !== 'TLS_FAILED') || (outcomeUnknown && request.atMostOnce)) {
+        throw summary([error], outcomeUnknown);
+      }
+      const throttled = error.status === 429;
+      if (!throttled) {
+        const next = (index + 1) % urls.length;
+        if (this.#current === index) this.#current = next;
+        index = next;
+      }
+      if (throttled || attempt % urls.length === 0) {
+        const backoffMs = Math.min(BACKOFF_MS_MAX, 25 * 2 ** (attempt / urls.length)) * (0.5 + Math.random() / 2);
+        const pauseMs = Math.max(error.retryAfterMs, backoffMs);
+        const failures = throttled ? [error] : [...errors.values()];
+        if (performance.now() + pauseMs > deadline || !failures.some(({ retriable }) => retriable)) {
+          throw summary(failures, outcomeUnknown);
+        }
+        await sleep(pauseMs, undefined, { signal: request.signal }).catch(() => request.signal?.throwIfAborted());
+      }
+    }
+  }
+
+  close(): Promise<void> {
+    return this.#agent.destroy();
+  }
+
+  async #attempt(url: URL, request: Request): Promise<Outcome> {
+    request.signal?.throwIfAborted();
+    const timeoutMs = request.timeoutMs ?? RESPONSE_MS;
+    const controller = new AbortController();
+    const abort = () => controller.abort(request.signal?.reason);
+    const timer = setTimeout(() => controller.abort(new Error(`no response within ${timeoutMs} ms`)), timeoutMs);
+    request.signal?.addEventListener('abort', abort);
+    // Neither a token function nor undici's connection attempt ends when the signal is aborted.
+    const aborted = new Promise<never>((_, reject) => {
+      controller.signal.addEventListener('abort', () => reject(controller.signal.reason));
+    });
+    try {
+      const authorization = await Promise.race([this.#authorization(), aborted]).catch((cause) => {
+        throw new GqError('TOKEN_FAILED', `The option token or GQ_TOKEN failed: ${messageOf(cause)}`, { cause });
+      });
+      return { value: await Promise.race([this.#exchange(url, request, authorization, controller.signal), aborted]) };
+    } catch (error) {
+      request.signal?.throwIfAborted();
+      return { error: error instanceof GqError ? error : this.#connectionError(url, error) };
+    } finally {
+      clearTimeout(timer);
+      request.signal?.removeEventListener('abort', abort);
+    }
+  }
+
+  async #authorization(): Promise<string | undefined> {
+    const { token } = this.#settings;
+    if (token === undefined) return undefined;
+    const value = (typeof token === 'function' ? await token() : token).trim();
+    if (!/^[!-~]+$/.test(value)) throw new TypeError('A token must consist of printable ASCII characters.');
+    return `Bearer ${value}`;
+  }
+
+  async #exchange(
+    url: URL,
+    request: Request,
+    authorization: string | undefined,
+    signal: AbortSignal,
+  ): Promise<unknown> {
+    const { statusCode, headers, body } = await this.#agent.request({
+      origin: url.origin,
+      path: `${url.pathname.replace(/\/$/, '')}/api/v1${request.path}${queryOf(request)}`,
+      method: request.method,
+      headers: { 'content-type': 'application/json', authorization },
+      body: request.body,
+      signal,
+    });
+    const text = await body.text();
+    const type = String(headers['content-type']);
+    if (statusCode === 204) return undefined;
+    if (statusCode < 300 && type.startsWith('application/json')) return JSON.parse(text);
+    const retryAfterMs = Number(headers['retry-after']) * 1_000 || 0;
+    throw type.startsWith('application/problem+json')
+      ? errorOf(JSON.parse(text), retryAfterMs)
+      : foreignError(url, statusCode, retryAfterMs);
+  }
+
+  #connectionError(url: URL, cause: unknown): GqError {
+    if (this.#agent.destroyed) return new GqError('CLOSED', 'The queue is closed.', { outcomeUnknown: true });
+    const code = String((cause as NodeJS.ErrnoException).code);
+    const reason = `${url.origin}: ${messageOf(cause).trim() || code}.`;
+    return TLS_FAILURE.test(code)
+      ? new GqError('TLS_FAILED', reason, { cause })
+      : new GqError('CONNECTION_FAILED', reason, { cause, retriable: true, outcomeUnknown: !NOT_SENT.test(code) });
+  }
+}
+
+export function errorOf(problem: wire.Problem, retryAfterMs = 0): GqError {
+  // The batcher has isolated a rejected item, so its index in the request means nothing to the user.
+  return new GqError(problem.name, problem.detail.replace(/^item 0: /, ''), {
+    status: problem.status,
+    retriable: problem.retriable || problem.outcome_unknown,
+    outcomeUnknown: problem.outcome_unknown,
+    retryAfterMs,
+  });
+}
+
+/** The response of a proxy, or of a server that is no broker. */
+function foreignError(url: URL, status: number, retryAfterMs: number): GqError {
+  return new GqError('BAD_RESPONSE', `${url.origin}: HTTP ${status}, which is not a response of gq's REST API.`, {
+    status,
+    retriable: status === 429 || status >= 500,
+    outcomeUnknown: status >= 500,
+    retryAfterMs,
+  });
+}
+
+const ADVICE: Record<string, string> = {
+  BAD_RESPONSE: 'Check the option urls or GQ_HTTP_URL.',
+  CONNECTION_FAILED: 'Check that a broker is running, and the option urls or GQ_HTTP_URL, which needs https for TLS.',
+  TLS_FAILED: 'Check the option tls or GQ_TLS_CA, and that the listener uses TLS.',
+  UNAUTHENTICATED: 'Check the option token or GQ_TOKEN.',
+};
+
+/** Reports every broker's failure under the code of the most specific one. */
+function summary(errors: GqError[], outcomeUnknown: boolean): GqError {
+  const main = errors.find(({ code }) => code !== 'CONNECTION_FAILED') ?? (errors[0] as GqError);
+  const sentences = new Set([...errors.map(({ message }) => message), ADVICE[main.code] ?? '']);
+  return new GqError(main.code, [...sentences].join(' ').trim(), { ...main, cause: main.cause, outcomeUnknown });
+}
+
+function queryOf({ query = {} }: Request): string {
+  const pairs = Object.entries(query).flatMap(([name, value]) =>
+    value === undefined ? [] : `${name}=${encodeURIComponent(value)}`,
+  );
+  return pairs.length === 0 ? '' : `?${pairs.join('&')}`;
+}

@@ -1,0 +1,93 @@
+// The fields of the REST API's responses that this package reads. contract.ts checks them against openapi.yaml.
+
+export interface Problem {
+  status: number;
+  name: string;
+  detail: string;
+  retriable: boolean;
+  outcome_unknown: boolean;
+}
+
+export interface Bytes {
+  encoding: 'utf8' | 'base64';
+  data: string;
+}
+
+export interface Page<Item> {
+  items: Item[];
+  next?: string;
+  unavailable_partitions?: number[];
+}
+
+export interface Enqueued {
+  id: string;
+  created: boolean;
+}
+
+export interface Job {
+  id: string;
+  key: string;
+  type: string;
+  state: 'scheduled' | 'pending' | 'in_flight' | 'completed' | 'dead' | 'cancelled' | 'ended';
+  priority: number;
+  attempts: number;
+  worker?: string;
+  progress?: string;
+  result?: string;
+  result_dropped?: boolean;
+  enqueued_ms?: number;
+  started_ms?: number;
+  ended_ms?: number;
+  due_ms?: number;
+  retry_at_ms?: number;
+  batch?: string;
+  after_batch?: string;
+  history: { ended_ms: number; worker: string; text: string }[];
+  payload?: Bytes;
+}
+
+export interface Batch {
+  name: string;
+  open: number;
+  completed: number;
+  dead: number;
+  cancelled: number;
+  completion?: Job;
+}
+
+export interface Queue {
+  partitions: number;
+  depth: Record<'ready' | 'leased' | 'retrying' | 'delayed' | 'dead' | 'cancelled' | 'acknowledged', number>;
+  unavailable_partitions: number[];
+}
+
+export interface Schedule {
+  name?: string;
+  due_ms: number;
+  cron?: string;
+  zone?: string;
+  every_ms?: number;
+  job_type?: string;
+  paused?: boolean;
+  skip_if_open?: boolean;
+  last_fired_ms?: number;
+  last_skipped_ms?: number;
+  last_job_id?: string;
+}
+
+export interface Lease {
+  lease: string;
+  lease_ms: number;
+  attempt: number;
+  isolation: 'none' | 'suspect' | 'exclusive';
+  job_id?: string;
+  type?: string;
+  timeout_ms?: number;
+  batch?: string;
+  batch_result?: { batch: string; completed: number; dead: number; cancelled: number };
+  record: { partition: number; offset: number; key?: Bytes; value?: Bytes; headers: { name: string; value?: Bytes }[] };
+}
+
+export interface SettlementOutcome {
+  error?: Problem;
+}

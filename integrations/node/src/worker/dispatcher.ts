@@ -1,0 +1,215 @@
+import type { Endpoint } from '../endpoint.js';
+import { Backlog } from './backlog.js';
+import type { Lease } from './lease.js';
+import { Pace } from './pace.js';
+import { Poller } from './poller.js';
+import { type Handler, Runner } from './runner.js';
+import { type Settlement, Settler } from './settler.js';
+
+export interface DispatcherSettings {
+  name: string;
+  concurrency: number;
+  prefetch: number | undefined;
+  timeoutMs: number;
+  tags: readonly string[] | undefined;
+}
+
+const TICK_MS = 100;
+/** How long jobs may start one after another before timers and sockets get their turn. */
+const TURN_MS = 10;
+/** How long a job may wait for a slot before it is released to other workers. */
+const HOLD_MS = 1_000;
+const PROGRESS_MS = 500;
+
+/**
+ * Decides when to lease, start, renew and release jobs.
+ *
+ *     leased --> backlog, or suspect --> confirmed, if it has waited --> running --> settled
+ *                                    '-> released, after a second
+ *
+ * A suspect may have crashed an earlier worker, and the broker counts the expiry of its lease as an attempt. The worker
+ * therefore holds one at a time, until its settlement is confirmed, and runs nothing beside an exclusive one.
+ */
+export class Dispatcher {
+  /** Settles once the worker has stopped and holds no lease. */
+  readonly done: Promise<void>;
+  readonly #concurrency: number;
+  readonly #backlog = new Backlog();
+  readonly #pace: Pace;
+  readonly #poller: Poller;
+  readonly #runner: Runner;
+  readonly #settler: Settler;
+  #ticker: NodeJS.Timeout | undefined;
+  #tickMs = Infinity;
+  #suspect: { lease: Lease; started: boolean } | undefined;
+  #turnEndsAt: number | undefined;
+  #drainEndsAt: number | undefined;
+  #failure: unknown;
+  #finish = () => {};
+
+  constructor(endpoint: Endpoint, handlers: Map<string, Handler>, settings: DispatcherSettings) {
+    this.#concurrency = settings.concurrency;
+    this.#pace = new Pace(settings.concurrency, settings.prefetch);
+    this.#poller = new Poller(endpoint, { worker: settings.name, types: [...handlers.keys()], tags: settings.tags });
+    this.#settler = new Settler(endpoint);
+    this.#runner = new Runner(handlers, settings.timeoutMs, endpoint.logger, {
+      ended: (lease, settlement) => this.#settle(lease, settlement),
+      freed: (durationMs) => {
+        this.#pace.finished(durationMs);
+        this.#advance();
+      },
+    });
+    this.done = new Promise((resolve, reject) => {
+      this.#finish = () => (this.#failure === undefined ? resolve() : reject(this.#failure));
+    });
+    this.#tickAtLeastEvery(TICK_MS);
+    this.#advance();
+  }
+
+  /** A later call can only shorten the drain. */
+  stop(drainTimeoutMs: number): void {
+    this.#drainEndsAt = Math.min(this.#drainEndsAt ?? Infinity, performance.now() + drainTimeoutMs);
+    this.#poller.stop();
+    this.#releaseBacklog(Infinity);
+    if (this.#suspect && !this.#suspect.started) this.#releaseSuspect(this.#suspect);
+  }
+
+  #tickAtLeastEvery(ms: number): void {
+    if (ms >= this.#tickMs) return;
+    clearInterval(this.#ticker);
+    this.#tickMs = ms;
+    this.#ticker = setInterval(() => this.#tick(), ms);
+  }
+
+  #tick(): void {
+    const now = performance.now();
+    this.#runner.review(now);
+    for (const { lease, abortedAt } of this.#runner.running) {
+      const reports = lease.progress !== lease.progressSent && now - lease.renewedAt >= PROGRESS_MS;
+      if (abortedAt === undefined && (reports || lease.used(now) >= 1 / 3)) this.#renew(lease);
+    }
+    if (this.#releaseBacklog(now - HOLD_MS)) this.#pace.reset();
+    const suspect = this.#suspect;
+    if (suspect && !suspect.started) {
+      if (!this.#exclusive() && now - suspect.lease.receivedAt >= HOLD_MS) this.#releaseSuspect(suspect);
+      else if (suspect.lease.used(now) >= 1 / 3) this.#renew(suspect.lease);
+    }
+    if (this.#drainEndsAt === undefined) this.#advance();
+    else this.#drain(now, this.#drainEndsAt);
+  }
+
+  #drain(now: number, endsAt: number): void {
+    if (now >= endsAt) this.#runner.releaseAll();
+    if (this.#runner.drained(now) && this.#poller.requested === 0 && this.#settler.unsettled === 0) {
+      clearInterval(this.#ticker);
+      this.#finish();
+    }
+  }
+
+  #advance(): void {
+    if (this.#drainEndsAt !== undefined || this.#settler.congested) return;
+    while (this.#freeSlots() > 0 && this.#startNext());
+    this.#replenish();
+  }
+
+  #freeSlots(): number {
+    return this.#concurrency - this.#runner.running.size;
+  }
+
+  #exclusive(): boolean {
+    return this.#suspect?.lease.item.isolation === 'exclusive';
+  }
+
+  /** Returns whether it has started or discarded a job. */
+  #startNext(): boolean {
+    const suspect = this.#suspect?.started === false ? this.#suspect : undefined;
+    if (this.#exclusive() && (!suspect || this.#runner.running.size > 0)) return false;
+    const lease = suspect?.lease ?? this.#backlog.peek();
+    if (!lease) return false;
+    const now = performance.now();
+    if (!this.#withinTurn(now)) return false;
+    if (!lease.lost && !this.#confirmed(lease, now)) {
+      const next = suspect ? [lease] : this.#backlog.first(Math.max(this.#freeSlots(), this.#pace.prefetch));
+      if (!lease.renewing) for (const waiting of next) this.#renew(waiting);
+      return false;
+    }
+    if (suspect) suspect.started = true;
+    else this.#backlog.shift();
+    if (lease.lost) this.#settle(lease, undefined);
+    else void this.#runner.run(lease, now);
+    return true;
+  }
+
+  /** Whether the job can be assumed not to be cancelled, and enough of its lease remains for a renewal. */
+  #confirmed(lease: Lease, now: number): boolean {
+    return now - lease.confirmedAt <= this.#pace.trustMs && lease.used(now) < 2 / 3;
+  }
+
+  /** Handlers that never wait would otherwise run the whole backlog in microtasks, and starve renewals and signals. */
+  #withinTurn(now: number): boolean {
+    if (this.#turnEndsAt === undefined) {
+      this.#turnEndsAt = now + TURN_MS;
+      setImmediate(() => {
+        this.#turnEndsAt = undefined;
+        this.#advance();
+      });
+    }
+    return now < this.#turnEndsAt;
+  }
+
+  #replenish(): void {
+    if (this.#drainEndsAt !== undefined || this.#backlog.full || this.#exclusive()) return;
+    // Suspects tend to come in a row, and the next one could only be released.
+    if (this.#suspect && performance.now() - this.#suspect.lease.receivedAt < HOLD_MS) return;
+    const { prefetch } = this.#pace;
+    const available = this.#backlog.length + this.#poller.requested;
+    const wanted = this.#freeSlots() + prefetch - available;
+    if (wanted < prefetch / 2 || !this.#poller.accepts(wanted)) return;
+    this.#poller
+      .poll(wanted, (leases) => this.#receive(leases))
+      .catch((error) => {
+        this.#failure = error;
+        this.stop(0);
+      });
+  }
+
+  #receive(leases: Lease[]): void {
+    if (leases.length === 0) this.#pace.reset();
+    for (const lease of leases) {
+      this.#tickAtLeastEvery(lease.item.lease_ms / 10);
+      if (this.#drainEndsAt !== undefined) this.#settle(lease, { release: {} });
+      else if (lease.item.isolation === 'none') this.#backlog.add(lease);
+      else if (this.#suspect) this.#settle(lease, { release: { delay_ms: HOLD_MS } });
+      else this.#suspect = { lease, started: false };
+    }
+    // A crash would make suspects of the prefetched jobs.
+    if (this.#exclusive()) this.#releaseBacklog(Infinity);
+    this.#advance();
+  }
+
+  #renew(lease: Lease): void {
+    if (!lease.renewing && !lease.lost) void this.#settler.renew(lease).then(() => this.#advance());
+  }
+
+  /** Returns whether it has released a job. */
+  #releaseBacklog(receivedBefore: number): boolean {
+    const { length } = this.#backlog;
+    for (let lease = this.#backlog.peek(); lease && lease.receivedAt < receivedBefore; lease = this.#backlog.peek()) {
+      this.#backlog.shift();
+      this.#settle(lease, { release: {} });
+    }
+    return this.#backlog.length < length;
+  }
+
+  #releaseSuspect({ lease }: { lease: Lease }): void {
+    this.#suspect = undefined;
+    this.#settle(lease, { release: {} });
+  }
+
+  #settle(lease: Lease, settlement: Settlement | undefined): void {
+    void (settlement ? this.#settler.settle(lease, settlement) : Promise.resolve()).then(() => {
+      if (this.#suspect?.lease === lease) this.#suspect = undefined;
+      this.#advance();
+    });
+  }
+}

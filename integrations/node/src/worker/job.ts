@@ -1,0 +1,29 @@
+import type { BatchCounts } from '../status.js';
+import type { AnyJobs, JobType, PayloadOf, ResultOf } from '../types.js';
+
+/** One attempt at a job, as its handler receives it. It can be destructured. */
+export interface Job<Payload = unknown> {
+  readonly id: string;
+  readonly key: string;
+  readonly type: string;
+  /** Starts at 1. */
+  readonly attempt: number;
+  /** Its type is declared, not validated. */
+  readonly payload: Payload;
+  /** The payload as it is stored. */
+  readonly bytes: Uint8Array;
+  readonly headers: Readonly<Record<string, string>>;
+  /** The batch that counts this job. */
+  readonly batch: string | undefined;
+  /** For a completion job, how the jobs of its batch ended. */
+  readonly batchResult: (BatchCounts & { batch: string }) | undefined;
+  /** Aborted when the attempt times out, the job is cancelled, its lease is lost, or the drain timeout expires. */
+  readonly signal: AbortSignal;
+  /** Reports text or a JSON value of up to 500 characters. The latest one is sent at most twice a second. */
+  readonly progress: (value: unknown) => void;
+}
+
+/** Handlers by job type. The type `''` stands for jobs without one. */
+export type Handlers<Jobs = AnyJobs> = {
+  [Type in JobType<Jobs>]?: (job: Job<PayloadOf<Jobs, Type>>) => ResultOf<Jobs, Type> | Promise<ResultOf<Jobs, Type>>;
+};

@@ -1,0 +1,38 @@
+import type * as wire from '../wire.js';
+
+/** A leased job, from its receipt until its settlement. Times are values of `performance.now()`. */
+export class Lease {
+  readonly item: wire.Lease;
+  readonly receivedAt: number;
+  /** When the request that granted or last extended the lease was sent. The lease lasts at least from then. */
+  renewedAt: number;
+  /** When the broker last confirmed that the job is not cancelled. */
+  confirmedAt: number;
+  renewing = false;
+  lost = false;
+  progress: string | undefined;
+  progressSent: string | undefined;
+
+  constructor(item: wire.Lease, requestedAt: number, now: number) {
+    this.item = item;
+    this.receivedAt = now;
+    this.renewedAt = requestedAt;
+    this.confirmedAt = now;
+  }
+
+  get jobId(): string {
+    return this.item.job_id ?? `${this.item.record.partition}-${this.item.record.offset}`;
+  }
+
+  get size(): number {
+    const { key, value, headers } = this.item.record;
+    let size = (key?.data.length ?? 0) + (value?.data.length ?? 0);
+    for (const header of headers) size += header.value?.data.length ?? 0;
+    return size;
+  }
+
+  /** The share of the lease's duration that may have passed. */
+  used(now: number): number {
+    return (now - this.renewedAt) / this.item.lease_ms;
+  }
+}

@@ -1,0 +1,91 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { ITEMS_MAX } from '../batcher.js';
+import type { Endpoint } from '../endpoint.js';
+import { GqError, hasCode, messageOf } from '../errors.js';
+import { RESPONSE_MS } from '../transport.js';
+import type * as wire from '../wire.js';
+import { Lease } from './lease.js';
+
+/** Cancelling a poll could strand the leases in its response, so polls are short and a stopping worker awaits them. */
+const WAIT_MS = 1_000;
+const PAUSE_MS = 500;
+const LOG_INTERVAL_MS = 30_000;
+
+/** Leases jobs by long poll, and rides out failures. */
+export class Poller {
+  readonly #endpoint: Endpoint;
+  readonly #identity: object;
+  readonly #stopped = new AbortController();
+  #succeeded = false;
+  #loggedAt: number | undefined;
+  #polls = 0;
+  /** The number of jobs that the polls in flight may return. */
+  requested = 0;
+
+  constructor(endpoint: Endpoint, identity: { worker: string; types: string[]; tags?: readonly string[] }) {
+    this.#endpoint = endpoint;
+    this.#identity = identity;
+  }
+
+  /** A second poll overlaps the broker's work with the worker's, which pays only for large ones. */
+  accepts(wanted: number): boolean {
+    return this.#polls === 0 ? wanted > 0 : this.#polls === 1 && wanted >= ITEMS_MAX / 2;
+  }
+
+  /**
+   * Passes the leases, or none after a failure, to the callback as soon as they no longer count as requested. Rejects
+   * only if the worker is misconfigured, which is assumed only until its first success.
+   */
+  async poll(wanted: number, receive: (leases: Lease[]) => void): Promise<void> {
+    const max = Math.min(wanted, ITEMS_MAX);
+    let leases: Lease[] = [];
+    this.#polls++;
+    this.requested += max;
+    try {
+      leases = await this.#lease(max);
+    } catch (error) {
+      await this.#recover(error);
+    } finally {
+      this.#polls--;
+      this.requested -= max;
+    }
+    receive(leases);
+  }
+
+  /** Ends the pause after a failure. */
+  stop(): void {
+    this.#stopped.abort();
+  }
+
+  async #lease(max: number): Promise<Lease[]> {
+    const request = {
+      method: 'POST' as const,
+      path: `${this.#endpoint.path}/leases`,
+      body: JSON.stringify({ ...this.#identity, max, wait_ms: WAIT_MS }),
+      timeoutMs: WAIT_MS + RESPONSE_MS,
+      retryForMs: 0,
+    };
+    const requestedAt = performance.now();
+    // A running worker must not bring back a queue that an operator has deleted.
+    const page: wire.Page<wire.Lease> = await (this.#succeeded
+      ? this.#endpoint.send(request)
+      : this.#endpoint.sendOrCreate(request));
+    this.#succeeded = true;
+    if (this.#loggedAt !== undefined) this.#endpoint.logger.info(`Leasing from ${this.#endpoint.name} has resumed.`);
+    this.#loggedAt = undefined;
+    const now = performance.now();
+    return page.items.map((item) => new Lease(item, requestedAt, now));
+  }
+
+  async #recover(error: unknown): Promise<void> {
+    const outage = (error instanceof GqError && error.retriable) || hasCode(error, 'UNKNOWN_QUEUE', 'TOKEN_FAILED');
+    if (!outage && !this.#succeeded) throw error;
+    const now = performance.now();
+    if (this.#loggedAt === undefined || now - this.#loggedAt >= LOG_INTERVAL_MS) {
+      this.#loggedAt = now;
+      this.#endpoint.logger.warn(`Leasing from ${this.#endpoint.name} failed and will be retried. ${messageOf(error)}`);
+    }
+    const pauseMs = Math.max(PAUSE_MS * (0.5 + Math.random()), error instanceof GqError ? error.retryAfterMs : 0);
+    await sleep(pauseMs, undefined, { signal: this.#stopped.signal }).catch(() => undefined);
+  }
+}

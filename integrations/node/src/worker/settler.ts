@@ -1,0 +1,96 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Batcher } from '../batcher.js';
+import type { Endpoint } from '../endpoint.js';
+import { GqError, hasCode, messageOf } from '../errors.js';
+import { errorOf, RESPONSE_MS } from '../transport.js';
+import type * as wire from '../wire.js';
+import type { Lease } from './lease.js';
+
+export type Settlement =
+  | { complete: { result?: string } }
+  | { fail: { cause: string; retry?: boolean; delay_ms?: number } }
+  | { release: { delay_ms?: number } };
+
+const RETRY_MS = 200;
+/** Covers an election and a hung broker even if the lease is short. */
+const PATIENCE_MS_MIN = 2 * RESPONSE_MS;
+const PATIENCE_MS_MAX = 60_000;
+const UNSETTLED_MAX = 4_000;
+const UNSETTLED_BYTES_MAX = 16 << 20;
+
+/** Reports outcomes and renews leases. Renewals have their own requests, so that they never wait behind results. */
+export class Settler {
+  readonly #endpoint: Endpoint;
+  readonly #outcomes: Batcher<wire.SettlementOutcome>;
+  readonly #renewals: Batcher<wire.SettlementOutcome>;
+  #leaseMs = Infinity;
+  unsettled = 0;
+
+  constructor(endpoint: Endpoint) {
+    this.#endpoint = endpoint;
+    this.#outcomes = new Batcher((body) => this.#send(body, RESPONSE_MS), 2);
+    // A renewal must leave a hung broker in time to reach another one.
+    this.#renewals = new Batcher(
+      (body) => this.#send(body, Math.min(RESPONSE_MS, Math.max(1_000, this.#leaseMs >> 2))),
+      2,
+    );
+  }
+
+  /** Whether so many outcomes are unconfirmed that no further job should start. */
+  get congested(): boolean {
+    return this.unsettled >= UNSETTLED_MAX || this.#outcomes.bytes >= UNSETTLED_BYTES_MAX;
+  }
+
+  /** Never rejects: if the outcome cannot be stored, the lease expires and the job runs again. */
+  async settle(lease: Lease, settlement: Settlement): Promise<void> {
+    this.unsettled++;
+    const deadline = performance.now() + Math.min(PATIENCE_MS_MAX, Math.max(PATIENCE_MS_MIN, lease.item.lease_ms));
+    for (let first = true; ; first = false) {
+      try {
+        const { error } = await this.#outcomes.add({ lease: lease.item.lease, ...settlement });
+        if (error) throw errorOf(error);
+        break;
+      } catch (error) {
+        if (!isTransient(error) || performance.now() > deadline) {
+          // A repetition finds the lease gone if the first request took effect.
+          const expected = 'release' in settlement || (!first && hasCode(error, 'LEASE_LOST'));
+          if (!expected)
+            this.#endpoint.logger.warn(`The outcome of job ${lease.jobId} was not confirmed. ${messageOf(error)}`);
+          break;
+        }
+        await sleep(Math.max(RETRY_MS, Math.min(error.retryAfterMs, PATIENCE_MS_MIN)));
+      }
+    }
+    this.unsettled--;
+  }
+
+  /** Extends the lease, sends its progress, and records the response in it. Never rejects. */
+  async renew(lease: Lease): Promise<void> {
+    const { item, progress } = lease;
+    const requestedAt = performance.now();
+    this.#leaseMs = item.lease_ms;
+    lease.renewing = true;
+    try {
+      // The duration is explicit, because the queue's may have been shortened since the lease began.
+      const { error } = await this.#renewals.add({ lease: item.lease, extend: { lease_ms: item.lease_ms, progress } });
+      if (error) throw errorOf(error);
+      lease.renewedAt = requestedAt;
+      lease.confirmedAt = performance.now();
+      lease.progressSent = progress;
+    } catch (error) {
+      lease.lost = hasCode(error, 'LEASE_LOST');
+      if (!lease.lost) await sleep(RETRY_MS);
+    }
+    lease.renewing = false;
+  }
+
+  #send(body: string, timeoutMs: number): Promise<wire.Page<wire.SettlementOutcome>> {
+    const path = `${this.#endpoint.path}/settlements`;
+    return this.#endpoint.send({ method: 'POST', path, body, timeoutMs, retryForMs: 0 });
+  }
+}
+
+/** An expired token is transient too, because the token function may return a new one. */
+function isTransient(error: unknown): error is GqError {
+  return (error instanceof GqError && error.retriable) || hasCode(error, 'TOKEN_FAILED', 'UNAUTHENTICATED');
+}

@@ -1,0 +1,83 @@
+import { randomUUID } from 'node:crypto';
+import { hostname } from 'node:os';
+import { checkInteger, checkOptions, invalid, YEAR_MS } from '../checks.js';
+import type { Endpoint } from '../endpoint.js';
+import { Dispatcher } from './dispatcher.js';
+import type { Handlers } from './job.js';
+import type { Handler } from './runner.js';
+import { stopOnSignal } from './shutdown.js';
+
+export interface WorkerOptions {
+  /** The number of jobs that run at a time. The default is 1. */
+  concurrency?: number;
+  /** The timeout of jobs that have none of their own. The default is no timeout. */
+  timeoutMs?: number;
+  /** How long running jobs may continue once the worker is stopping. The default is ten minutes. */
+  drainTimeoutMs?: number;
+  /** Limits the jobs that are leased before a slot is free; 0 turns prefetch off. The default is 2,000. */
+  prefetch?: number;
+  /** The worker's capabilities, which jobs can require. */
+  tags?: readonly string[];
+  /** Must be unique among the queue's workers. The default has the host name, the process id and a random part. */
+  name?: string;
+  /** Whether SIGTERM and SIGINT stop the worker. The default is true. */
+  handleSignals?: boolean;
+}
+
+/** Runs a queue's jobs until it is stopped. `Queue.work` creates it. */
+export class Worker {
+  readonly name: string;
+  /**
+   * Resolves once the worker has stopped. Rejects if it cannot start because of its settings, such as an invalid token;
+   * unless the application handles that, Node.js exits with the error.
+   */
+  readonly done: Promise<void>;
+  readonly #dispatcher: Dispatcher;
+  readonly #drainTimeoutMs: number;
+
+  /** @internal */
+  constructor(endpoint: Endpoint, handlers: Handlers, options: WorkerOptions, onStopped: () => void) {
+    checkOptions(options, ['concurrency', 'timeoutMs', 'drainTimeoutMs', 'prefetch', 'tags', 'name', 'handleSignals']);
+    const { concurrency = 1, timeoutMs = 0, drainTimeoutMs = 600_000, prefetch, tags, handleSignals = true } = options;
+    checkInteger('concurrency', concurrency, 1, 10_000);
+    checkInteger('timeoutMs', timeoutMs, 0, YEAR_MS);
+    checkInteger('drainTimeoutMs', drainTimeoutMs, 0, YEAR_MS);
+    checkInteger('prefetch', prefetch, 0, 10_000);
+    const name = options.name ?? `${hostname()}-${process.pid}-${randomUUID().slice(0, 8)}`;
+    this.name = name;
+    this.#drainTimeoutMs = drainTimeoutMs;
+    this.#dispatcher = new Dispatcher(endpoint, byType(handlers), { name, concurrency, prefetch, timeoutMs, tags });
+    const ignoreSignals = handleSignals
+      ? stopOnSignal(() => {
+          endpoint.logger.info(`Worker ${name} is finishing its running jobs. A second signal exits immediately.`);
+          return this.stop();
+        })
+      : undefined;
+    this.done = this.#dispatcher.done.finally(() => {
+      ignoreSignals?.();
+      onStopped();
+    });
+  }
+
+  /**
+   * Stops leasing, releases the jobs that have not started, and waits for the running ones. Those that exceed the drain
+   * timeout are aborted and released. Do not await it in a handler, for which it would wait.
+   */
+  async stop(options: Pick<WorkerOptions, 'drainTimeoutMs'> = {}): Promise<void> {
+    checkOptions(options, ['drainTimeoutMs']);
+    checkInteger('drainTimeoutMs', options.drainTimeoutMs, 0, YEAR_MS);
+    this.#dispatcher.stop(options.drainTimeoutMs ?? this.#drainTimeoutMs);
+    await this.done.catch(() => undefined);
+  }
+}
+
+function byType(handlers: Handlers): Map<string, Handler> {
+  const entries = Object.entries(handlers);
+  if (entries.length === 0) throw invalid('handlers', handlers, 'an object with a function for each job type');
+  return new Map(
+    entries.map(([type, handler]) => {
+      if (typeof handler !== 'function') throw invalid(`handlers.${type}`, handler, 'a function');
+      return [type, handler.bind(handlers)];
+    }),
+  );
+}
