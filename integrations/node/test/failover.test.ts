@@ -1,0 +1,70 @@
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { test } from 'node:test';
+import { collect, connect, range, rest } from './support/broker.js';
+import { eventually, PORT_OFFSET, run, spawnWorker } from './support/processes.js';
+
+const urlOf = (node: number) => `http://127.0.0.1:${8080 + node + PORT_OFFSET}`;
+
+test('every acknowledged job ends with its result while a leader and a worker are killed', async (t) => {
+  await run('scripts/start-cluster.sh', ['--dir', 'cluster', '--port-offset', `${PORT_OFFSET}`]);
+  const pids = [1, 2, 3].map((node) => Number.parseInt(readFileSync(`cluster/run/broker${node}.pid`, 'utf8'), 10));
+  try {
+    await rest('PUT', '/queues/drill', { jobs: true, partitions: 6, settings: { lease_ms: 4_000 } });
+    const { items } = await rest('GET', '/partitions?topic=drill');
+    // Partition 0 has the most duties, and every client starts with its leader.
+    const leader: number = items.find(({ partition }: { partition: number }) => partition === 0).leader;
+    const urls = [leader, ...[1, 2, 3].filter((node) => node !== leader)].map(urlOf).join();
+    const queue = connect(t, 'drill', { urls, retryForMs: 90_000 });
+    const [victim, survivor] = [
+      spawnWorker(urls, 'drill', { concurrency: 10 }),
+      spawnWorker(urls, 'drill', { concurrency: 20 }),
+    ];
+    t.after(() => Promise.all([victim.kill(), survivor.kill()]));
+
+    const batch = queue.batch('all');
+    const acknowledged = new Map<string, number>();
+    let remaining = Infinity;
+    const produce = async () => {
+      for (let n = 0; remaining-- > 0; n++) acknowledged.set((await batch.enqueue('double', n)).id, 2 * n);
+    };
+    const producers = Promise.all(range(20).map(produce));
+    await eventually(() => acknowledged.size >= 500 && victim.stdout && survivor.stdout);
+    process.kill(Number(pids[leader - 1]), 'SIGKILL');
+    remaining = 500;
+    await producers;
+
+    // The victim holds a member that cannot end, so the batch is sealed and open when it dies.
+    await survivor.kill('SIGTERM');
+    const held = await batch.enqueue('untilFile', 'missing');
+    await victim.printed(`started ${held.id}`);
+    for (const job of await batch.enqueueMany(range(300).map(() => ({ type: 'double', payload: 21 }))))
+      acknowledged.set(job.id, 42);
+    const seals = await Promise.all([batch.seal('summary'), batch.seal('summary')]);
+    await victim.kill();
+    const summaries: unknown[] = [];
+    queue.work(
+      {
+        double: ({ payload }) => 2 * payload,
+        untilFile: () => 'taken over',
+        summary: ({ batchResult }) => summaries.push(batchResult),
+      },
+      { concurrency: 10 },
+    );
+
+    await seals[0].result({ timeoutMs: 120_000 });
+    assert.deepEqual(summaries, [{ batch: 'all', completed: acknowledged.size + 1, dead: 0, cancelled: 0 }]);
+    assert.equal(await held.result(), 'taken over');
+    const doubled = await collect(queue.list({ type: 'double' }));
+    assert.equal(doubled.length, acknowledged.size);
+    assert.deepEqual(new Map(doubled.map(({ id, result }) => [id, result])), acknowledged);
+    assert.deepEqual(
+      (await collect(queue.list({ type: 'summary' }))).map(({ id, attempts }) => [id, attempts]),
+      [['all@completion', 1]],
+    );
+    assert.equal((await queue.counts()).completed, acknowledged.size + 2);
+    await queue.close();
+  } finally {
+    await run('scripts/stop-cluster.sh', ['--dir', 'cluster']);
+  }
+});

@@ -1,0 +1,28 @@
+// Never runs. It compiles only if the package's declarations accept and reject these calls.
+
+import type { Queue } from 'gq-jobs';
+
+interface Jobs {
+  resize: { payload: { width: number }; result: string };
+  cleanup: Record<never, never>;
+}
+
+export async function declarations(queue: Queue<Jobs>): Promise<string> {
+  queue.work({ resize: async ({ payload }) => payload.width.toFixed(), cleanup: async () => {} });
+  await queue.enqueue('cleanup');
+  await queue.enqueueMany([{ type: 'cleanup' }, { type: 'resize', payload: { width: 1 }, priority: 2 }]);
+  await queue.schedules.put('nightly', { cron: '0 3 * * *', type: 'cleanup', skipIfOpen: true });
+  // @ts-expect-error unknown type
+  await queue.enqueue('crop');
+  // @ts-expect-error missing payload
+  await queue.enqueue('resize');
+  // @ts-expect-error wrong payload
+  await queue.enqueueMany([{ type: 'resize', payload: { width: '1' } }]);
+  // @ts-expect-error wrong result
+  queue.work({ resize: () => 1 });
+  // @ts-expect-error two timings
+  await queue.schedules.put('nightly', { cron: '0 3 * * *', everyMs: 1000, type: 'cleanup' });
+  // @ts-expect-error a completion job has no id of its own
+  await queue.batch().seal('cleanup', undefined, { id: 'mine' });
+  return (await queue.enqueue('resize', { width: 1 })).result();
+}

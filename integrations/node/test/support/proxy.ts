@@ -1,0 +1,40 @@
+import { once } from 'node:events';
+import { createServer, type ServerResponse } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { text } from 'node:stream/consumers';
+import type { TestContext } from 'node:test';
+import { URL } from './broker.js';
+
+export interface Exchange {
+  path: string;
+  body: string;
+  response: ServerResponse;
+  /** Sends the request to the broker, and returns a function that passes the response on. */
+  forward(): Promise<() => void>;
+}
+
+/** Puts a proxy before the real broker, to count, delay or lose its traffic. Returns the proxy's URL. */
+export async function startProxy(t: TestContext, handle: (exchange: Exchange) => unknown): Promise<string> {
+  const server = createServer(async (request, response) => {
+    const path = String(request.url);
+    const body = await text(request);
+    const forward = async () => {
+      const headers = { 'content-type': 'application/json' };
+      const reply = await fetch(URL + path, { method: request.method, headers, body: body || undefined });
+      const replied = await reply.text();
+      return () =>
+        response.writeHead(reply.status, { 'content-type': `${reply.headers.get('content-type')}` }).end(replied);
+    };
+    await handle({ path, body, response, forward });
+  });
+  server.keepAliveTimeout = 0;
+  await once(server.listen(0, '127.0.0.1').unref(), 'listening');
+  server.on('connection', (socket) => socket.unref());
+  // Later than the hooks that close the test's queues, which still need the proxy.
+  t.signal.addEventListener('abort', () => server.close().closeAllConnections());
+  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+}
+
+export async function pass(exchange: Exchange): Promise<void> {
+  (await exchange.forward())();
+}

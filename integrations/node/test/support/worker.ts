@@ -1,0 +1,30 @@
+// A worker process for the tests that send signals.
+
+import { existsSync } from 'node:fs';
+import { createServer } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Queue } from 'gq-jobs';
+
+const { listens, ...options } = JSON.parse(String(process.argv[3]));
+if (listens) createServer().listen(0, '127.0.0.1');
+
+const worker = new Queue(process.argv[2]).work(
+  {
+    async double({ id, payload }) {
+      console.log(`started ${id}`);
+      await sleep(20);
+      return 2 * payload;
+    },
+    async untilFile({ id, payload }) {
+      console.log(`started ${id}`);
+      while (!existsSync(payload)) await sleep(20);
+      return 'finished';
+    },
+    crash() {
+      process.kill(process.pid, 'SIGKILL');
+    },
+  },
+  options,
+);
+await worker.done;
+console.log('stopped');

@@ -1,0 +1,331 @@
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
+import { describe, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { JobCancelledError, JobFailedError, ResultDroppedError, RetryError, TimeoutError } from 'gq-jobs';
+import { collect, gate, newQueue, range, rest, URL, useBroker } from './support/broker.js';
+import { eventually, spawnWorker } from './support/processes.js';
+import { pass, startProxy } from './support/proxy.js';
+
+const never = new Promise<never>(() => {});
+
+describe('a worker', { concurrency: 4 }, () => {
+  useBroker();
+
+  test('receives only its types and tags, with the fields of the job', async (t) => {
+    const queue = await newQueue(t);
+    const others = await queue.enqueueMany([{ type: 'constructor' }, { type: 'a', tags: ['tpu'] }]);
+    const headers = { traceparent: '00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01' };
+    const job = await queue.enqueue('a', 1, { id: 'one', key: 'ada', tags: ['gpu'], headers });
+    queue.work(
+      { a: ({ id, key, type, attempt, headers }) => ({ id, key, type, attempt, headers }) },
+      { tags: ['gpu'] },
+    );
+    assert.deepEqual(await job.result(), { id: 'one', key: 'ada', type: 'a', attempt: 1, headers });
+    for (const other of others) assert.equal((await other.status())?.state, 'pending');
+  });
+
+  test('runs as many slow jobs as its concurrency, and leases no more', async (t) => {
+    const queue = await newQueue(t);
+    const jobs = await queue.enqueueMany(range(20).map(() => ({ type: 'a' })));
+    const finish = gate();
+    let [running, most] = [0, 0];
+    const a = async () => {
+      most = Math.max(most, ++running);
+      await finish;
+      running--;
+    };
+    queue.work({ a }, { concurrency: 5 });
+    await eventually(() => running === 5);
+    assert.equal((await queue.counts()).in_flight, 5);
+    finish.open();
+    await Promise.all(jobs.map((job) => job.result()));
+    assert.equal(most, 5);
+  });
+
+  test('leases and settles short jobs in bulk, and runs each once', async (t) => {
+    let requests = 0;
+    const urls = await startProxy(t, (exchange) => {
+      if (/leases|settlements/.test(exchange.path)) requests++;
+      return pass(exchange);
+    });
+    const queue = await newQueue(t, {}, { urls });
+    await queue.enqueueMany(range(20_000).map((payload) => ({ type: 'a', payload })));
+    const seen: number[] = [];
+    queue.work({ a: ({ payload }) => void seen.push(payload) });
+    await eventually(async () => (await queue.counts()).completed === 20_000);
+    assert.deepEqual(
+      seen.sort((a, b) => a - b),
+      range(20_000),
+    );
+    assert.ok(requests < 2_000, `${requests} requests`);
+  });
+
+  test('releases prefetched jobs behind a slow one, and does not start a cancelled one', async (t) => {
+    const queue = await newQueue(t);
+    const jobs = await queue.enqueueMany(range(100).map((payload) => ({ type: 'a', payload })));
+    const [blocked, finish] = [gate(), gate()];
+    const seen = new Set<number>();
+    queue.work({
+      async a({ payload }) {
+        seen.add(payload);
+        if (payload !== 50) return;
+        blocked.open();
+        await sleep(300);
+        await jobs[51]?.cancel();
+      },
+      slow: () => finish,
+    });
+    await blocked;
+    await eventually(async () => (await queue.counts()).completed === 99);
+    assert.equal(seen.has(51), false);
+
+    await queue.enqueueMany(range(100).map((n) => ({ type: n === 50 ? 'slow' : 'a' })));
+    await eventually(async () => {
+      const { pending, in_flight } = await queue.counts();
+      return pending === 49 && in_flight === 1;
+    });
+    finish.open();
+    await eventually(async () => (await queue.counts()).completed === 199);
+    assert.ok((await collect(queue.list({ state: 'completed' }))).every(({ attempts }) => attempts === 1));
+  });
+
+  test('retries with a stack trace and its causes, until the attempts are used up', async (t) => {
+    class MailError extends Error {}
+    const queue = await newQueue(t);
+    function sendMail(message: string): never {
+      throw Object.assign(new MailError(message, { cause: new RangeError('no route') }), { password: 'hunter2' });
+    }
+    queue.work({ mail: ({ payload }) => sendMail(payload), odd: () => Promise.reject(null) });
+    const job = await queue.enqueue('mail', `two\nlines ${'🦉'.repeat(50_000)}`, { maxAttempts: 2 });
+    await assert.rejects(job.result(), JobFailedError);
+    const status = await job.status();
+    const cause = String(status?.history.at(-1)?.text);
+    assert.equal(status?.attempts, 2);
+    assert.match(cause, /^MailError: two lines 🦉.*\n +at sendMail [\s\S]*\nCaused by: RangeError: no route\n +at /u);
+    assert.ok(cause.length <= 4_000 && !cause.includes('hunter2'));
+    await assert.rejects((await queue.enqueue('odd', 1, { maxAttempts: 1 })).result(), /Error: null/);
+  });
+
+  test('lets a handler choose the retry delay', async (t) => {
+    const queue = await newQueue(t);
+    queue.work({ a: () => Promise.reject(new RetryError('busy', { delayMs: 3_600_000 })) });
+    const job = await queue.enqueue('a');
+    const dueAt = await eventually(async () => (await job.status())?.dueAt);
+    assert.ok(dueAt.getTime() > Date.now() + 3_000_000);
+  });
+
+  test('completes a job whose result is too large or not JSON', async (t) => {
+    let largest = 0;
+    const urls = await startProxy(t, (exchange) => {
+      largest = Math.max(largest, exchange.body.length);
+      return pass(exchange);
+    });
+    const queue = await newQueue(t, {}, { urls });
+    queue.work({ text: ({ payload }) => 'x'.repeat(payload), bigint: () => 1n });
+    assert.equal((await (await queue.enqueue('text', 65_534)).result()).length, 65_534);
+    for (const [type, length] of [['text', 65_535], ['text', 50_000_000], ['bigint']] as const) {
+      const job = await queue.enqueue(type, length);
+      await assert.rejects(job.result(), ResultDroppedError);
+      const status = await job.status();
+      assert.deepEqual([status?.state, status?.attempts], ['completed', 1]);
+    }
+    assert.equal(queue.log.filter((line) => line.includes('result is dropped')).length, 3);
+    assert.ok(largest < 66_000);
+  });
+
+  test('ends an attempt at its timeout, and continues beside a handler that ignores it', async (t) => {
+    const queue = await newQueue(t);
+    const signals: AbortSignal[] = [];
+    queue.work(
+      {
+        hang({ signal }) {
+          signals.push(signal);
+          return never;
+        },
+        block: () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 30),
+      },
+      { timeoutMs: 100 },
+    );
+    await assert.rejects((await queue.enqueue('hang', 1, { maxAttempts: 2 })).result(), /TimeoutError: .* 100 ms/);
+    assert.deepEqual(
+      signals.map(({ reason }) => reason instanceof TimeoutError),
+      [true, true],
+    );
+    await assert.rejects((await queue.enqueue('block', 1, { maxAttempts: 1, timeoutMs: 10 })).result(), / 10 ms/);
+  });
+
+  test('renews leases, reports progress and aborts a cancelled job', async (t) => {
+    const queue = await newQueue(t, { lease_ms: 3_000 });
+    const reasons: unknown[] = [];
+    queue.work({
+      async a({ progress, signal }) {
+        progress('starting');
+        await sleep(4_000);
+        for (const done of range(10_000)) progress({ done });
+        await once(signal, 'abort');
+        reasons.push(signal.reason);
+      },
+    });
+    const job = await queue.enqueue('a');
+    await eventually(async () => JSON.stringify((await job.status())?.progress) === '{"done":9999}');
+    assert.equal(reasons.length, 0);
+    await job.cancel();
+    assert.ok((await eventually(() => reasons[0])) instanceof JobCancelledError);
+    assert.equal((await job.status())?.state, 'cancelled');
+  });
+
+  test('keeps a lease while its broker hangs', async (t) => {
+    let hangs = false;
+    const proxy = await startProxy(t, (exchange) => hangs || pass(exchange));
+    const queue = await newQueue(t, { lease_ms: 6_000 }, { urls: [proxy, URL] });
+    const job = await queue.enqueue('a');
+    queue.work({
+      a({ attempt }) {
+        hangs = true;
+        return sleep(7_000, attempt);
+      },
+    });
+    assert.equal(await job.result(), 1);
+  });
+
+  test('does not start a job whose lease expired on the way', async (t) => {
+    let delays = true;
+    const urls = await startProxy(t, async ({ path, forward }) => {
+      const respond = await forward();
+      if (delays && path.endsWith('/leases')) {
+        delays = false;
+        await eventually(async () => (await rest('GET', `/queues/${queue.name}`)).depth.leased === 0);
+      }
+      respond();
+    });
+    const queue = await newQueue(t, { lease_ms: 2_000 }, { urls });
+    const job = await queue.enqueue('a');
+    const attempts: number[] = [];
+    queue.work({ a: ({ attempt }) => attempts.push(attempt) });
+    await job.result();
+    assert.deepEqual(attempts, [2]);
+  });
+
+  test('releases the jobs that arrive while it stops', async (t) => {
+    const [leased, deliver] = [gate(), gate()];
+    const urls = await startProxy(t, async ({ path, forward }) => {
+      const respond = await forward();
+      if (path.endsWith('/leases')) {
+        leased.open();
+        await deliver;
+      }
+      respond();
+    });
+    const queue = await newQueue(t, {}, { urls });
+    const job = await queue.enqueue('a');
+    const worker = queue.work({ a: () => assert.fail('started') });
+    await leased;
+    const stopped = worker.stop();
+    deliver.open();
+    await stopped;
+    const status = await job.status();
+    assert.deepEqual([status?.state, status?.attempts], ['pending', 0]);
+  });
+
+  test('runs one suspect at a time, and an exclusive one alone', async (t) => {
+    const queue = await newQueue(t, { lease_ms: 2_000 });
+    const abandon = async (jobs: { type: string; maxAttempts: number }[]) => {
+      const enqueued = await queue.enqueueMany(jobs);
+      await rest('POST', `/queues/${queue.name}/leases`, { worker: 'crashed', max: 10, types: ['suspect'] });
+      await eventually(async () => (await queue.counts()).in_flight === 0);
+      return enqueued;
+    };
+    const running = new Set<string>();
+    const beside: string[][] = [];
+    const handlers = {
+      async suspect({ id, payload }: { id: string; payload: number }) {
+        running.add(id);
+        await sleep(payload);
+        beside.push([...running].filter((other) => other !== id));
+        running.delete(id);
+      },
+    };
+    const suspects = await abandon([1_500, 10, 10].map((payload) => ({ type: 'suspect', payload, maxAttempts: 5 })));
+    const first = queue.work(handlers, { concurrency: 5 });
+    await Promise.all(suspects.map((job) => job.result()));
+    await first.stop();
+
+    const exclusives = await abandon([300, 300].map((payload) => ({ type: 'suspect', payload, maxAttempts: 1 })));
+    const plain = await queue.enqueueMany(range(4).map(() => ({ type: 'plain' })));
+    const finish = gate();
+    const started = gate();
+    const hold = async ({ id }: { id: string }) => {
+      running.add(id);
+      started.open();
+      await finish;
+      running.delete(id);
+    };
+    queue.work({ ...handlers, plain: hold }, { concurrency: 5 });
+    await started;
+    finish.open();
+    await Promise.all([...exclusives, ...plain].map((job) => job.result()));
+    assert.deepEqual(beside, [[], [], [], [], []]);
+  });
+
+  test('buries a job that crashes its workers, and completes the others', async (t) => {
+    const queue = await newQueue(t, { lease_ms: 1_000, max_attempts: 2 });
+    const jobs = await queue.enqueueMany(
+      range(5).map((payload) => ({ type: payload === 2 ? 'crash' : 'double', payload })),
+    );
+    let worker = spawnWorker(URL, queue.name, { concurrency: 5 });
+    t.after(() => worker.kill());
+    await eventually(async () => {
+      if (worker.child.signalCode) worker = spawnWorker(URL, queue.name, { concurrency: 5 });
+      const { completed, dead } = await queue.counts();
+      return completed + dead === 5;
+    });
+    assert.deepEqual(await Promise.all(jobs.map((job) => job.result().catch(() => 'dead'))), [0, 2, 'dead', 6, 8]);
+  });
+
+  test('finishes its running job on SIGTERM, and exits despite an open socket', async (t) => {
+    const queue = await newQueue(t);
+    const [running, waiting] = await queue.enqueueMany(
+      range(2).map(() => ({ type: 'untilFile', payload: queue.name })),
+    );
+    const worker = spawnWorker(URL, queue.name, { listens: true });
+    t.after(() => worker.kill());
+    await worker.printed('started');
+    const exited = worker.kill('SIGTERM');
+    await worker.printed('is finishing');
+    writeFileSync(queue.name, '');
+    assert.equal(await exited, 0);
+    assert.match(worker.stdout, /stopped/);
+    assert.equal((await running?.status())?.result, 'finished');
+    assert.equal((await waiting?.status())?.state, 'pending');
+  });
+
+  test('releases a job that exceeds the drain timeout, and exits on a second signal', async (t) => {
+    const queue = await newQueue(t);
+    const job = await queue.enqueue('untilFile', 'missing');
+    const hurried = spawnWorker(URL, queue.name, { drainTimeoutMs: 100 });
+    t.after(() => hurried.kill());
+    await hurried.printed('started');
+    assert.equal(await hurried.kill('SIGINT'), 0);
+    const status = await job.status();
+    assert.deepEqual([status?.state, status?.attempts], ['pending', 0]);
+
+    const patient = spawnWorker(URL, queue.name);
+    t.after(() => patient.kill());
+    await patient.printed('started');
+    patient.child.kill('SIGTERM');
+    await patient.printed('is finishing');
+    assert.equal(await patient.kill('SIGTERM'), 143);
+  });
+
+  test('waits for a deleted queue instead of creating it again', async (t) => {
+    const queue = await newQueue(t);
+    queue.work({ a: () => 'ran' });
+    await (await queue.enqueue('a')).result();
+    await rest('DELETE', `/queues/${queue.name}`);
+    await eventually(() => queue.log.some((line) => line.includes('will be retried')));
+    await assert.rejects(queue.counts(), { code: 'UNKNOWN_QUEUE' });
+    assert.equal(await (await queue.enqueue('a')).result(), 'ran');
+  });
+});
