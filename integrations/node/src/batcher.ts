@@ -64,13 +64,18 @@ export class Batcher<Result> {
   }
 
   async #sendNext(): Promise<void> {
+    const batch = this.#waiting.shift() ?? [];
+    // The last batch is left out, because it still takes new items.
+    const behind = new Set(this.#waiting.slice(0, -1));
     this.#requests++;
-    await this.#deliver(this.#waiting.shift() ?? []);
+    const outage = await this.#deliver(batch);
+    // These have waited through the same outage, and would otherwise each wait as long again.
+    while (outage && behind.has(this.#waiting[0] ?? [])) this.#reject(this.#waiting.shift() ?? [], outage);
     this.#requests--;
     this.#schedule();
   }
 
-  /** Returns the error of an outage, which has also failed the waiting items: each would wait as long again. */
+  /** Returns the error if it is an outage. */
   async #deliver(batch: Entry<Result>[]): Promise<GqError | undefined> {
     try {
       const { items } = await this.#send(`{"items":[${batch.map(({ json }) => json).join(',')}]}`);
@@ -82,9 +87,7 @@ export class Batcher<Result> {
     } catch (error) {
       if (batch.length > 1 && concernsAnItem(error)) return this.#bisect(batch);
       this.#reject(batch, error);
-      if (!(error instanceof GqError && error.retriable)) return undefined;
-      this.#reject(this.#waiting.splice(0).flat(), error);
-      return error;
+      return error instanceof GqError && error.retriable ? error : undefined;
     }
   }
 

@@ -1,5 +1,6 @@
 import { checkName } from './checks.js';
 import { GqError, hasCode } from './errors.js';
+import { Limiter } from './limiter.js';
 import type { Logger, Settings } from './settings.js';
 import { type Request, Transport } from './transport.js';
 import type * as wire from './wire.js';
@@ -7,12 +8,17 @@ import type * as wire from './wire.js';
 const PARTITIONS = 6;
 /** Another broker can take a moment to learn of a new queue. */
 const CREATIONS_MAX = 3;
+/** Each request needs a connection, and applications call `Promise.all` on thousands of handles. */
+const JOB_REQUESTS_MAX = 64;
 
 /** One queue's part of the REST API. */
 export class Endpoint {
   readonly name: string;
   readonly path: string;
   readonly logger: Logger;
+  readonly jobCalls = new Limiter(JOB_REQUESTS_MAX);
+  /** Separate, so that long polls delay no other call. */
+  readonly jobWaits = new Limiter(JOB_REQUESTS_MAX);
   readonly #transport: Transport;
   readonly #creates: boolean;
   #creation: Promise<void> | undefined;

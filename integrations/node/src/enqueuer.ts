@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { Batcher, ITEMS_MAX } from './batcher.js';
 import type { Endpoint } from './endpoint.js';
-import { EnqueueManyError, GqError } from './errors.js';
+import { EnqueueManyError, GqError, messageOf } from './errors.js';
 import { EnqueuedJob } from './job-handle.js';
 import { ENQUEUE_OPTIONS, type EnqueueOptions, encodeJob } from './new-job.js';
 import type * as wire from './wire.js';
@@ -50,9 +50,12 @@ export class Enqueuer {
     return this.#batcher.idle();
   }
 
-  #outcome({ type, payload, ...options }: UntypedJob): Promise<EnqueuedJob | Error> {
-    return this.one(type, payload, options).catch((error) =>
-      error instanceof Error ? error : new Error(String(error)),
-    );
+  async #outcome(job: UntypedJob): Promise<EnqueuedJob | Error> {
+    try {
+      const { type, payload, ...options } = job;
+      return await this.one(type, payload, options);
+    } catch (error) {
+      return error instanceof Error ? error : new Error(messageOf(error));
+    }
   }
 }

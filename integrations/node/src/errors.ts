@@ -1,3 +1,4 @@
+import { inspect } from 'node:util';
 import { checkNumber, YEAR_MS } from './checks.js';
 import type { EnqueuedJob } from './job-handle.js';
 
@@ -98,5 +99,5 @@ export function ignoreNotFound(error: unknown): undefined {
 
 /** @internal */
 export function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
+  return error instanceof Error ? error.message : inspect(error);
 }

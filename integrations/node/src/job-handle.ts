@@ -18,7 +18,9 @@ export interface ResultOptions {
   signal?: AbortSignal;
 }
 
-const WAIT_MS = 10_000;
+const WAIT_MS = 2_000;
+/** While other waits need a connection, they take turns. */
+const CONTENDED_WAIT_MS = 200;
 
 /** Refers to a job by its id and key. */
 export class JobHandle<Result = unknown> {
@@ -35,7 +37,7 @@ export class JobHandle<Result = unknown> {
 
   /** Returns undefined if the queue does not know the job. */
   async status(): Promise<JobStatus<Result> | undefined> {
-    return this.#get(0).catch(ignoreNotFound);
+    return this.#endpoint.jobCalls.run(() => this.#get(0)).catch(ignoreNotFound);
   }
 
   /** Waits until the job has ended. Rejects with `JobFailedError`, `JobCancelledError`, `ResultDroppedError` or `TimeoutError`. */
@@ -77,8 +79,9 @@ export class JobHandle<Result = unknown> {
   }
 
   async #awaitResult(signal: AbortSignal): Promise<Result> {
+    const { jobWaits } = this.#endpoint;
     for (;;) {
-      const job = await this.#get(WAIT_MS, signal);
+      const job = await jobWaits.run(() => this.#get(jobWaits.contended ? CONTENDED_WAIT_MS : WAIT_MS, signal), signal);
       if (job.resultDropped || job.state === 'ended') {
         throw new ResultDroppedError(`Job ${this.id} has ended, but its result was not stored; see its worker's log.`);
       }
@@ -98,7 +101,8 @@ export class JobHandle<Result = unknown> {
 
   async #change(action: string, atMostOnce: boolean): Promise<void> {
     const path = `${this.#path()}/${action}`;
-    await this.#endpoint.send({ method: 'POST', path, query: { key: this.key }, atMostOnce });
+    const query = { key: this.key };
+    await this.#endpoint.jobCalls.run(() => this.#endpoint.send({ method: 'POST', path, query, atMostOnce }));
   }
 
   #path(): string {

@@ -211,6 +211,21 @@ describe('a client', { concurrency: 4 }, () => {
     assert.equal(status.dueAt, undefined);
   });
 
+  test('waits for many results over few connections', async (t) => {
+    const sockets = new Set<unknown>();
+    const urls = await startProxy(t, (exchange) => {
+      sockets.add(exchange.response.socket);
+      return pass(exchange);
+    });
+    const queue = await newQueue(t, {}, { urls });
+    const jobs = await queue.enqueueMany(range(640).map((payload) => ({ type: 'a', payload })));
+    const results = Promise.all(jobs.map((job) => job.result()));
+    await assert.rejects(queue.job(String(jobs[0]?.id)).result({ timeoutMs: 1 }), TimeoutError);
+    connect(t, queue.name).work({ a: ({ payload }) => payload });
+    assert.deepEqual(await results, range(640));
+    assert.ok(sockets.size < 200, `${sockets.size} connections`);
+  });
+
   test('manages a schedule', async (t) => {
     const queue = connect(t, 'scheduled');
     const { schedules } = queue;

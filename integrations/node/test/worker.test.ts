@@ -10,6 +10,11 @@ import { pass, startProxy } from './support/proxy.js';
 
 const never = new Promise<never>(() => {});
 
+/** Leases the queue's jobs like a worker that then crashes, which makes them suspects once the leases expire. */
+async function leaseAndCrash(queue: string): Promise<void> {
+  await rest('POST', `/queues/${queue}/leases`, { worker: 'crashed', max: 10 });
+}
+
 describe('a worker', { concurrency: 4 }, () => {
   useBroker();
 
@@ -229,44 +234,55 @@ describe('a worker', { concurrency: 4 }, () => {
     assert.deepEqual([status?.state, status?.attempts], ['pending', 0]);
   });
 
-  test('runs one suspect at a time, and an exclusive one alone', async (t) => {
+  test('runs one suspect at a time', async (t) => {
     const queue = await newQueue(t, { lease_ms: 2_000 });
-    const abandon = async (jobs: { type: string; maxAttempts: number }[]) => {
-      const enqueued = await queue.enqueueMany(jobs);
-      await rest('POST', `/queues/${queue.name}/leases`, { worker: 'crashed', max: 10, types: ['suspect'] });
-      await eventually(async () => (await queue.counts()).in_flight === 0);
-      return enqueued;
-    };
-    const running = new Set<string>();
-    const beside: string[][] = [];
-    const handlers = {
-      async suspect({ id, payload }: { id: string; payload: number }) {
-        running.add(id);
-        await sleep(payload);
-        beside.push([...running].filter((other) => other !== id));
-        running.delete(id);
-      },
-    };
-    const suspects = await abandon([1_500, 10, 10].map((payload) => ({ type: 'suspect', payload, maxAttempts: 5 })));
-    const first = queue.work(handlers, { concurrency: 5 });
-    await Promise.all(suspects.map((job) => job.result()));
-    await first.stop();
+    const jobs = await queue.enqueueMany([1_500, 10, 10].map((payload) => ({ type: 'suspect', payload })));
+    await leaseAndCrash(queue.name);
+    let running = 0;
+    queue.work({ suspect: ({ payload }) => sleep(payload, ++running).finally(() => running--) }, { concurrency: 5 });
+    assert.deepEqual(await Promise.all(jobs.map((job) => job.result())), [1, 1, 1]);
+  });
 
-    const exclusives = await abandon([300, 300].map((payload) => ({ type: 'suspect', payload, maxAttempts: 1 })));
-    const plain = await queue.enqueueMany(range(4).map(() => ({ type: 'plain' })));
+  test('runs a suspect alone on its last attempt', async (t) => {
+    const queue = await newQueue(t, { lease_ms: 3_000 });
+    const suspects = await queue.enqueueMany(range(2).map(() => ({ type: 'suspect', maxAttempts: 1 })));
+    await leaseAndCrash(queue.name);
     const finish = gate();
-    const started = gate();
-    const hold = async ({ id }: { id: string }) => {
-      running.add(id);
-      started.open();
-      await finish;
-      running.delete(id);
-    };
-    queue.work({ ...handlers, plain: hold }, { concurrency: 5 });
-    await started;
+    let running = 0;
+    const worker = queue.work(
+      {
+        async plain() {
+          running++;
+          await finish;
+          await sleep(50);
+          running--;
+        },
+        suspect: () => sleep(200, ++running).then((atStart) => [atStart, running--]),
+      },
+      { concurrency: 5 },
+    );
+    await queue.enqueue('plain');
+    await eventually(async () =>
+      (await collect(queue.list({ type: 'suspect' }))).some((job) => job.worker === worker.name),
+    );
+    await queue.enqueueMany(range(10).map(() => ({ type: 'plain' })));
     finish.open();
-    await Promise.all([...exclusives, ...plain].map((job) => job.result()));
-    assert.deepEqual(beside, [[], [], [], [], []]);
+    for (const job of suspects) assert.deepEqual(await job.result(), [1, 1]);
+  });
+
+  test('abandons at most 1,000 hung handlers, and recovers when they return', async (t) => {
+    const queue = await newQueue(t);
+    await queue.enqueueMany(range(1_600).map(() => ({ type: 'hang', maxAttempts: 1 })));
+    const finish = gate();
+    queue.work({ hang: () => finish }, { concurrency: 500, timeoutMs: 10 });
+    await eventually(async () => (await queue.counts()).dead === 1_500);
+    await eventually(() => queue.log.some((line) => line.includes('restart this worker')));
+    assert.equal((await queue.counts()).pending, 100);
+    finish.open();
+    await eventually(async () => {
+      const { completed, dead } = await queue.counts();
+      return completed + dead === 1_600;
+    });
   });
 
   test('buries a job that crashes its workers, and completes the others', async (t) => {

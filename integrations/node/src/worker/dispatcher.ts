@@ -91,7 +91,8 @@ export class Dispatcher {
     if (this.#releaseBacklog(now - HOLD_MS)) this.#pace.reset();
     const suspect = this.#suspect;
     if (suspect && !suspect.started) {
-      if (!this.#exclusive() && now - suspect.lease.receivedAt >= HOLD_MS) this.#releaseSuspect(suspect);
+      const overheld = !this.#exclusive() && now - suspect.lease.receivedAt >= HOLD_MS;
+      if (overheld || suspect.lease.lost) this.#releaseSuspect(suspect);
       else if (suspect.lease.used(now) >= 1 / 3) this.#renew(suspect.lease);
     }
     if (this.#drainEndsAt === undefined) this.#advance();
