@@ -30,7 +30,7 @@ class NamesTest {
     private static final Pattern NAME = Pattern.compile("[A-Za-z]+(?:[a-z0-9][A-Z]|_)[A-Za-z0-9_]*");
 
     private static final Pattern WORD = Pattern.compile("[A-Za-z][A-Za-z0-9_]+");
-    private static final Pattern SOURCE = Pattern.compile(".*\\.(java|proto|yaml|yml|sh|xml|c|py)|.*/bin/[a-z-]+");
+    private static final Pattern SOURCE = Pattern.compile(".*\\.(java|proto|yaml|yml|sh|xml|c|py|ts)|.*/bin/[a-z-]+");
 
     /** Where other systems' settings stand in the first column. */
     private static final String COMING_FROM = "docs/coming-from.md";
