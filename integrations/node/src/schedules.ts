@@ -54,7 +54,7 @@ export class Schedules<Jobs = AnyJobs> {
   /** Creates or replaces a schedule. A paused one stays paused. */
   async put(name: string, schedule: NewSchedule<Jobs>): Promise<void> {
     const { type, payload, cron, zone, everyMs, skipIfOpen, ...options } = schedule as NewSchedule;
-    checkInteger('everyMs', everyMs, 1, YEAR_MS);
+    checkInteger('everyMs', everyMs, 1_000, YEAR_MS);
     const job = encodeJob(type, payload, options, OPTIONS);
     const body = JSON.stringify({ cron, zone, every_ms: everyMs, skip_if_open: skipIfOpen, job });
     await this.#endpoint.sendOrCreate({ method: 'PUT', path: this.#path(name), body });

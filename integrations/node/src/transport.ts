@@ -146,7 +146,7 @@ export class Transport {
 
 export function errorOf(problem: wire.Problem, retryAfterMs = 0): GqError {
   // The batcher has isolated a rejected item, so its index in the request means nothing to the user.
-  return new GqError(problem.name, problem.detail.replace(/^item 0: /, ''), {
+  return new GqError(problem.name, problem.detail.replace(/^item 0: |(?<=^The field ')items\.0\./, ''), {
     status: problem.status,
     retriable: problem.retriable || problem.outcome_unknown,
     outcomeUnknown: problem.outcome_unknown,

@@ -286,7 +286,7 @@ describe('a worker', { concurrency: 4 }, () => {
   });
 
   test('buries a job that crashes its workers, and completes the others', async (t) => {
-    const queue = await newQueue(t, { lease_ms: 1_000, max_attempts: 2 });
+    const queue = await newQueue(t, { lease_ms: 2_000, max_attempts: 2 });
     const jobs = await queue.enqueueMany(
       range(5).map((payload) => ({ type: payload === 2 ? 'crash' : 'double', payload })),
     );
