@@ -1,0 +1,55 @@
+"""Background jobs on the gq message broker. Start with App."""
+
+from ._app import App, Handler
+from ._blocking import Client, JobHandle
+from ._client import AsyncClient, AsyncJobHandle
+from ._errors import (
+    BrokerError,
+    GqError,
+    JobCancelledError,
+    JobError,
+    JobFailedError,
+    NotFoundError,
+    PermanentError,
+    ResultDroppedError,
+    ResultTimeoutError,
+    RetryError,
+    TlsError,
+    UnavailableError,
+)
+from ._job import Job
+from ._models import Attempt, BatchResult, BatchStatus, JobOptions, JobState, JobStatus, NewJob, Schedule
+from ._settings import ClientOptions
+from ._worker import Worker
+
+__all__ = [
+    "App",
+    "AsyncClient",
+    "AsyncJobHandle",
+    "Attempt",
+    "BatchResult",
+    "BatchStatus",
+    "BrokerError",
+    "Client",
+    "ClientOptions",
+    "GqError",
+    "Handler",
+    "Job",
+    "JobCancelledError",
+    "JobError",
+    "JobFailedError",
+    "JobHandle",
+    "JobOptions",
+    "JobState",
+    "JobStatus",
+    "NewJob",
+    "NotFoundError",
+    "PermanentError",
+    "ResultDroppedError",
+    "ResultTimeoutError",
+    "RetryError",
+    "Schedule",
+    "TlsError",
+    "UnavailableError",
+    "Worker",
+]

@@ -1,0 +1,140 @@
+"""The blocking client, which runs the asyncio client's coroutines on the calling thread.
+
+They never suspend there, so they need no event loop, and the caller's generators and payloads stay on its thread.
+"""
+
+from __future__ import annotations
+
+import functools
+from collections.abc import AsyncIterator, Callable, Coroutine, Iterable, Iterator
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any, Concatenate, Generic, ParamSpec, TypeVar, cast
+
+from ._client import AsyncClient, AsyncJobHandle
+from ._codec import Duration, Json
+from ._io import io_thread
+from ._models import JobOptions, NewJob
+from ._queue import Queue
+from ._settings import ClientOptions
+
+if TYPE_CHECKING:
+    from typing_extensions import Unpack
+
+P = ParamSpec("P")
+R = TypeVar("R")
+
+
+class _NeverSuspending(AsyncClient):
+    def __init__(self, queue: Queue) -> None:
+        self._queue = queue
+
+    async def _on_io_thread(self, exchange: Coroutine[Any, Any, Json]) -> Json:
+        future = io_thread().submit(exchange)
+        try:
+            return future.result()
+        finally:
+            future.cancel()  # An interrupted caller must not leave its request retrying.
+
+
+def _run(coroutine: Coroutine[Any, Any, R]) -> R:
+    try:
+        coroutine.send(None)
+    except StopIteration as returned:
+        return cast(R, returned.value)
+    raise AssertionError("A coroutine of the blocking client was suspended.")
+
+
+def _blocking(method: Callable[Concatenate[Any, P], Coroutine[Any, Any, R]]) -> Callable[Concatenate[Any, P], R]:
+    @functools.wraps(method)
+    def call(self: Any, /, *args: P.args, **kwargs: P.kwargs) -> R:
+        return _run(method(self._delegate, *args, **kwargs))
+
+    return call
+
+
+def _iterating(method: Callable[Concatenate[Any, P], AsyncIterator[R]]) -> Callable[Concatenate[Any, P], Iterator[R]]:
+    @functools.wraps(method)
+    def call(self: Any, /, *args: P.args, **kwargs: P.kwargs) -> Iterator[R]:
+        items = method(self._delegate, *args, **kwargs)
+        while True:
+            try:
+                yield _run(cast(Coroutine[Any, Any, R], anext(items)))
+            except StopAsyncIteration:
+                return
+
+    return call
+
+
+@dataclass(frozen=True, slots=True, repr=False)
+class JobHandle(Generic[R]):
+    """Refers to a job. Its calls raise NotFoundError if the queue does not know the job."""
+
+    _delegate: AsyncJobHandle[R]
+
+    @property
+    def id(self) -> str:
+        return self._delegate.id
+
+    @property
+    def key(self) -> str | None:
+        return self._delegate.key
+
+    @property
+    def created(self) -> bool:
+        """Whether the request that returned this handle stored the job. False if a retry found it stored."""
+        return self._delegate.created
+
+    def result(self, timeout: Duration | None = None) -> R:
+        """Waits for the result. Raises JobFailedError, JobCancelledError, ResultDroppedError or ResultTimeoutError."""
+        return _run(self._delegate.result(timeout))
+
+    status = _blocking(AsyncJobHandle.status)
+    wait = _blocking(AsyncJobHandle.wait)
+    cancel = _blocking(AsyncJobHandle.cancel)
+    retry = _blocking(AsyncJobHandle.retry)
+    run_now = _blocking(AsyncJobHandle.run_now)
+
+    def __repr__(self) -> str:
+        return f"JobHandle(id={self.id!r}, key={self.key!r})"
+
+
+class Client:
+    """Enqueues and manages the jobs of one queue. Safe to share between threads and across fork; needs no closing.
+
+    Every call raises BrokerError if it is rejected, and UnavailableError if no broker serves it within retry_timeout.
+    """
+
+    def __init__(self, queue: str = "jobs", **options: Unpack[ClientOptions]) -> None:
+        self.aio = AsyncClient(queue, **options)
+        """The same client for asyncio."""
+        self._delegate = _NeverSuspending(self.aio._queue)
+
+    @property
+    def queue(self) -> str:
+        return self.aio.queue
+
+    def enqueue(self, type: str, payload: object = None, **options: Unpack[JobOptions]) -> JobHandle[Any]:
+        """Returns once the job is stored. It has no effect if the queue knows a job with this key and id."""
+        return JobHandle(_run(self._delegate.enqueue(type, payload, **options)))
+
+    def enqueue_many(self, jobs: Iterable[NewJob]) -> list[JobHandle[Any]]:
+        """Enqueues any number of jobs, up to 1,000 per request. After an error, some of them may be stored."""
+        return [JobHandle(handle) for handle in _run(self._delegate.enqueue_many(jobs))]
+
+    def job(self, id: str, *, key: str | None = None) -> JobHandle[Any]:
+        """Returns a handle without sending a request. The key is needed only if several jobs have the id."""
+        return JobHandle(self._delegate.job(id, key=key))
+
+    def seal_batch(self, name: str, completion: NewJob) -> JobHandle[Any]:
+        """Enqueues the job that runs once all jobs with `batch=name` have ended. Call it after enqueueing them."""
+        return JobHandle(_run(self._delegate.seal_batch(name, completion)))
+
+    list_jobs = _iterating(AsyncClient.list_jobs)
+    get_batch = _blocking(AsyncClient.get_batch)
+    put_schedule = _blocking(AsyncClient.put_schedule)
+    get_schedule = _blocking(AsyncClient.get_schedule)
+    list_schedules = _iterating(AsyncClient.list_schedules)
+    pause_schedule = _blocking(AsyncClient.pause_schedule)
+    resume_schedule = _blocking(AsyncClient.resume_schedule)
+    fire_schedule = _blocking(AsyncClient.fire_schedule)
+    delete_schedule = _blocking(AsyncClient.delete_schedule)

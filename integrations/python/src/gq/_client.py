@@ -1,0 +1,284 @@
+"""The asyncio client, which holds the logic of the blocking client too."""
+
+from __future__ import annotations
+
+import asyncio
+import math
+import time
+import uuid
+from collections.abc import AsyncIterator, Coroutine, Iterable, Iterator, Mapping
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Any, Generic, TypeVar, cast
+
+from ._codec import BODY_BYTES, ITEMS_MAX, Duration, Json, items_body, millis, present, seconds, to_json
+from ._errors import (
+    BrokerError,
+    JobCancelledError,
+    JobFailedError,
+    NotFoundError,
+    ResultDroppedError,
+    ResultTimeoutError,
+    UnavailableError,
+)
+from ._io import io_thread
+from ._models import (
+    BatchStatus,
+    JobOptions,
+    JobState,
+    JobStatus,
+    NewJob,
+    Schedule,
+    batch_status,
+    job_fields,
+    job_status,
+    schedule,
+)
+from ._queue import Queue
+from ._settings import ClientOptions, resolve
+from ._transport import Request, Transport, path
+
+if TYPE_CHECKING:
+    from typing_extensions import Unpack
+
+R = TypeVar("R")
+
+_PAGE = 500
+_RESULT_POLL = 10.0
+
+
+class AsyncClient:
+    """Enqueues and manages the jobs of one queue. Safe to share between event loops and across fork; needs no closing.
+
+    Every call raises BrokerError if it is rejected, and UnavailableError if no broker serves it within retry_timeout.
+    """
+
+    def __init__(self, queue: str = "jobs", **options: Unpack[ClientOptions]) -> None:
+        self._queue = Queue(queue, Transport(resolve(**options)))
+
+    @property
+    def queue(self) -> str:
+        return self._queue.name
+
+    async def enqueue(self, type: str, payload: object = None, **options: Unpack[JobOptions]) -> AsyncJobHandle[Any]:
+        """Returns once the job is stored. It has no effect if the queue knows a job with this key and id."""
+        fields = _identified(NewJob(type, payload, **options))
+        response = await self._send_creating(Request("POST", f"{self._queue.path}/jobs", to_json(fields)))
+        return self._handle(fields, response)
+
+    async def enqueue_many(self, jobs: Iterable[NewJob]) -> list[AsyncJobHandle[Any]]:
+        """Enqueues any number of jobs, up to 1,000 per request. After an error, some of them may be stored."""
+        handles: list[AsyncJobHandle[Any]] = []
+        for chunk, body in _chunks(jobs):
+            try:
+                response = await self._send_creating(Request("POST", f"{self._queue.path}/enqueue", body))
+            except BrokerError as error:
+                if not handles:
+                    raise
+                detail = f"After {len(handles)} jobs were enqueued, the next request failed: {error.detail}"
+                raise error.__class__(error.code, error.name, detail) from None
+            handles += map(self._handle, chunk, response["items"])
+        return handles
+
+    def job(self, id: str, *, key: str | None = None) -> AsyncJobHandle[Any]:
+        """Returns a handle without sending a request. The key is needed only if several jobs have the id."""
+        return AsyncJobHandle(self, id, key)
+
+    async def list_jobs(
+        self,
+        *,
+        state: JobState | None = None,
+        type: str | None = None,
+        key: str | None = None,
+        batch: str | None = None,
+        newest_first: bool = False,
+    ) -> AsyncIterator[JobStatus]:
+        """Yields the matching jobs, and fetches them a page at a time."""
+        if "" in (type, key, batch):
+            raise ValueError("The filters type, key and batch cannot be empty.")
+        order = "newest" if newest_first else "oldest"
+        query = {"state": state, "type": type, "key": key, "batch": batch, "order": order}
+        async for item in self._items(f"{self._queue.path}/jobs", query):
+            yield job_status(item)
+
+    async def seal_batch(self, name: str, completion: NewJob) -> AsyncJobHandle[Any]:
+        """Enqueues the job that runs once all jobs with `batch=name` have ended. Call it after enqueueing them."""
+        request = Request("POST", self._queue.path + path("batches", name, "seal"), to_json(job_fields(completion)))
+        return self._handle({}, await self._send_creating(request))
+
+    async def get_batch(self, name: str) -> BatchStatus:
+        """Counts the jobs of a batch."""
+        return batch_status(await self._send(Request("GET", self._queue.path + path("batches", name))))
+
+    async def put_schedule(
+        self,
+        name: str,
+        job: NewJob,
+        *,
+        cron: str | None = None,
+        zone: str | None = None,
+        every: Duration | None = None,
+        skip_if_open: bool = False,
+    ) -> None:
+        """Creates or replaces a schedule, with either `cron` (in `zone`, by default UTC) or `every`.
+
+        With `skip_if_open`, a firing is skipped while the job of the previous one has not ended.
+        """
+        if (cron is None) == (every is None):
+            raise ValueError("A schedule needs either cron or every.")
+        rule = present({"cron": cron, "zone": zone, "every_ms": millis("every", every), "skip_if_open": skip_if_open})
+        await self._send_creating(Request("PUT", self._schedule_path(name), to_json(rule | {"job": job_fields(job)})))
+
+    async def get_schedule(self, name: str) -> Schedule:
+        """Returns a schedule with its next and last firing."""
+        return schedule(await self._send(Request("GET", self._schedule_path(name))))
+
+    async def list_schedules(self) -> AsyncIterator[Schedule]:
+        """Yields the queue's schedules by name."""
+        async for item in self._items(path("topics", self.queue, "named-schedules"), {}):
+            yield schedule(item)
+
+    async def pause_schedule(self, name: str) -> Schedule:
+        """Suspends a schedule. It stays paused if it is replaced."""
+        return schedule(await self._send(Request("POST", self._schedule_path(name) + "/pause")))
+
+    async def resume_schedule(self, name: str) -> Schedule:
+        """Resumes a schedule, without making up for the firings that it missed."""
+        return schedule(await self._send(Request("POST", self._schedule_path(name) + "/resume")))
+
+    async def fire_schedule(self, name: str) -> Schedule:
+        """Enqueues the schedule's job now, even while it is paused. An attempt that may have fired is not repeated."""
+        return schedule(await self._send(Request("POST", self._schedule_path(name) + "/fire", repeatable=False)))
+
+    async def delete_schedule(self, name: str) -> bool:
+        """Deletes a schedule. Returns False if there was none."""
+        try:
+            await self._send(Request("DELETE", self._schedule_path(name)))
+        except NotFoundError:
+            return False
+        return True
+
+    def _schedule_path(self, name: str) -> str:
+        return path("topics", self.queue, "schedules", name)
+
+    def _handle(self, fields: Json, enqueued: Json) -> AsyncJobHandle[Any]:
+        return AsyncJobHandle(self, enqueued["id"], fields.get("key"), enqueued["created"])
+
+    async def _items(self, resource: str, query: Mapping[str, object]) -> AsyncIterator[Json]:
+        after = None
+        while True:
+            page = await self._send(Request("GET", resource, query={**query, "limit": _PAGE, "after": after}))
+            if missing := page.get("unavailable_partitions"):
+                raise UnavailableError(f"The list is incomplete, because the partitions {missing} are unavailable.")
+            for item in page["items"]:
+                yield item
+            if (after := page.get("next")) is None:
+                return
+
+    async def _send(self, request: Request) -> Json:
+        return await self._on_io_thread(self._queue.transport.send(request))
+
+    async def _send_creating(self, request: Request) -> Json:
+        return await self._on_io_thread(self._queue.send_creating(request))
+
+    async def _on_io_thread(self, exchange: Coroutine[Any, Any, Json]) -> Json:
+        """The only place where the client suspends, which lets the blocking client replace it."""
+        return await asyncio.wrap_future(io_thread().submit(exchange))
+
+
+@dataclass(frozen=True, slots=True)
+class AsyncJobHandle(Generic[R]):
+    """Refers to a job. Its calls raise NotFoundError if the queue does not know the job."""
+
+    _client: AsyncClient = field(repr=False, compare=False)
+    id: str
+    key: str | None = None
+    created: bool = field(default=False, compare=False)
+    """Whether the request that returned this handle stored the job. False if a retry found it stored."""
+
+    async def status(self) -> JobStatus:
+        """Returns the job's current status."""
+        return await self._get(0)
+
+    async def wait(self, timeout: Duration | None = None) -> JobStatus:
+        """Returns the job's status once it has ended in any state, or raises ResultTimeoutError."""
+        limit = math.inf if timeout is None else seconds("timeout", timeout)
+        deadline = time.monotonic() + limit
+        while True:
+            remaining = max(0.0, deadline - time.monotonic())
+            wait = min(_RESULT_POLL, remaining)
+            status = await self._get(wait, min(self._client._queue.transport.settings.retry_timeout, remaining - wait))
+            if status.ended:
+                return status
+            if time.monotonic() >= deadline:
+                advice = f" Is a worker for the type {status.type!r} running?" if status.state == "pending" else ""
+                raise ResultTimeoutError(f"Job {self.id!r} is still {status.state} after {limit:g} s.{advice}")
+
+    async def result(self, timeout: Duration | None = None) -> R:
+        """Waits for the result. Raises JobFailedError, JobCancelledError, ResultDroppedError or ResultTimeoutError."""
+        status = await self.wait(timeout)
+        if status.state == "dead":
+            cause = status.history[-1].text if status.history else "The cause was not stored."
+            raise JobFailedError(f"Job {self.id!r} is dead: {cause}", status)
+        if status.state == "cancelled":
+            raise JobCancelledError(f"Job {self.id!r} was cancelled.", status)
+        if status.result_dropped or status.state == "ended":
+            raise ResultDroppedError(
+                f"Job {self.id!r} has ended, but its result was not stored. A result must be JSON of at most 64 KB.",
+                status,
+            )
+        return cast(R, status.result)
+
+    async def cancel(self) -> bool:
+        """Cancels the job. Returns False if it has already completed or died."""
+        try:
+            await self._change("cancel", repeatable=True)
+        except BrokerError as error:
+            if error.name != "CONFLICT":
+                raise
+            return (await self.status()).state == "cancelled"
+        return True
+
+    async def retry(self) -> None:
+        """Returns a dead job to the queue, with its attempts reset."""
+        await self._change("retry", repeatable=False)
+
+    async def run_now(self) -> None:
+        """Ends the job's delay or backoff."""
+        await self._change("run-now", repeatable=False)
+
+    def _path(self, *action: str) -> str:
+        return self._client._queue.path + path("jobs", self.id, *action)
+
+    async def _get(self, wait: float, retry_timeout: float | None = None) -> JobStatus:
+        query = {"key": self.key or None, "wait_ms": millis("wait", wait)}
+        request = Request("GET", self._path(), query=query, wait=wait, retry_timeout=retry_timeout)
+        return job_status(await self._client._send(request))
+
+    async def _change(self, action: str, *, repeatable: bool) -> None:
+        query = {"key": self.key or None}
+        await self._client._send(Request("POST", self._path(action), query=query, repeatable=repeatable))
+
+
+def _identified(job: NewJob) -> Json:
+    """The id is chosen before the first attempt, so that a retry cannot store a second job."""
+    fields = job_fields(job)
+    if "id" not in fields:
+        fields["id"] = uuid.uuid4().hex
+    return fields
+
+
+def _chunks(jobs: Iterable[NewJob]) -> Iterator[tuple[list[Json], bytes]]:
+    chunk: list[Json] = []
+    items: list[bytes] = []
+    size = 0
+    for job in jobs:
+        fields = _identified(job)
+        item = to_json(fields)
+        if items and (len(items) == ITEMS_MAX or size + len(item) > BODY_BYTES):
+            yield chunk, items_body(items)
+            chunk, items, size = [], [], 0
+        chunk.append(fields)
+        items.append(item)
+        size += len(item)
+    if items:
+        yield chunk, items_body(items)

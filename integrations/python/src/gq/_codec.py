@@ -1,0 +1,103 @@
+"""Converts between Python values and the job format that all gq libraries share."""
+
+from __future__ import annotations
+
+import base64
+import json
+import math
+from collections.abc import Iterable, Mapping
+from datetime import datetime, timedelta, timezone
+from typing import Any, NoReturn, TypeAlias
+
+Json: TypeAlias = dict[str, Any]
+Duration: TypeAlias = float | timedelta
+
+ITEMS_MAX = 1_000
+"""The most jobs, leases or settlements in one request."""
+BODY_BYTES = 2 << 20
+"""The size at which bulk requests are split: half of what every broker accepts."""
+
+# Brokers mark what waits indefinitely with a time in the year 9999.
+_NEVER_MS = datetime(9999, 1, 1, tzinfo=timezone.utc).timestamp() * 1000
+
+
+def _reject_constant(name: str) -> NoReturn:
+    raise json.JSONDecodeError("Not a JSON value", name, 0)
+
+
+_ENCODER = json.JSONEncoder(ensure_ascii=False, allow_nan=False, separators=(",", ":"))
+_DECODER = json.JSONDecoder(parse_constant=_reject_constant)
+
+
+def to_json(value: object) -> bytes:
+    # A lone surrogate has no UTF-8 form, and its backslash escape is also its JSON escape.
+    return _ENCODER.encode(value).encode(errors="backslashreplace")
+
+
+def items_body(items: Iterable[bytes]) -> bytes:
+    return b'{"items":[%b]}' % b",".join(items)
+
+
+def payload_fields(payload: object) -> Json:
+    if payload is None:
+        return {}
+    if isinstance(payload, bytes | bytearray | memoryview):
+        return {"payload_base64": base64.b64encode(payload).decode()}
+    return {"payload": to_json(payload).decode()}
+
+
+def stored_bytes(field: Json | None) -> bytes:
+    if field is None:
+        return b""
+    data: str = field["data"]
+    return base64.b64decode(data) if field["encoding"] == "base64" else data.encode()
+
+
+def decode(raw: bytes) -> Any:
+    """Returns None if there are no bytes, or else the first of JSON, text and bytes that fits."""
+    if not raw:
+        return None
+    try:
+        text = raw.decode()
+    except UnicodeDecodeError:
+        return raw
+    try:
+        return _DECODER.decode(text)
+    except json.JSONDecodeError:
+        return text
+
+
+def seconds(name: str, duration: Duration) -> float:
+    value = duration.total_seconds() if isinstance(duration, timedelta) else duration
+    if not 0 <= value < math.inf:
+        raise ValueError(f"{name}: {duration} (expected: a finite duration that is not negative)")
+    return value
+
+
+def millis(name: str, duration: Duration | None) -> int | None:
+    return None if duration is None else math.ceil(round(seconds(name, duration) * 1000, 3))
+
+
+def epoch_millis(name: str, time: datetime | None) -> int | None:
+    if time is None:
+        return None
+    if time.utcoffset() is None:
+        raise ValueError(f"{name}: {time} (expected: a datetime with a time zone)")
+    return math.ceil(time.timestamp() * 1000)
+
+
+def instant(epoch_ms: int | None) -> datetime | None:
+    return None if epoch_ms is None or epoch_ms >= _NEVER_MS else datetime.fromtimestamp(epoch_ms / 1000, timezone.utc)
+
+
+def present(fields: Mapping[str, object]) -> Json:
+    return {name: value for name, value in fields.items() if value is not None}
+
+
+def shorten(text: str, length_max: int, *, head: int) -> str:
+    """Cuts text after its first `head` characters to fit a broker's limit, which counts UTF-16 code units."""
+    units = text.encode(errors="backslashreplace").decode().encode("utf-16-le")
+    if len(units) <= 2 * length_max:
+        return units.decode("utf-16-le")
+    tail = units[len(units) - 2 * (length_max - head - 1) :]
+    return units[: 2 * head].decode("utf-16-le", "ignore") + "…" + tail.decode("utf-16-le", "ignore")

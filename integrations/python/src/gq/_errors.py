@@ -1,0 +1,84 @@
+"""The exceptions that the package raises, and those that handlers raise."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+from typing import TYPE_CHECKING
+
+if TYPE_CHECKING:
+    from ._models import JobStatus
+
+_DELAY_MAX = timedelta(days=365)
+
+
+class GqError(Exception):
+    """The base class of the errors that clients and workers raise."""
+
+
+class BrokerError(GqError):
+    """A broker rejected the request. `name` and `code` identify the error, such as UNAUTHORIZED and GQ-1501."""
+
+    def __init__(self, code: str, name: str, detail: str) -> None:
+        super().__init__(code, name, detail)
+        self.code = code
+        self.name = name
+        self.detail = detail
+
+    def __str__(self) -> str:
+        return f"{self.code} {self.name}: {self.detail}"
+
+
+class NotFoundError(BrokerError):
+    """The queue, job, batch or schedule does not exist."""
+
+
+class UnavailableError(GqError):
+    """No broker served the request in time. It may have taken effect."""
+
+
+class TlsError(GqError):
+    """The TLS handshake failed with every broker."""
+
+
+class JobError(GqError):
+    """A job has no result to return. `status` is its last known status."""
+
+    def __init__(self, message: str, status: JobStatus) -> None:
+        super().__init__(message, status)
+        self.status = status
+
+    def __str__(self) -> str:
+        return str(self.args[0])
+
+
+class JobFailedError(JobError):
+    """The job is dead. The message contains the cause of its last failure."""
+
+
+class JobCancelledError(JobError):
+    """The job was cancelled."""
+
+
+class ResultDroppedError(JobError):
+    """The job has ended, but its result was not stored."""
+
+
+class ResultTimeoutError(GqError, TimeoutError):
+    """The job did not end in time. It is not cancelled."""
+
+
+class PermanentError(Exception):
+    """Raise it in a handler to make the job dead without further attempts."""
+
+
+class RetryError(Exception):
+    """Raise it in a handler to fail the attempt, and to retry after `delay` seconds instead of the queue's backoff."""
+
+    def __init__(self, message: str, delay: float | timedelta) -> None:
+        super().__init__(message, delay)
+        self.delay = delay if isinstance(delay, timedelta) else timedelta(seconds=delay)
+        if not timedelta(0) <= self.delay <= _DELAY_MAX:
+            raise ValueError(f"delay: {delay} (expected: 0 to {_DELAY_MAX.days} days)")
+
+    def __str__(self) -> str:
+        return str(self.args[0])

@@ -1,0 +1,201 @@
+"""The values that clients send and return."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import KW_ONLY, dataclass, field
+from datetime import datetime, timedelta
+from typing import Any, Literal, TypeAlias, TypedDict
+
+from ._codec import Duration, Json, decode, epoch_millis, instant, millis, payload_fields, present, stored_bytes
+
+JobState: TypeAlias = Literal["scheduled", "pending", "in_flight", "completed", "dead", "cancelled", "ended"]
+
+
+class JobOptions(TypedDict, total=False):
+    """The keyword arguments of NewJob, which every way to enqueue a job accepts."""
+
+    id: str | None
+    key: str | None
+    delay: Duration | None
+    run_at: datetime | None
+    timeout: Duration | None
+    max_attempts: int | None
+    priority: int | None
+    tags: Sequence[str] | None
+    headers: Mapping[str, str] | None
+    batch: str | None
+    replace: bool | None
+
+
+@dataclass(frozen=True, slots=True)
+class NewJob:
+    """A job to enqueue or schedule. The payload is a JSON value or bytes; durations are seconds or timedeltas."""
+
+    type: str
+    payload: object = None
+    _: KW_ONLY
+    id: str | None = None
+    key: str | None = None
+    delay: Duration | None = None
+    run_at: datetime | None = None
+    timeout: Duration | None = None
+    max_attempts: int | None = None
+    priority: int | None = None
+    tags: Sequence[str] | None = None
+    headers: Mapping[str, str] | None = None
+    batch: str | None = None
+    replace: bool | None = None
+
+
+def job_fields(job: NewJob) -> Json:
+    if isinstance(job.tags, str):
+        raise TypeError(f"tags: {job.tags!r} (expected: a list of strings)")
+    fields = {
+        "type": job.type,
+        "id": job.id,
+        "key": job.key,
+        "delay_ms": millis("delay", job.delay),
+        "run_at_ms": epoch_millis("run_at", job.run_at),
+        "timeout_ms": millis("timeout", job.timeout),
+        "max_attempts": job.max_attempts,
+        "priority": job.priority,
+        "tags": list(job.tags) if job.tags else None,
+        "headers": dict(job.headers) if job.headers else None,
+        "batch": job.batch,
+        "replace": job.replace,
+    }
+    return present(fields) | payload_fields(job.payload)
+
+
+@dataclass(frozen=True, slots=True)
+class Attempt:
+    """An attempt that has ended. `text` is the cause of its failure, or the result."""
+
+    ended_at: datetime | None
+    worker: str
+    text: str
+
+
+@dataclass(frozen=True, slots=True)
+class JobStatus:
+    """What the queue knows about a job. Lists omit the payload."""
+
+    id: str
+    key: str
+    type: str
+    state: JobState
+    priority: int
+    attempts: int
+    worker: str | None
+    progress: str | None
+    batch: str | None
+    enqueued_at: datetime | None
+    started_at: datetime | None
+    ended_at: datetime | None
+    due_at: datetime | None
+    """The end of its delay or backoff. None for a completion job that waits for its batch."""
+    result_dropped: bool
+    history: Sequence[Attempt] = field(repr=False)
+    raw_payload: bytes = field(repr=False)
+    raw_result: bytes = field(repr=False)
+
+    @property
+    def ended(self) -> bool:
+        return self.state not in ("scheduled", "pending", "in_flight")
+
+    @property
+    def payload(self) -> Any:
+        return decode(self.raw_payload)
+
+    @property
+    def result(self) -> Any:
+        return decode(self.raw_result)
+
+
+def job_status(fields: Json) -> JobStatus:
+    return JobStatus(
+        id=fields["id"],
+        key=fields["key"],
+        type=fields["type"],
+        state=fields["state"],
+        priority=fields["priority"],
+        attempts=fields["attempts"],
+        worker=fields.get("worker"),
+        progress=fields.get("progress"),
+        batch=fields.get("batch"),
+        enqueued_at=instant(fields.get("enqueued_ms")),
+        started_at=instant(fields.get("started_ms")),
+        ended_at=instant(fields.get("ended_ms")),
+        due_at=instant(fields.get("retry_at_ms", fields.get("due_ms"))),
+        result_dropped=fields.get("result_dropped", False),
+        history=[Attempt(instant(each["ended_ms"]), each["worker"], each["text"]) for each in fields["history"]],
+        raw_payload=stored_bytes(fields.get("payload")),
+        raw_result=fields.get("result", "").encode(),
+    )
+
+
+@dataclass(frozen=True, slots=True)
+class BatchResult:
+    """How the jobs of a batch ended."""
+
+    batch: str
+    completed: int
+    dead: int
+    cancelled: int
+
+
+def batch_result(fields: Json) -> BatchResult:
+    return BatchResult(fields["batch"], fields["completed"], fields["dead"], fields["cancelled"])
+
+
+@dataclass(frozen=True, slots=True)
+class BatchStatus:
+    """The current counts of a batch. `completion` is None until the batch is sealed."""
+
+    name: str
+    open: int
+    completed: int
+    dead: int
+    cancelled: int
+    completion: JobStatus | None
+
+
+def batch_status(fields: Json) -> BatchStatus:
+    completion = job_status(fields["completion"]) if "completion" in fields else None
+    return BatchStatus(
+        fields["name"], fields["open"], fields["completed"], fields["dead"], fields["cancelled"], completion
+    )
+
+
+@dataclass(frozen=True, slots=True)
+class Schedule:
+    """A named schedule. `next_at` is None while it is paused."""
+
+    name: str
+    type: str
+    cron: str | None
+    zone: str | None
+    every: timedelta | None
+    paused: bool
+    skip_if_open: bool
+    next_at: datetime | None
+    last_fired_at: datetime | None
+    last_skipped_at: datetime | None
+    last_job_id: str | None
+
+
+def schedule(fields: Json) -> Schedule:
+    return Schedule(
+        name=fields["name"],
+        type=fields.get("job_type", ""),
+        cron=fields.get("cron"),
+        zone=fields.get("zone"),
+        every=timedelta(milliseconds=fields["every_ms"]) if "every_ms" in fields else None,
+        paused=fields.get("paused", False),
+        skip_if_open=fields.get("skip_if_open", False),
+        next_at=instant(fields["due_ms"]),
+        last_fired_at=instant(fields.get("last_fired_ms")),
+        last_skipped_at=instant(fields.get("last_skipped_ms")),
+        last_job_id=fields.get("last_job_id"),
+    )

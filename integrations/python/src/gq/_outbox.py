@@ -1,0 +1,117 @@
+"""Sends a worker's settlements and renewals in batches."""
+
+from __future__ import annotations
+
+import asyncio
+from collections import deque
+from collections.abc import Callable
+from typing import NamedTuple
+
+from ._codec import BODY_BYTES, ITEMS_MAX, Json, items_body, to_json
+from ._errors import BrokerError, TlsError, UnavailableError
+from ._lease import Lease
+from ._queue import MISSING, Queue
+from ._transport import LOG, Request, is_transient
+
+_OVERTAKE_AFTER = 0.2
+"""A request that waits for an election must not hold up the renewals of other partitions for longer."""
+_RETRY_PAUSE = 0.2
+_OUTAGE_RETRY = 10.0
+_BACKLOG_ITEMS = 2 * ITEMS_MAX
+_BACKLOG_BYTES = 16 << 20
+
+
+class Report(NamedTuple):
+    lease: Lease
+    renews: bool
+    item: bytes
+
+
+class Outbox:
+    """Sends immediately when idle, and otherwise gathers what arrives during a request. Used on the I/O thread.
+
+    `on_outcome` receives each report, the time of its last request, and the problem if the broker rejected it.
+    """
+
+    def __init__(self, queue: Queue, on_outcome: Callable[[Report, float, Json | None], None]) -> None:
+        self._queue = queue
+        self._on_outcome = on_outcome
+        self._waiting: deque[Report] = deque()
+        self._wake = asyncio.Event()
+        self._bytes = 0
+        self.unconfirmed = 0
+
+    @property
+    def full(self) -> bool:
+        return self.unconfirmed > _BACKLOG_ITEMS or self._bytes > _BACKLOG_BYTES
+
+    def add(self, lease: Lease, settlement: Json) -> None:
+        report = Report(lease, "extend" in settlement, to_json({"lease": lease.id, **settlement}))
+        self.unconfirmed += 1
+        self._bytes += len(report.item)
+        self._waiting.append(report)
+        self._wake.set()
+
+    async def run(self) -> None:
+        """Runs until it is cancelled, or raises the error of a request that was rejected as a whole."""
+        requests: set[asyncio.Task[None]] = set()
+        try:
+            while True:
+                await self._wake.wait()
+                self._wake.clear()
+                for finished in [request for request in requests if request.done()]:
+                    requests.remove(finished)
+                    finished.result()
+                while self._waiting:
+                    request = asyncio.create_task(self._send(self._take()))
+                    request.add_done_callback(lambda _: self._wake.set())
+                    requests.add(request)
+                    await asyncio.wait([request], timeout=_OVERTAKE_AFTER)
+        finally:
+            for request in requests:
+                request.cancel()
+            await asyncio.gather(*requests, return_exceptions=True)
+
+    def _take(self) -> list[Report]:
+        batch: list[Report] = []
+        size = 0
+        while self._waiting and len(batch) < ITEMS_MAX and size < BODY_BYTES:
+            batch.append(self._waiting.popleft())
+            size += len(batch[-1].item)
+        return batch
+
+    async def _send(self, batch: list[Report]) -> None:
+        requested_at = asyncio.get_running_loop().time()
+        again: list[Report] = []
+        for report, problem in zip(batch, await self._exchange(batch), strict=True):
+            if problem is not None and is_transient(problem):
+                again.append(report)
+            else:
+                self.unconfirmed -= 1
+                self._bytes -= len(report.item)
+                self._on_outcome(report, requested_at, problem)
+        if again:
+            await asyncio.sleep(_RETRY_PAUSE)
+            self._waiting.extendleft(reversed(again))
+
+    async def _exchange(self, batch: list[Report]) -> list[Json | None]:
+        transport = self._queue.transport
+        # Leaves time to reach another broker before a lease expires.
+        third_of_lease = min(report.lease.duration_ms for report in batch) / 3000
+        request = Request(
+            "POST",
+            f"{self._queue.path}/settlements",
+            items_body(report.item for report in batch),
+            request_timeout=min(transport.settings.request_timeout, max(1, third_of_lease)),
+            retry_timeout=_OUTAGE_RETRY,
+        )
+        try:
+            return [outcome.get("error") for outcome in (await transport.send(request))["items"]]
+        except (UnavailableError, TlsError) as error:
+            LOG.debug("settlements will be sent again cause=%s", error)
+            return [{"retriable": True}] * len(batch)
+        except BrokerError as error:
+            if error.name not in MISSING:
+                raise
+            lost = {"name": "LEASE_LOST", "detail": error.detail, "retriable": False, "outcome_unknown": False}
+            return [lost] * len(batch)

@@ -1,0 +1,191 @@
+"""Sends REST requests, with retries and failover between brokers."""
+
+from __future__ import annotations
+
+import asyncio
+import json
+import logging
+import random
+import time
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from http import HTTPStatus
+from urllib.parse import quote, urlencode
+
+import aiohttp
+from yarl import URL
+
+from ._codec import Json, present
+from ._errors import BrokerError, NotFoundError, TlsError, UnavailableError
+from ._io import io_thread
+from ._settings import Settings, checked_token
+
+LOG = logging.getLogger("gq")
+
+_CONNECT_TIMEOUT = 3.0
+_BACKOFF_FIRST = 0.05
+_BACKOFF_MAX = 2.0
+
+
+def path(*segments: str) -> str:
+    if not all(segments):
+        raise ValueError("A name or id cannot be empty.")
+    # Dots are escaped because proxies resolve the segments . and ..
+    return "".join("/" + quote(segment, safe="").replace(".", "%2E") for segment in segments)
+
+
+@dataclass(frozen=True)
+class Request:
+    method: str
+    path: str
+    body: bytes | None = None
+    query: Mapping[str, object] = field(default_factory=dict)
+    wait: float = 0
+    """How long the broker may hold a long poll, in seconds."""
+    repeatable: bool = True
+    """Whether it may be sent again after an attempt with an unknown outcome."""
+    request_timeout: float | None = None
+    retry_timeout: float | None = None
+
+
+@dataclass
+class _AttemptError(Exception):
+    """A failure after which another broker, or a later attempt, may succeed."""
+
+    reason: str
+    outcome_unknown: bool = False
+    retry_after: float = 0
+    throttled: bool = False
+    tls: bool = False
+
+
+class Transport:
+    """Must be used on the I/O thread."""
+
+    def __init__(self, settings: Settings) -> None:
+        self.settings = settings
+        self._current = 0
+
+    async def send(self, request: Request) -> Json:
+        patience = self.settings.retry_timeout if request.retry_timeout is None else request.retry_timeout
+        deadline = time.monotonic() + request.wait + patience
+        backoff = _BACKOFF_FIRST
+        warned = False
+        while True:
+            failures: dict[str, _AttemptError] = {}
+            response = await self._try_each_broker(request, failures)
+            if response is not None:
+                return response
+            reasons = "; ".join(f"{url}: {failure.reason}" for url, failure in failures.items())
+            if all(failure.tls for failure in failures.values()):
+                raise TlsError(f"The TLS handshake failed ({reasons}). Check tls_ca or GQ_TLS_CA, and the URLs.")
+            pause = max(backoff * random.uniform(0.5, 1), *(failure.retry_after for failure in failures.values()))
+            if time.monotonic() + pause > deadline:
+                raise UnavailableError(
+                    f"No broker served the request ({reasons}). Check that gq is running, and url or GQ_HTTP_URL."
+                )
+            if not warned and max(backoff, pause) >= 1:
+                warned = True
+                LOG.warning("retrying a request that no broker has served (%s)", reasons)
+            await asyncio.sleep(pause)
+            backoff = min(_BACKOFF_MAX, 2 * backoff)
+
+    async def _try_each_broker(self, request: Request, failures: dict[str, _AttemptError]) -> Json | None:
+        urls = self.settings.urls
+        first = self._current
+        for index in [*range(first, len(urls)), *range(first)]:
+            try:
+                return await self._attempt(urls[index], request)
+            except _AttemptError as failure:
+                LOG.debug("request failed url=%s path=%s cause=%s", urls[index], request.path, failure.reason)
+                failures[urls[index]] = failure
+                if failure.throttled:
+                    break
+                if self._current == index:
+                    self._current = (index + 1) % len(urls)
+                if failure.outcome_unknown and not request.repeatable:
+                    raise UnavailableError(
+                        f"The request to {urls[index]} may have taken effect ({failure.reason}). "
+                        "Check that before you repeat it."
+                    ) from None
+        return None
+
+    async def _attempt(self, url: str, request: Request) -> Json:
+        token = await self._token()
+        try:
+            return await self._exchange(url, request, token)
+        except BrokerError as error:
+            # A token that expires during a long poll ends it, and the source then has a new one.
+            if error.name != "UNAUTHENTICATED" or (renewed := await self._token()) == token:
+                raise
+        return await self._exchange(url, request, renewed)
+
+    async def _token(self) -> str:
+        source = self.settings.token
+        if not callable(source):
+            return source
+        try:
+            return checked_token(await asyncio.to_thread(source))
+        except Exception as error:
+            raise _AttemptError(f"the token function raised {type(error).__name__}: {error}") from error
+
+    async def _exchange(self, url: str, request: Request, token: str) -> Json:
+        headers = {"Content-Type": "application/json"}
+        if token:
+            headers["Authorization"] = f"Bearer {token}"
+        query = urlencode(present(request.query), quote_via=quote)
+        timeout = request.request_timeout or self.settings.request_timeout
+        try:
+            async with io_thread().session.request(
+                request.method,
+                URL(f"{url}/api/v1{request.path}{query and '?'}{query}", encoded=True),
+                data=request.body,
+                headers=headers,
+                ssl=self.settings.tls or True,
+                allow_redirects=False,
+                timeout=aiohttp.ClientTimeout(total=request.wait + timeout, sock_connect=_CONNECT_TIMEOUT),
+            ) as response:
+                return _parse(response, await response.read())
+        except aiohttp.ClientSSLError as error:
+            raise _AttemptError(str(error), tls=True) from error
+        except (aiohttp.ClientConnectorError, aiohttp.ConnectionTimeoutError) as error:
+            raise _AttemptError("cannot connect" if _is_refusal(error) else str(error)) from error
+        except asyncio.TimeoutError as error:
+            raise _AttemptError(f"no response within {request.wait + timeout:g} s", outcome_unknown=True) from error
+        except (aiohttp.ClientError, OSError) as error:
+            raise _AttemptError(f"{type(error).__name__}: {error}", outcome_unknown=True) from error
+
+
+def _is_refusal(error: Exception) -> bool:
+    return isinstance(error.__cause__, ConnectionRefusedError)
+
+
+def _parse(response: aiohttp.ClientResponse, body: bytes) -> Json:
+    if response.status == HTTPStatus.NO_CONTENT:
+        return {}
+    try:
+        document = json.loads(body)
+    except ValueError:
+        document = None
+    header = response.headers.get("Retry-After", "")
+    retry_after = float(header) if header.isdecimal() else 0
+    throttled = response.status == HTTPStatus.TOO_MANY_REQUESTS
+    if isinstance(document, dict):
+        if response.status < HTTPStatus.MULTIPLE_CHOICES:
+            return document
+        if response.content_type == "application/problem+json" and "retriable" in document:
+            if not is_transient(document):
+                raise _rejection(response.status, document)
+            reason = f"{document['name']}: {document['detail']}"
+            raise _AttemptError(reason, document["outcome_unknown"], retry_after, throttled)
+    raise _AttemptError(f"status {response.status} without a gq response", not throttled, retry_after, throttled)
+
+
+def is_transient(problem: Json) -> bool:
+    return bool(problem["retriable"] or problem["outcome_unknown"])
+
+
+def _rejection(status: int, problem: Json) -> BrokerError:
+    advice = {"UNAUTHENTICATED": "set token or GQ_TOKEN to a valid token", "HTTP_ACCESS_DENIED": problem["hint"]}
+    detail = problem["detail"] + (f" ({advice[problem['name']]})" if problem["name"] in advice else "")
+    return (NotFoundError if status == HTTPStatus.NOT_FOUND else BrokerError)(problem["code"], problem["name"], detail)
