@@ -36,5 +36,5 @@ kafka_version() { sed -n 's/.*<kafka.version>\(.*\)<\/kafka.version>.*/\1/p' "$G
 # Kafka's server, command-line tools and Java client.
 kafka_jars() { cached kafka "$GQ_ROOT/bench/compare/kafka-server.xml" from_maven "-Dkafka.version=$(kafka_version)"; }
 
-# Python with the Kafka clients, Ruff and mypy.
+# Python with the Kafka clients, Ruff, mypy, and the dependencies of integrations/python.
 python_environment() { cached python "$GQ_ROOT/scripts/python-packages.txt" from_conda; }

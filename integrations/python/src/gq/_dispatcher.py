@@ -113,7 +113,7 @@ class Dispatcher:
             if lease.open:
                 LOG.warning("job released because the worker is stopping type=%r id=%r", lease.job.type, lease.job.id)
                 self._release(lease)
-                self._interrupt(lease)
+            self._interrupt(lease)
 
     def close(self) -> None:
         self._runner.close()

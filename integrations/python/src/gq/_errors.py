@@ -35,6 +35,9 @@ class NotFoundError(BrokerError):
 class UnavailableError(GqError):
     """No broker served the request in time. It may have taken effect."""
 
+    retry_after: float = 0
+    """The seconds that the brokers asked the client to wait."""
+
 
 class TlsError(GqError):
     """The TLS handshake failed with every broker."""

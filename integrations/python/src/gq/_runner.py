@@ -66,10 +66,10 @@ class Runner:
             self._for_loop.put((handler, lease))
             return
         self._blocking.add(lease)
-        if len(self._blocking) > self._thread_count:
-            self._thread_count += 1
-            threading.Thread(target=self._serve, name=f"gq-handler-{self._thread_count}", daemon=True).start()
         self._for_threads.put((handler, lease))
+        if len(self._blocking) > self._thread_count:
+            threading.Thread(target=self._serve, name=f"gq-handler-{self._thread_count}", daemon=True).start()
+            self._thread_count += 1
 
     def interrupt(self, lease: Lease) -> None:
         lease.job._cancelled.set()

@@ -95,7 +95,7 @@ class Session:
                     LOG.warning("waiting until jobs can be leased queue=%s cause=%s", self._queue.name, error)
                 obstacle = type(error)
                 self._lease = None
-                await asyncio.sleep(_OUTAGE_PAUSE)
+                await asyncio.sleep(max(_OUTAGE_PAUSE, error.retry_after if isinstance(error, UnavailableError) else 0))
             else:
                 if obstacle:
                     LOG.info("leasing jobs again queue=%s", self._queue.name)

@@ -79,11 +79,13 @@ class Transport:
             reasons = "; ".join(f"{url}: {failure.reason}" for url, failure in failures.items())
             if all(failure.tls for failure in failures.values()):
                 raise TlsError(f"The TLS handshake failed ({reasons}). Check tls_ca or GQ_TLS_CA, and the URLs.")
-            pause = max(backoff * random.uniform(0.5, 1), *(failure.retry_after for failure in failures.values()))
+            retry_after = max(failure.retry_after for failure in failures.values())
+            pause = max(backoff * random.uniform(0.5, 1), retry_after)
             if time.monotonic() + pause > deadline:
-                raise UnavailableError(
-                    f"No broker served the request ({reasons}). Check that gq is running, and url or GQ_HTTP_URL."
-                )
+                advice = "" if retry_after else " Check that gq is running, and url or GQ_HTTP_URL."
+                error = UnavailableError(f"No broker served the request ({reasons}).{advice}")
+                error.retry_after = retry_after
+                raise error
             if not warned and max(backoff, pause) >= 1:
                 warned = True
                 LOG.warning("retrying a request that no broker has served (%s)", reasons)

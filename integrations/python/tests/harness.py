@@ -1,0 +1,133 @@
+"""Real brokers and workers for the tests. scripts/test-python.sh sets the variables that they need."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+import signal
+import ssl
+import subprocess
+import sys
+import time
+import urllib.request
+from collections.abc import Callable, Iterator, Mapping
+from concurrent.futures import Future, ThreadPoolExecutor
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any, TypeVar
+
+import gq
+
+T = TypeVar("T")
+
+HOME = Path(os.environ["GQ_HOME"])
+OFFSET = int(os.environ["TEST_PORT_OFFSET"])
+PATIENCE = 60
+"""The seconds after which a test stops waiting. It is no expectation of speed."""
+
+
+def eventually(probe: Callable[[], T | None]) -> T:
+    deadline = time.monotonic() + PATIENCE
+    while not (value := probe()):
+        assert time.monotonic() < deadline, "The condition never held."
+        time.sleep(0.02)
+    return value
+
+
+def run(*command: str | Path, stdin: str = "", env: Mapping[str, str] | None = None) -> str:
+    done = subprocess.run(
+        command, input=stdin, env={**os.environ, **(env or {})}, capture_output=True, text=True, timeout=2 * PATIENCE
+    )
+    assert done.returncode == 0, done.stdout + done.stderr
+    return done.stdout
+
+
+@dataclass
+class Broker:
+    offset: int
+    tls: ssl.SSLContext | None = None
+    cli_env: Mapping[str, str] = field(default_factory=dict)
+
+    @property
+    def url(self) -> str:
+        return f"{'https' if self.tls else 'http'}://127.0.0.1:{8081 + self.offset}"
+
+    def api(self, method: str, path: str, body: object = None) -> Any:
+        data = None if body is None else json.dumps(body).encode()
+        headers = {"Content-Type": "application/json"}
+        request = urllib.request.Request(f"{self.url}/api/v1{path}", data, headers, method=method)
+        opener = urllib.request.build_opener(
+            urllib.request.ProxyHandler({}), urllib.request.HTTPSHandler(context=self.tls)
+        )
+        with opener.open(request, timeout=PATIENCE) as response:
+            return json.loads(response.read() or "{}")
+
+    def cli(self, program: str, *arguments: str, stdin: str = "") -> str:
+        env = {"GQ_BOOTSTRAP": f"127.0.0.1:{9092 + self.offset}", **self.cli_env}
+        return run(HOME / "bin" / program, *arguments, stdin=stdin, env=env)
+
+    def create_queue(self, name: str, partitions: int = 1, **settings: object) -> None:
+        settings = {"retry_first_ms": 10, **settings}
+        self.api("PUT", f"/queues/{name}", {"jobs": True, "partitions": partitions, "settings": settings})
+
+    def depth(self, queue: str) -> dict[str, int]:
+        return dict(self.api("GET", f"/queues/{queue}")["depth"])
+
+
+@contextlib.contextmanager
+def dev_broker(offset: int, folder: Path, env: Mapping[str, str]) -> Iterator[None]:
+    command = [str(HOME / "bin/gq"), "dev", "--dir", str(folder / "data"), "--port-offset", str(offset)]
+    log = folder / "output"
+    with log.open("w") as output:
+        process = subprocess.Popen(command, env={**os.environ, **env}, stdout=output, stderr=output)
+    try:
+        eventually(lambda: "is ready" in log.read_text() or process.poll() is not None)
+        assert process.poll() is None, log.read_text()
+        yield
+    finally:
+        process.terminate()
+        process.wait()
+
+
+@contextlib.contextmanager
+def working(app: gq.App, **options: Any) -> Iterator[Future[None]]:
+    """Runs a worker in this process, and raises its error on exit."""
+    worker = gq.Worker(app, **options)
+    with ThreadPoolExecutor(1) as pool:
+        running = pool.submit(worker.run)
+        try:
+            yield running
+        finally:
+            worker.stop()
+    running.result()
+
+
+class WorkerProcess(contextlib.AbstractContextManager["WorkerProcess"]):
+    """Runs the worker command on sample_app."""
+
+    def __init__(self, url: str, queue: str, log: Path, *options: str) -> None:
+        self._log = log
+        with log.open("w") as output:
+            self.process = subprocess.Popen(
+                [sys.executable, "-m", "gq", "worker", "sample_app", *options],
+                cwd=Path(__file__).parent,
+                env={**os.environ, "GQ_HTTP_URL": url, "SAMPLE_QUEUE": queue},
+                stdout=output,
+                stderr=output,
+            )
+
+    def await_log(self, text: str) -> None:
+        eventually(lambda: text in self._log.read_text())
+
+    def terminate(self) -> None:
+        self.process.send_signal(signal.SIGTERM)
+        self.await_log("stopping")
+
+    def exit_code(self) -> int:
+        return self.process.wait(PATIENCE)
+
+    def __exit__(self, *_: object) -> None:
+        self.process.kill()
+        self.process.wait()
+        print(self._log.read_text()[-5_000:])

@@ -1,0 +1,93 @@
+from __future__ import annotations
+
+import contextlib
+import os
+import signal
+import threading
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+import pytest
+
+import gq
+from harness import HOME, OFFSET, PATIENCE, Broker, WorkerProcess, eventually, run
+
+BROKERS = {node: Broker(OFFSET + 100 + node - 1) for node in (1, 2, 3)}
+
+
+@pytest.fixture
+def cluster(tmp_path: Path) -> Iterator[dict[int, int]]:
+    """The process ids of three brokers, by node."""
+    folder = tmp_path / "cluster"
+    try:
+        run(HOME / "scripts/start-cluster.sh", "--dir", folder, "--port-offset", str(OFFSET + 100))
+        yield {node: int((folder / f"run/broker{node}.pid").read_text().split()[0]) for node in BROKERS}
+    finally:
+        run(HOME / "scripts/stop-cluster.sh", "--dir", folder, "--timeout", "0")
+
+
+def test_acknowledged_jobs_survive_a_paused_broker_a_killed_leader_and_a_killed_worker(
+    cluster: dict[int, int], queue: str, tmp_path: Path
+) -> None:
+    BROKERS[1].create_queue(queue, partitions=6, lease_ms=3_000, max_attempts=50)
+    leader = eventually(lambda: BROKERS[1].api("GET", f"/partitions?topic={queue}")["items"][0].get("leader"))
+    paused, observer = (node for node in BROKERS if node != leader)
+    # Everything connects to the broker that is paused first, and fails over to the one that is killed next.
+    urls = ",".join(BROKERS[node].url for node in (paused, leader, observer))
+    client = gq.Client(queue, url=urls, request_timeout=3, retry_timeout=PATIENCE)
+    acknowledged: dict[str, int] = {}
+    stop = threading.Event()
+
+    def produce() -> None:
+        while not stop.wait(0.05):
+            numbers = range(len(acknowledged), len(acknowledged) + 10)
+            jobs = client.enqueue_many(gq.NewJob("square", number, batch="all") for number in numbers)
+            acknowledged.update(zip((job.id for job in jobs), numbers, strict=True))
+
+    def await_progress() -> None:
+        def completed() -> int:
+            return BROKERS[observer].depth(queue)["acknowledged"]
+
+        enqueued = len(acknowledged)
+        eventually(lambda: (len(acknowledged) > enqueued + 50 and completed() > enqueued) or producer.done())
+
+    with contextlib.ExitStack() as stack:
+        victim, survivor = (stack.enter_context(WorkerProcess(urls, queue, tmp_path / name)) for name in "ab")
+        producer = stack.enter_context(ThreadPoolExecutor(1)).submit(produce)
+        stack.callback(stop.set)
+        await_progress()
+
+        os.kill(cluster[paused], signal.SIGSTOP)
+        try:
+            await_progress()
+        finally:
+            os.kill(cluster[paused], signal.SIGCONT)
+        await_progress()
+
+        held = client.enqueue("await-file", str(tmp_path / "go"), batch="early")
+        early = client.seal_batch("early", gq.NewJob("summary"))
+        holder = eventually(lambda: (status := held.status()).progress and status.worker)
+        if f"-{survivor.process.pid}-" in holder:
+            victim, survivor = survivor, victim
+        os.kill(cluster[leader], signal.SIGKILL)
+        victim.process.kill()
+        (tmp_path / "go").touch()
+        await_progress()
+
+        stop.set()
+        producer.result()
+        completion = client.seal_batch("all", gq.NewJob("summary"))
+        assert completion.result(PATIENCE) == [len(acknowledged), 0, 0]
+        assert early.result(PATIENCE) == [1, 0, 0]
+        survivor.terminate()
+        assert survivor.exit_code() == 0
+
+    assert f"-{survivor.process.pid}-" in held.status().history[-1].worker
+    assert {job.id for job in client.list_jobs(type="square")} == set(acknowledged)
+    with ThreadPoolExecutor(8) as pool:
+        assert list(pool.map(lambda id: client.job(id).result(0), acknowledged)) == [
+            n * n for n in acknowledged.values()
+        ]
+    assert sorted(job.id for job in client.list_jobs(type="summary")) == ["all@completion", "early@completion"]
+    assert BROKERS[observer].depth(queue)["acknowledged"] == len(acknowledged) + 3

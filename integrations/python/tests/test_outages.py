@@ -1,0 +1,140 @@
+"""Faults that a broker cannot be made to show on demand, injected by a proxy in front of a real one."""
+
+from __future__ import annotations
+
+import contextlib
+import socket
+import threading
+from collections.abc import Callable, Iterator
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from json import dumps, loads
+
+import pytest
+
+import gq
+from harness import PATIENCE, Broker, eventually, working
+
+
+@contextlib.contextmanager
+def proxy(broker: Broker, fault: Callable[[str, bytes], str | None]) -> Iterator[str]:
+    """`fault` selects "lose-response", "throttle", "reject" or nothing by a request's path and body."""
+
+    class Forwarder(BaseHTTPRequestHandler):
+        def do_POST(self) -> None:
+            body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+            selected = fault(self.path, body)
+            if selected in ("throttle", "reject"):
+                self.send_response(429 if selected == "throttle" else 502)
+                self.send_header("Retry-After", "3600" if selected == "throttle" else "0")
+                self.end_headers()
+                return
+            response = broker.api(self.command, self.path.removeprefix("/api/v1"), loads(body or "null"))
+            if selected != "lose-response":
+                self.send_response(200)
+                self.end_headers()
+                self.wfile.write(dumps(response).encode())
+
+        do_GET = do_POST
+
+    with ThreadingHTTPServer(("127.0.0.1", 0), Forwarder) as server:
+        threading.Thread(target=server.serve_forever, args=[0.02]).start()
+        try:
+            yield f"http://127.0.0.1:{server.server_port}"
+        finally:
+            server.shutdown()
+
+
+@contextlib.contextmanager
+def dead_broker(*, hangs: bool) -> Iterator[str]:
+    with socket.socket() as port:
+        port.bind(("127.0.0.1", 0))
+        if hangs:
+            port.listen()
+        yield f"http://127.0.0.1:{port.getsockname()[1]}"
+
+
+def test_client_passes_brokers_that_are_down_or_hang(app: gq.App, broker: Broker) -> None:
+    with dead_broker(hangs=False) as down, dead_broker(hangs=True) as hanging:
+        client = gq.Client(app.queue, url=[down, hanging, broker.url], request_timeout=1)
+        assert client.enqueue("t").status().state == "pending"
+
+        with pytest.raises(gq.UnavailableError, match=r"cannot connect.*no response.*GQ_HTTP_URL"):
+            gq.Client(url=[down, hanging], request_timeout=0.1, retry_timeout=0).enqueue("t")
+
+
+def test_lost_responses_store_no_second_job(app: gq.App, broker: Broker) -> None:
+    faults = iter(["lose-response", None] * 2)
+    with proxy(broker, lambda *_: next(faults)) as url:
+        client = gq.Client(app.queue, url=url)
+        jobs = [client.enqueue("t"), *client.enqueue_many([gq.NewJob("t")] * 2)]
+
+    assert [job.id for job in app.list_jobs()] == [job.id for job in jobs]
+
+
+def test_firing_is_not_repeated_after_a_lost_response(app: gq.App, broker: Broker) -> None:
+    app.put_schedule("s", gq.NewJob("t"), cron="@yearly")
+    with proxy(broker, lambda *_: "lose-response") as url, pytest.raises(gq.UnavailableError, match="may have taken"):
+        gq.Client(app.queue, url=[url, broker.url]).fire_schedule("s")
+
+    assert len(list(app.list_jobs())) == 1
+
+
+def test_throttled_request_is_not_repeated_before_retry_after(app: gq.App, broker: Broker) -> None:
+    with proxy(broker, lambda *_: "throttle") as url, pytest.raises(gq.UnavailableError, match="429"):
+        gq.Client(app.queue, url=[url, broker.url]).enqueue("t")
+
+    assert list(app.list_jobs()) == []
+
+
+def test_settlement_is_repeated_until_it_is_confirmed(broker: Broker, queue: str) -> None:
+    broker.create_queue(queue)
+    faults = iter(["reject", "reject", "lose-response"])
+    runs: list[int] = []
+    with proxy(broker, lambda path, _: next(faults, None) if path.endswith("/settlements") else None) as url:
+        app = gq.App(queue, url=url)
+        once = app.handler("t")(lambda: runs.append(1))
+        with working(app):
+            assert once.enqueue().wait(PATIENCE).state == "completed"
+
+    assert runs == [1] and next(faults, None) is None
+
+
+def test_job_that_arrives_during_the_last_poll_is_released(broker: Broker, queue: str) -> None:
+    broker.create_queue(queue)
+    client = gq.Client(queue, url=broker.url)
+
+    def stop_then_enqueue(path: str, _: bytes) -> None:
+        if path.endswith("/leases"):
+            worker.stop()
+            client.enqueue("t", id="late")
+
+    with proxy(broker, stop_then_enqueue) as url:
+        app = gq.App(queue, url=url)
+        app.handler("t")(lambda: None)
+        worker = gq.Worker(app)
+        worker.run()
+
+    status = client.job("late").status()
+    assert (status.state, status.attempts) == ("pending", 0)
+
+
+def test_worker_that_cannot_settle_stops_leasing(broker: Broker, queue: str) -> None:
+    broker.create_queue(queue, lease_ms=600_000)
+    rejected: list[str] = []
+    healed = threading.Event()
+
+    def reject_settlements(path: str, _: bytes) -> str | None:
+        if path.endswith("/settlements") and not healed.is_set():
+            rejected.append(path)
+            return "reject"
+        return None
+
+    with proxy(broker, reject_settlements) as url:
+        app = gq.App(queue, url=url)
+        nothing = app.handler("t")(lambda: None)
+        app.enqueue_many([nothing.new_job()] * 10_000)
+        with working(app):
+            eventually(lambda: len(rejected) > 20 and broker.depth(queue)["leased"] > 2_000)
+            assert broker.depth(queue)["leased"] < 4_500
+            healed.set()
+            eventually(lambda: broker.depth(queue)["acknowledged"] == 10_000)
