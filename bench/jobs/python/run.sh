@@ -15,15 +15,15 @@ In each turn, one producer enqueues 500 jobs one at a time and the backlog in bu
   --brokers 1|3           One gq dev broker, or a cluster with three replicas (default: 1). Redis is never replicated.
   --jobs N                Size of the backlog (default: 10000).
   --turns N               Measured turns for each system (default: 3).
-  --celery-workers N      Number of Celery's worker processes (default: 2).
-  --celery-options TEXT   Options of each of them (default: --pool solo --prefetch-multiplier 100).
+  --celery-workers N      Number of Celery's worker processes (default: 8).
+  --celery-options TEXT   Options of each of them (default: --pool solo --prefetch-multiplier 4).
   --port-offset P         Add P to every port, including Redis's 6379 (default: 5500).
 
 The first run installs Python, Celery and Redis with micromamba.
 U
 }
 
-brokers=1 jobs=10000 turns=3 celery_workers=2 celery_options='--pool solo --prefetch-multiplier 100' OFFSET=5500
+brokers=1 jobs=10000 turns=3 celery_workers=8 celery_options='--pool solo --prefetch-multiplier 4' OFFSET=5500
 while [ $# -gt 0 ]; do
   case $1 in
     -h | --help) usage; exit 0 ;;
@@ -89,7 +89,7 @@ for worker in $(seq "$celery_workers"); do
 done
 deadline=$((SECONDS + 120))
 until grep -q 'ready queue=' gq-worker.log; do
-  [ "$SECONDS" -lt "$deadline" ] || fail "gq's worker did not start"
+  if ! kill -0 "${workers[0]}" 2> /dev/null || [ "$SECONDS" -ge "$deadline" ]; then fail "gq's worker did not start"; fi
   sleep 0.2
 done
 

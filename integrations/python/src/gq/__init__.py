@@ -22,6 +22,8 @@ from ._models import Attempt, BatchResult, BatchStatus, JobOptions, JobState, Jo
 from ._settings import ClientOptions
 from ._worker import Worker
 
+__version__ = "0.4.0"
+
 __all__ = [
     "App",
     "AsyncClient",

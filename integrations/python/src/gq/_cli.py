@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import argparse
 import importlib
-import importlib.metadata
 import logging
 import os
 import sys
 from collections.abc import Sequence
 
+from . import __version__
 from ._app import App
 from ._codec import ITEMS_MAX
 from ._errors import GqError
@@ -35,7 +35,7 @@ exit codes: 0 after a drain; 1 after an error that no retry can fix; 2 for a usa
 
 def main(arguments: Sequence[str] | None = None, prog: str = "gq-py") -> int:
     parser = argparse.ArgumentParser(prog, description="Run background jobs from gq in Python.")
-    parser.add_argument("-V", "--version", action="version", version=importlib.metadata.version("gq-jobs"))
+    parser.add_argument("-V", "--version", action="version", version=__version__)
     command = parser.add_subparsers(required=True, metavar="COMMAND").add_parser(
         "worker",
         help="Run the handlers of a gq.App.",
