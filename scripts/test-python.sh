@@ -11,7 +11,7 @@ usage: test-python.sh [--port-offset P] [--python FILE] [-- PYTEST_OPTION...]
 Builds the wheel of integrations/python, installs it in a temporary environment, and runs its tests and its tutorial against
 temporary brokers. The first run installs Python and the package's dependencies with micromamba. Needs OpenSSL.
 
-  --port-offset P   Add P to P + 300 to the brokers' ports (default: 5000).
+  --port-offset P   Add P to every port (default: 5000).
   --python FILE     Run the tests with this interpreter, which must have aiohttp, pip and pytest.
   PYTEST_OPTION     Passed to pytest, such as -k drain. The tutorial is then skipped.
 U
@@ -42,13 +42,29 @@ new_environment() { "$1" -m venv --system-site-packages --without-pip "$work/$2"
 "$tools/python" -m pip wheel --quiet --no-deps --wheel-dir "$work" "$GQ_ROOT/integrations/python"
 new_environment "${python:-$tools/python}" tests
 "$work/tests/bin/python" -m pip install --quiet "$work"/*.whl
-(
-  cd "$work"
-  PATH=$work/tests/bin:$PATH GQ_HOME=$GQ_ROOT TEST_PORT_OFFSET=$offset TEST_MYPY=$tools/mypy \
-    python -m pytest -p no:cacheprovider --basetemp "$work/files" "$GQ_ROOT/integrations/python/tests" "$@"
-)
+cd "$work"
+tests=$GQ_ROOT/integrations/python/tests
 
-if [ $# -eq 0 ]; then
+# run_pytest <name of its folder> <option>...
+run_pytest() {
+  PATH=$work/tests/bin:$PATH TEST_CLONE=$GQ_ROOT TEST_PORT_OFFSET=$offset TEST_MYPY=$tools/mypy \
+    python -m pytest -p no:cacheprovider --basetemp "$work/$1" "${@:2}"
+}
+
+run_tutorial() {
   new_environment "$tools/python" tutorial
-  PATH=$work/tutorial/bin:$PATH "$GQ_ROOT/scripts/run-tutorial.sh" "$GQ_ROOT/docs/tutorials/jobs-python.md" $((offset + 300))
+  PATH=$work/tutorial/bin:$PATH "$GQ_ROOT/scripts/run-tutorial.sh" "$GQ_ROOT/docs/tutorials/jobs-python.md" $((offset + 30))
+}
+
+if [ $# -gt 0 ]; then
+  run_pytest selected "$tests" "$@"
+  exit
 fi
+# Most tests wait more than they compute, so those that start their own brokers run beside the others.
+run_pytest shared "$tests" --ignore "$tests/test_cluster.py" --ignore "$tests/test_security.py" > shared.log 2>&1 &
+shared=$! status=0
+run_pytest own "$tests/test_cluster.py" "$tests/test_security.py" || status=1
+run_tutorial || status=1
+wait "$shared" || status=1
+cat shared.log
+exit "$status"

@@ -21,7 +21,7 @@ import gq
 
 T = TypeVar("T")
 
-HOME = Path(os.environ["GQ_HOME"])
+HOME = Path(os.environ["TEST_CLONE"])
 OFFSET = int(os.environ["TEST_PORT_OFFSET"])
 PATIENCE = 60
 """The seconds after which a test stops waiting. It is no expectation of speed."""

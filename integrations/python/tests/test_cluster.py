@@ -13,7 +13,7 @@ import pytest
 import gq
 from harness import HOME, OFFSET, PATIENCE, Broker, WorkerProcess, eventually, run
 
-BROKERS = {node: Broker(OFFSET + 100 + node - 1) for node in (1, 2, 3)}
+BROKERS = {node: Broker(OFFSET + 10 + node - 1) for node in (1, 2, 3)}
 
 
 @pytest.fixture
@@ -21,7 +21,7 @@ def cluster(tmp_path: Path) -> Iterator[dict[int, int]]:
     """The process ids of three brokers, by node."""
     folder = tmp_path / "cluster"
     try:
-        run(HOME / "scripts/start-cluster.sh", "--dir", folder, "--port-offset", str(OFFSET + 100))
+        run(HOME / "scripts/start-cluster.sh", "--dir", folder, "--port-offset", str(OFFSET + 10))
         yield {node: int((folder / f"run/broker{node}.pid").read_text().split()[0]) for node in BROKERS}
     finally:
         run(HOME / "scripts/stop-cluster.sh", "--dir", folder, "--timeout", "0")

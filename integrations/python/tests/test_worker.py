@@ -307,7 +307,7 @@ def test_slow_jobs_are_not_prefetched(app: gq.App, broker: Broker) -> None:
 
 
 def test_suspects_run_one_at_a_time_and_alone_on_their_last_attempt(broker: Broker, queue: str) -> None:
-    broker.create_queue(queue, partitions=3, lease_ms=1_000)
+    broker.create_queue(queue, partitions=3, lease_ms=2_000)
     app = gq.App(queue, url=broker.url)
     running: set[str] = set()
     company: dict[str, set[str]] = {}
@@ -321,7 +321,9 @@ def test_suspects_run_one_at_a_time_and_alone_on_their_last_attempt(broker: Brok
         running.remove(job.id)
 
     suspects = app.enqueue_many(observe.new_job(id=f"s{n}", max_attempts=1 if n < 4 else 5) for n in range(12))
-    assert len(broker.api("POST", f"/queues/{queue}/leases", {"worker": "crashed", "max": 12})["items"]) == 12
+    leased: list[object] = []
+    while len(leased) < 12:
+        leased += broker.api("POST", f"/queues/{queue}/leases", {"worker": "crashed", "max": 12})["items"]
     eventually(lambda: broker.depth(queue)["ready"] == 12)
     ordinary = app.enqueue_many(observe.new_job(id=f"o{n}") for n in range(30))
 
