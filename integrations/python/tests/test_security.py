@@ -48,7 +48,7 @@ def secured(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Secured]:
         env |= {f"GQ_LISTENERS_{listener}_{name}": value for name, value in settings.items()}
     tls = ssl.create_default_context(cafile=authority)
     tls.load_cert_chain(certificate, key)
-    broker = Broker(OFFSET + 20, tls, {"GQ_TLS_CA": authority, "GQ_TLS_CERT": certificate, "GQ_TLS_KEY": key})
+    broker = Broker(OFFSET + 40, tls, {"GQ_TLS_CA": authority, "GQ_TLS_CERT": certificate, "GQ_TLS_KEY": key})
     with dev_broker(broker.offset, keys, env):
         broker.create_queue("shop")
         broker.cli("gq-admin", "create-user", "shop", "--certificate")
