@@ -37,6 +37,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
+          <!-- Otherwise the last build's shaded jar is shaded again, and its classes hide the changed ones. -->
+          <forceCreation>true</forceCreation>
           <archive><manifestEntries><Automatic-Module-Name>io.gq.client</Automatic-Module-Name></manifestEntries></archive>
         </configuration>
       </plugin>
