@@ -8,6 +8,7 @@ import io.gq.core.record.BrokerHeaders;
 import io.gq.core.time.Scheduler;
 import java.nio.channels.ClosedByInterruptException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,18 +70,19 @@ final class JobAttemptRun {
             throw new InterruptedException(failure.toString());
         }
         if (failure instanceof JobFailedException explained) {
-            fail(String.valueOf(explained.getMessage()), explained.retriable());
+            fail(String.valueOf(explained.getMessage()), explained.retriable(), explained.retryDelay());
+            LOG.info("job failed job={}", job, Objects.requireNonNullElse(failure.getCause(), failure));
         } else {
-            fail(Causes.of(failure), true);
+            fail(Causes.of(failure), true, Duration.ZERO);
+            LOG.info("job failed job={}", job, failure);
         }
-        LOG.info("job failed job={}", job, failure);
     }
 
     /** Holds the monitor until the failure is reported, or the returning handler would acknowledge the record. */
     private synchronized void timedOut(Duration timeout) {
         if (!ended) {
             interrupt();
-            fail("not done within " + timeout.toMillis() + " ms", true);
+            fail("not done within " + timeout.toMillis() + " ms", true, Duration.ZERO);
         }
     }
 
@@ -99,10 +101,10 @@ final class JobAttemptRun {
         return first;
     }
 
-    private void fail(String cause, boolean retriable) {
+    private void fail(String cause, boolean retriable, Duration delay) {
         boolean attemptsLeft = job.attempt() < attemptsMax
                 || record.record().header(BrokerHeaders.ATTEMPTS_MAX).isPresent();
-        logFailure(retriable && attemptsLeft ? consumer.retry(record, cause) : consumer.reject(record, cause));
+        logFailure(retriable && attemptsLeft ? consumer.retry(record, delay, cause) : consumer.reject(record, cause));
     }
 
     private void logFailure(CompletableFuture<Void> settled) {
