@@ -36,6 +36,7 @@
     <module>bench/jmh</module>
     <module>junit</module>
     <module>integrations/opentelemetry</module>
+    <module>integrations/spring-boot</module>
     <module>dist</module>
     <module>tests/arch</module>
     <module>tests/cluster</module>

@@ -30,6 +30,7 @@
       <dependency><groupId>io.gq</groupId><artifactId>gq-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.gq</groupId><artifactId>gq-junit</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.gq</groupId><artifactId>gq-opentelemetry</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.gq</groupId><artifactId>gq-spring-boot-starter</artifactId><version>${project.version}</version></dependency>
     </dependencies>
   </dependencyManagement>
 </project>

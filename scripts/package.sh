@@ -220,7 +220,7 @@ if ! $SHORT; then
   cp -rs "$HOME/.m2/repository" "$WORK/repository" # its libraries are there already
   rm -rf "$WORK/repository/io/gq" # installing must not write through these links
   mvn="mvn -q -B -Dmaven.repo.local=$WORK/repository ${GQ_MVN_OPTS:-}"
-  $mvn -DskipTests -Djacoco.skip -pl sdk,bom,junit,integrations/opentelemetry -am install || fail "the SDK cannot be installed"
+  $mvn -DskipTests -Djacoco.skip -pl sdk,bom,junit,integrations/opentelemetry,integrations/spring-boot -am install || fail "the SDK cannot be installed"
   cp -R examples/own-project "$WORK/own-project"
   (cd "$WORK/own-project" && $mvn verify) || fail "examples/own-project failed"
   step "building the project shown in docs/install.md"

@@ -42,6 +42,7 @@ class ModuleArrowsTest {
                             "kafka")),
             Map.entry("client", List.of("core", "proto")),
             Map.entry("cli", List.of("core", "client")),
+            Map.entry("spring", List.of("core", "client")),
             Map.entry("bench", List.of("core", "client", "cli")));
 
     /** The packages of the broker, from the ground up. The composition of the node, which stands on all of them, has none. */

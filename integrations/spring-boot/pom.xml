@@ -1,0 +1,50 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.gq</groupId>
+    <artifactId>gq-parent</artifactId>
+    <version>0.4.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>gq-spring-boot-starter</artifactId>
+  <name>gq-spring-boot-starter</name>
+  <description>Background jobs for Spring Boot applications</description>
+  <properties>
+    <!-- Spring's BOM is not imported, because it would also manage JUnit. docs/tutorials/jobs-spring.md names this version too. -->
+    <spring-boot.version>3.5.16</spring-boot.version>
+    <!-- The versions of that Spring Boot, so that the tests run with the libraries that applications get. -->
+    <jackson.version>2.21.4</jackson.version>
+    <logback.version>1.5.34</logback.version>
+    <micrometer-tracing.version>1.5.12</micrometer-tracing.version>
+  </properties>
+  <dependencies>
+    <!-- The shaded artifact, so that the tests run against the jar that applications use. -->
+    <dependency><groupId>io.gq</groupId><artifactId>gq-client</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-json</artifactId><version>${spring-boot.version}</version></dependency>
+    <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-actuator</artifactId><version>${spring-boot.version}</version><optional>true</optional></dependency>
+    <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-jdbc</artifactId><version>${spring-boot.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-test</artifactId><version>${spring-boot.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-tracing-bridge-brave</artifactId><version>${micrometer-tracing.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>com.h2database</groupId><artifactId>h2</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.gq</groupId><artifactId>gq-junit</artifactId><version>${project.version}</version><scope>test</scope></dependency>
+    <dependency>
+      <groupId>io.gq</groupId><artifactId>gq-testing</artifactId><scope>test</scope>
+      <exclusions><exclusion><groupId>io.gq</groupId><artifactId>gq-core</artifactId></exclusion></exclusions>
+    </dependency>
+  </dependencies>
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration>
+          <!-- Writes the properties' metadata for IDEs. Appended, so that -Pchecks keeps Error Prone. -->
+          <annotationProcessorPaths combine.children="append">
+            <path><groupId>org.springframework.boot</groupId><artifactId>spring-boot-configuration-processor</artifactId><version>${spring-boot.version}</version></path>
+          </annotationProcessorPaths>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
+</project>

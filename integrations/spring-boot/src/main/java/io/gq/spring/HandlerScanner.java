@@ -1,0 +1,85 @@
+package io.gq.spring;
+
+import java.lang.reflect.Method;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
+import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.beans.factory.FactoryBean;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.core.MethodIntrospector;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.util.ClassUtils;
+
+/** Finds the {@link JobHandler} methods of all beans, including lazy ones. */
+final class HandlerScanner {
+
+    private final ConfigurableListableBeanFactory beans;
+    private final String defaultQueue;
+
+    HandlerScanner(ConfigurableListableBeanFactory beans, String defaultQueue) {
+        this.beans = beans;
+        this.defaultQueue = defaultQueue;
+    }
+
+    /**
+     * Returns the handlers by queue and type.
+     *
+     * @throws IllegalStateException if a method is unusable, or two handle the same jobs
+     */
+    Map<String, Map<String, HandlerMethod>> scan() {
+        Map<String, Map<String, HandlerMethod>> handlers = new TreeMap<>();
+        for (String name : beans.getBeanNamesForType(Object.class)) {
+            Class<?> type = ScopedProxyUtils.isScopedTarget(name) ? null : targetClass(name);
+            if (type != null && !type.getName().startsWith("org.springframework.")) {
+                annotatedMethods(type)
+                        .forEach((method, annotation) ->
+                                add(handlers, annotation, new HandlerMethod(name, beans.getBean(name), type, method)));
+            }
+        }
+        return handlers;
+    }
+
+    private @Nullable Class<?> targetClass(String name) {
+        Object singleton = beans.getSingleton(name);
+        Class<?> type = singleton == null || singleton instanceof FactoryBean
+                ? AutoProxyUtils.determineTargetClass(beans, name)
+                : AopProxyUtils.ultimateTargetClass(singleton);
+        return type == null ? null : ClassUtils.getUserClass(type);
+    }
+
+    private static Map<Method, JobHandler> annotatedMethods(Class<?> type) {
+        try {
+            return MethodIntrospector.selectMethods(type, (MethodIntrospector.MetadataLookup<JobHandler>)
+                    method -> AnnotatedElementUtils.findMergedAnnotation(method, JobHandler.class));
+        } catch (IllegalStateException e) {
+            if (e.getCause() instanceof NoClassDefFoundError) {
+                return Map.of(); // a library's bean whose methods mention an optional dependency
+            }
+            throw e;
+        }
+    }
+
+    private void add(Map<String, Map<String, HandlerMethod>> handlers, JobHandler annotation, HandlerMethod handler) {
+        String queue = annotation.queue().isEmpty() ? defaultQueue : resolve(annotation.queue());
+        String type = resolve(annotation.value());
+        JobQueues.checkName("The queue of @JobHandler " + handler, queue);
+        if (type.contains("${")) {
+            throw new IllegalStateException(
+                    "The type of @JobHandler " + handler + " has an undefined property: " + type);
+        }
+        HandlerMethod other =
+                handlers.computeIfAbsent(queue, key -> new TreeMap<>()).putIfAbsent(type, handler);
+        if (other != null) {
+            throw new IllegalStateException("Both " + other + " and " + handler + " handle the type '" + type
+                    + "' in queue '" + queue + "'. Give one @JobHandler another type or queue.");
+        }
+    }
+
+    private String resolve(String text) {
+        return Objects.requireNonNullElse(beans.resolveEmbeddedValue(text), text);
+    }
+}

@@ -1,0 +1,89 @@
+package io.gq.spring;
+
+import io.gq.client.GqClient;
+import io.gq.client.GqException;
+import io.gq.client.jobs.JobQueue;
+import io.gq.core.ErrorCode;
+import io.gq.core.TopicName;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Shares one {@link JobQueue} for each name, and creates the queues that are missing. Thread-safe. */
+final class JobQueues implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(JobQueues.class);
+    private static final int PARTITIONS = 6;
+    /** A deleted queue leaves its topic behind, which would go on accepting jobs that never run. */
+    private static final Duration RECHECK = Duration.ofSeconds(10);
+
+    private final InstantSource clock;
+    private final GqClient client;
+    private final GqProperties properties;
+    private final Map<String, JobQueue> queues = new ConcurrentHashMap<>();
+    private final Map<String, Instant> checked = new ConcurrentHashMap<>();
+
+    JobQueues(InstantSource clock, GqClient client, GqProperties properties) {
+        this.clock = clock;
+        this.client = client;
+        this.properties = properties;
+    }
+
+    static void checkName(String setting, String name) {
+        if (!TopicName.isLegal(name)) {
+            throw new IllegalArgumentException(
+                    setting + ": '" + name + "' (expected: 1 to 249 characters of [a-zA-Z0-9._-])");
+        }
+    }
+
+    /** Returns a queue without contacting a broker. */
+    JobQueue get(String name) {
+        return queues.computeIfAbsent(name, key -> client.jobs(key).within(properties.callTimeout()));
+    }
+
+    /** Returns a queue that existed a moment ago. */
+    JobQueue existing(String name) {
+        Instant last = checked.get(name);
+        boolean recent =
+                last != null && Duration.between(last, clock.instant()).abs().compareTo(RECHECK) < 0;
+        return recent ? get(name) : ensure(name);
+    }
+
+    /** Holds no lock, or callers would wait for each other's timeouts during an outage. Concurrent creation is safe. */
+    JobQueue ensure(String name) {
+        JobQueue queue = get(name);
+        if (client.queues().within(properties.callTimeout()).find(name).isEmpty()) {
+            checked.remove(name);
+            create(queue, name);
+        } else if (!checked.containsKey(name)) {
+            queue.create(PARTITIONS); // only checks that the queue can hold jobs
+        }
+        checked.put(name, clock.instant());
+        return queue;
+    }
+
+    private void create(JobQueue queue, String name) {
+        String missing = "Queue '" + name + "' does not exist, and ";
+        String remedy = " Create it with: gq-admin create-queue " + name + " --jobs --partitions " + PARTITIONS;
+        if (!properties.createQueues()) {
+            throw new GqException(ErrorCode.UNKNOWN_QUEUE, missing + "gq.create-queues is false." + remedy);
+        }
+        try {
+            queue.create(PARTITIONS);
+        } catch (GqException e) {
+            throw e.code() == ErrorCode.UNAUTHORIZED
+                    ? new GqException(e.code(), missing + "this user may not create it, or may not see it." + remedy, e)
+                    : e;
+        }
+        LOG.info("created missing job queue queue={} partitions={}", name, PARTITIONS);
+    }
+
+    @Override
+    public void close() {
+        queues.values().forEach(JobQueue::close);
+    }
+}

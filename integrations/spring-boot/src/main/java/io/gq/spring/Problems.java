@@ -1,0 +1,21 @@
+package io.gq.spring;
+
+import io.gq.client.GqException;
+
+/** Describes a failed call for an operator, with the properties that can cause it. */
+final class Problems {
+
+    private Problems() {}
+
+    static String describe(Throwable failure) {
+        if (!(failure instanceof GqException call)) {
+            return failure.toString();
+        }
+        String hint = switch (call.code()) {
+            case BROKER_UNAVAILABLE -> "check that the brokers are running, and gq.bootstrap and gq.tls";
+            case UNAUTHENTICATED -> "check gq.token, or gq.user and its password";
+            default -> call.hint();
+        };
+        return call.code() + ": " + call.getMessage() + (hint.isEmpty() ? "" : " (" + hint + ")");
+    }
+}

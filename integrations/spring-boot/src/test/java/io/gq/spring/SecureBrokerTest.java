@@ -1,0 +1,168 @@
+package io.gq.spring;
+
+import static io.gq.spring.Applications.PATIENCE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
+
+import io.gq.client.ClientTls;
+import io.gq.client.Credentials;
+import io.gq.client.GqClient;
+import io.gq.client.GqException;
+import io.gq.core.security.Acl;
+import io.gq.core.security.Operation;
+import io.gq.core.security.Resource;
+import io.gq.core.security.User;
+import io.gq.junit.GqBroker;
+import io.gq.testing.TestCertificates;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.springframework.boot.actuate.health.HealthIndicator;
+import org.springframework.boot.actuate.health.Status;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+
+/** An enforced broker with TLS, whose users have only the permissions that the README lists. */
+@Tag("node")
+@Timeout(120)
+class SecureBrokerTest {
+
+    private static final String PASSWORD = "correct horse";
+
+    private static GqBroker broker;
+    private static TestCertificates certificates;
+    private static Path passwordFile;
+    private static String token;
+
+    static class Greeter {
+        @JobHandler("greet")
+        String greet(String name) {
+            return "Hello, " + name;
+        }
+    }
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws Exception {
+        certificates = TestCertificates.make(directory, "broker", "billing");
+        passwordFile = Files.writeString(directory.resolve("password"), PASSWORD + "\r\n");
+        List<String> settings = new ArrayList<>(List.of(
+                "groups.shards=1",
+                "peer_identities=broker",
+                "security.mode=enforced",
+                "security.admin_password_file=" + passwordFile,
+                "listeners.grpc.tls.client_auth=optional"));
+        for (String listener : List.of("grpc", "raft", "raft_replicated", "controller")) {
+            settings.add("listeners." + listener + ".protocol=tls");
+            settings.add("listeners." + listener + ".tls.cert_file=" + certificates.certFile("broker"));
+            settings.add("listeners." + listener + ".tls.key_file=" + certificates.keyFile("broker"));
+            settings.add("listeners." + listener + ".tls.ca_file=" + certificates.caFile());
+        }
+        broker = GqBroker.start(settings);
+        try (GqClient admin = GqClient.builder()
+                .bootstrap(broker.bootstrap())
+                .tls(ClientTls.trusting(certificates.caFile()))
+                .credentials(Credentials.password("admin", PASSWORD))
+                .build()) {
+            admin.jobs("jobs").create(1);
+            admin.security().createUser(User.named("shop"), PASSWORD);
+            admin.security().createUser(User.named("web"), PASSWORD);
+            for (String user : List.of("shop", "billing")) {
+                admin.security()
+                        .createAcls(List.of(
+                                Acl.allow(user, Operation.READ, Resource.group("jobs")),
+                                Acl.allow(user, Operation.READ, Resource.topic("jobs")),
+                                Acl.allow(user, Operation.WRITE, Resource.topic("jobs"))));
+            }
+            admin.security()
+                    .createAcls(List.of(
+                            Acl.allow("web", Operation.DESCRIBE, Resource.group("jobs")),
+                            Acl.allow("web", Operation.WRITE, Resource.topic("jobs"))));
+            token = admin.security().createToken("shop", "", Duration.ZERO).text();
+        }
+    }
+
+    @AfterAll
+    static void stop() {
+        broker.close();
+    }
+
+    private static ApplicationContextRunner application(String... login) {
+        return Applications.connectedTo(broker.bootstrap())
+                .withPropertyValues("gq.tls.ca=" + certificates.caFile())
+                .withPropertyValues(login);
+    }
+
+    static Stream<List<String>> logins() {
+        return Stream.of(
+                List.of("gq.token=" + token, "gq.user=ignored"),
+                List.of("gq.user=shop", "gq.password=" + PASSWORD),
+                List.of("gq.user=shop", "gq.password-file=" + passwordFile),
+                List.of(
+                        "gq.tls.cert=" + certificates.certFile("billing"),
+                        "gq.tls.key=" + certificates.keyFile("billing")));
+    }
+
+    @ParameterizedTest(name = "{index}")
+    @MethodSource("logins")
+    void shouldRunAJobWithEachKindOfLogin(List<String> login) {
+        application(login.toArray(String[]::new)).withBean(Greeter.class).run(context -> {
+            assertThat(context.getBean(JobTemplate.class)
+                            .enqueue("greet", "ada")
+                            .await(String.class, PATIENCE))
+                    .isEqualTo("Hello, ada");
+            assertThat(context.getBean(HealthIndicator.class).health().getStatus())
+                    .isEqualTo(Status.UP);
+        });
+    }
+
+    @Test
+    void shouldEnqueueWithoutPermissionToReadOrCreate() {
+        application("gq.user=web", "gq.password=" + PASSWORD).run(context -> {
+            JobTemplate jobs = context.getBean(JobTemplate.class);
+
+            assertThat(jobs.enqueueAll(List.of(jobs.newJob("other", 1))).added())
+                    .isOne();
+            assertThatExceptionOfType(GqException.class)
+                    .isThrownBy(() -> jobs.queue("missing").enqueue("other", 1))
+                    .withMessageContaining("gq-admin create-queue missing --jobs");
+        });
+    }
+
+    @Test
+    void shouldReportAWrongPassword() {
+        application("gq.user=web", "gq.password=mistyped one")
+                .withBean(Greeter.class)
+                .run(context -> {
+                    HealthIndicator indicator = context.getBean(HealthIndicator.class);
+
+                    await().atMost(PATIENCE)
+                            .untilAsserted(() -> assertThat(
+                                            indicator.health().getDetails().values())
+                                    .hasSize(2)
+                                    .allMatch(detail -> detail.toString().contains("gq.user and its password")));
+                });
+    }
+
+    @Test
+    void shouldReportAWorkerWithoutPermission() {
+        application("gq.user=web", "gq.password=" + PASSWORD)
+                .withBean(Greeter.class)
+                .run(context -> {
+                    HealthIndicator indicator = context.getBean(HealthIndicator.class);
+
+                    await().atMost(PATIENCE)
+                            .until(() -> indicator.health().toString().contains("UNAUTHORIZED"));
+                });
+    }
+}
