@@ -15,11 +15,6 @@
     <dependency><groupId>io.gq</groupId><artifactId>gq-client-unshaded</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.gq</groupId><artifactId>gq-cli</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.gq</groupId><artifactId>gq-bench-compare</artifactId><scope>test</scope></dependency>
-    <!-- Only its own classes: the shaded SDK would duplicate those of the client. -->
-    <dependency>
-      <groupId>io.gq</groupId><artifactId>gq-spring-boot-starter</artifactId><version>${project.version}</version><scope>test</scope>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-    </dependency>
     <dependency><groupId>io.gq</groupId><artifactId>gq-testing</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><scope>test</scope></dependency>
   </dependencies>

@@ -31,8 +31,8 @@ class LibraryRulesTest {
     }
 
     @Test
-    void shouldKnowMicrometerOnlyInBrokerMetricsAndTheSpringStarter() {
-        onlyIn("io.micrometer..", "io.gq.broker.metrics..", "io.gq.spring");
+    void shouldKnowMicrometerOnlyInBrokerMetrics() {
+        onlyIn("io.micrometer..", "io.gq.broker.metrics..");
     }
 
     @Test

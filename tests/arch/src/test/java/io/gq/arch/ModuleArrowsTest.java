@@ -8,12 +8,18 @@ import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gq.docs.ProjectFiles;
+import io.gq.docs.Words;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Arrows between modules, and between the packages of a module, point down and never sideways. */
 class ModuleArrowsTest {
@@ -42,7 +48,6 @@ class ModuleArrowsTest {
                             "kafka")),
             Map.entry("client", List.of("core", "proto")),
             Map.entry("cli", List.of("core", "client")),
-            Map.entry("spring", List.of("core", "client")),
             Map.entry("bench", List.of("core", "client", "cli")));
 
     /** The packages of the broker, from the ground up. The composition of the node, which stands on all of them, has none. */
@@ -59,6 +64,9 @@ class ModuleArrowsTest {
             List.of("half", "loads", "moves", "queues", "routes", "schedules"),
             List.of("groups"),
             List.of("admin", "backup", "scaling", "transactions"));
+
+    private static final Pattern BEYOND_THE_SDK =
+            Pattern.compile("import (static )?io\\.gq\\.((?!(core|client|opentelemetry|spring)\\.)|.*\\.internal\\.)");
 
     static Stream<String> modules() {
         return MAY_KNOW.keySet().stream().sorted();
@@ -99,6 +107,19 @@ class ModuleArrowsTest {
         assertThat(found)
                 .as("modules with classes")
                 .containsExactlyElementsOf(modules().toList());
+    }
+
+    /** By their sources: these modules need the packaged SDK and broker, which {@code mvn test} does not build. */
+    @ParameterizedTest
+    @ValueSource(strings = {"opentelemetry", "spring-boot"})
+    void shouldKnowOnlyThePublicSdkInIntegrations(String module) {
+        Path sources = Words.ROOT.resolve("integrations/" + module + "/src/main/java");
+
+        assertThat(ProjectFiles.all())
+                .filteredOn(file -> file.startsWith(sources))
+                .isNotEmpty()
+                .allSatisfy(file ->
+                        assertThat(Files.readString(file)).as("%s", file).doesNotContainPattern(BEYOND_THE_SDK));
     }
 
     @Test

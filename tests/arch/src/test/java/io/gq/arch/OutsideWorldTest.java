@@ -39,8 +39,7 @@ class OutsideWorldTest {
             "io.gq.broker.node.BrokerRuntime",
             "io.gq.broker.DevCommand",
             "io.gq.broker.node.RuntimeThreads",
-            "io.gq.client.GqClient",
-            "io.gq.spring.GqAutoConfiguration");
+            "io.gq.client.GqClient");
 
     private static final DescribedPredicate<JavaClass> NOT_A_ROOT = not(Code.oneOf(ROOTS))
             .and(not(resideInAnyPackage("io.gq.cli..", "io.gq.bench..")))
