@@ -64,7 +64,7 @@ public final class JobTemplate {
 
     /** Enqueues a job, unless the queue already knows its key and id. */
     public JobHandle enqueue(NewJob job) {
-        var unused = enqueueAll(List.of(job));
+        enqueueAll(List.of(job));
         return job(job.id(), job.key() == null ? job.id() : job.key());
     }
 
@@ -88,8 +88,8 @@ public final class JobTemplate {
             // Sealing would reject it only after the jobs were stored.
             throw new IllegalArgumentException("A completion job can have no key, delay or run time.");
         }
-        var counts = enqueueAll(jobs.stream().map(job -> job.batch(name)).toList());
-        var sealed = observations.enqueue(queue, List.of(completion), traced -> batch.seal(traced.get(0)));
+        enqueueAll(jobs.stream().map(job -> job.batch(name)).toList());
+        observations.enqueue(queue, List.of(completion), traced -> batch.seal(traced.get(0)));
         return job(batch.completionId(), batch.completionId());
     }
 

@@ -8,6 +8,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.gq.client.GqClient;
 import io.gq.client.GqException;
+import io.gq.client.RecordInterceptor;
+import io.gq.client.consumer.ConsumedRecord;
 import io.gq.client.jobs.BatchCounts;
 import io.gq.client.jobs.EnqueueCounts;
 import io.gq.client.jobs.JobFailedException;
@@ -15,6 +17,7 @@ import io.gq.client.jobs.JobState;
 import io.gq.client.jobs.JobStatus;
 import io.gq.client.jobs.NewJob;
 import io.gq.client.jobs.RunningJob;
+import io.gq.client.producer.ProducerRecord;
 import io.gq.client.schedule.Schedules.Overlap;
 import io.gq.core.ErrorCode;
 import io.gq.junit.GqBroker;
@@ -30,8 +33,10 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -91,8 +96,23 @@ class JobsTest {
         }
     }
 
+    static class Observer implements RecordInterceptor {
+        final Set<String> queues = ConcurrentHashMap.newKeySet();
+
+        @Override
+        public Sending onSend(ProducerRecord record) {
+            return new Sending(record, (written, failure) -> {});
+        }
+
+        @Override
+        public Processing onProcess(ConsumedRecord record, String subscriber, int attempt) {
+            queues.add(subscriber);
+            return failure -> {};
+        }
+    }
+
     @EnableAutoConfiguration
-    @Import({FirstOrder.class, Ledger.class})
+    @Import({FirstOrder.class, Ledger.class, Observer.class})
     static class Shop {
         private final Tracer tracer;
 
@@ -146,6 +166,15 @@ class JobsTest {
         @JobHandler("summary")
         String summary(BatchCounts counts, String title) {
             return title + ": " + counts.completed() + " completed, " + counts.dead() + " dead";
+        }
+
+        @JobHandler("active")
+        int active() {
+            return context.getBean(MeterRegistry.class)
+                    .get("gq.job.run.active")
+                    .tags("queue", "jobs", "type", "active")
+                    .longTaskTimer()
+                    .activeTasks();
         }
 
         @JobHandler("trace")
@@ -430,6 +459,18 @@ class JobsTest {
 
         assertThat(job.await(String.class, PATIENCE))
                 .isEqualTo(request.context().traceId());
+    }
+
+    @Test
+    void shouldCountRunningAttempts() {
+        assertThat(jobs.enqueue("active", null).await(int.class, PATIENCE)).isOne();
+    }
+
+    @Test
+    void shouldGiveAnInterceptorBeanToTheClient() {
+        ended(jobs.enqueue("echo", 1));
+
+        assertThat(context.getBean(Observer.class).queues).contains("jobs");
     }
 
     @Test
