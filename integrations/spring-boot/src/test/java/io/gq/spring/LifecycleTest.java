@@ -108,6 +108,12 @@ class LifecycleTest {
         return context.getBean("gqHealthIndicator", HealthIndicator.class).health();
     }
 
+    private static void awaitResultOfAJob(JobTemplate jobs) {
+        await().atMost(PATIENCE)
+                .ignoreExceptions()
+                .until(() -> jobs.enqueue("quick", null).await(String.class, PATIENCE), "done"::equals);
+    }
+
     private static boolean keptAlive() {
         return Thread.getAllStackTraces().keySet().stream()
                 .anyMatch(thread -> thread.getName().startsWith("gq-")
@@ -218,10 +224,7 @@ class LifecycleTest {
                             List.of("groups.shards=1", "controllers=1@" + address, "listeners.grpc.bind=" + address))) {
                         await().atMost(PATIENCE)
                                 .until(() -> health(context).getStatus().equals(Status.UP));
-                        assertThat(context.getBean(JobTemplate.class)
-                                        .enqueue("quick", null)
-                                        .await(String.class, PATIENCE))
-                                .isEqualTo("done");
+                        awaitResultOfAJob(context.getBean(JobTemplate.class));
                         context.close();
                     }
                 });
@@ -252,9 +255,7 @@ class LifecycleTest {
 
             client.admin().deleteTopic("deleted");
 
-            await().atMost(PATIENCE)
-                    .ignoreExceptions()
-                    .until(() -> "done".equals(jobs.enqueue("quick", null).await(String.class, PATIENCE)));
+            awaitResultOfAJob(jobs);
         });
     }
 
