@@ -8,12 +8,18 @@ import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gq.docs.ProjectFiles;
+import io.gq.docs.Words;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Arrows between modules, and between the packages of a module, point down and never sideways. */
 class ModuleArrowsTest {
@@ -59,6 +65,9 @@ class ModuleArrowsTest {
             List.of("groups"),
             List.of("admin", "backup", "scaling", "transactions"));
 
+    private static final Pattern BEYOND_THE_SDK =
+            Pattern.compile("import (static )?io\\.gq\\.((?!(core|client|opentelemetry|spring)\\.)|.*\\.internal\\.)");
+
     static Stream<String> modules() {
         return MAY_KNOW.keySet().stream().sorted();
     }
@@ -98,6 +107,19 @@ class ModuleArrowsTest {
         assertThat(found)
                 .as("modules with classes")
                 .containsExactlyElementsOf(modules().toList());
+    }
+
+    /** By their sources: these modules need the packaged SDK and broker, which {@code mvn test} does not build. */
+    @ParameterizedTest
+    @ValueSource(strings = {"opentelemetry", "spring-boot"})
+    void shouldKnowOnlyThePublicSdkInIntegrations(String module) {
+        Path sources = Words.ROOT.resolve("integrations/" + module + "/src/main/java");
+
+        assertThat(ProjectFiles.all())
+                .filteredOn(file -> file.startsWith(sources))
+                .isNotEmpty()
+                .allSatisfy(file ->
+                        assertThat(Files.readString(file)).as("%s", file).doesNotContainPattern(BEYOND_THE_SDK));
     }
 
     @Test
