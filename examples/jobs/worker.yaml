@@ -2,4 +2,4 @@
 worker:
   worker_count: 4
   task_timeout: 30s
-  max_retry: 3
+  max_attempts: 4

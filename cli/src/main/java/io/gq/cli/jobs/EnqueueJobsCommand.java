@@ -12,17 +12,18 @@ import io.gq.cli.support.UsageException;
 import io.gq.client.GqClient;
 import io.gq.client.jobs.EnqueueCounts;
 import io.gq.client.jobs.JobQueue;
+import io.gq.client.jobs.NewJob;
 import io.gq.client.queue.QueueDescription;
 import io.gq.core.QueueLimits;
+import io.gq.core.record.BatchHeaders;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -35,22 +36,34 @@ import picocli.CommandLine.Option;
         sortOptions = false,
         description = {
             "Enqueue jobs from a file or standard input.",
-            "The input is a JSON array of jobs, or one job per line, such as {\"id\": \"1\", \"payload\": {\"to\": \"ada\"}}. Optional fields are payload, type, key, timeout_ms, delay_ms, priority (0 to 9), max_retry and tags.",
-            "Nothing is sent unless the whole input is valid. Jobs whose key and id the queue already knows are skipped, so it is safe to send a file again.",
+            "The input is a JSON array of jobs, or one job per line, such as {\"id\": \"1\", \"payload\": {\"to\": \"ada\"}}. The fields are those of the REST API, and all are optional: id, type, key, payload or payload_base64, priority (0 to 9), delay_ms or run_at_ms, timeout_ms, max_attempts or max_retry (one less), tags, headers, batch and replace.",
+            "Nothing is sent unless the whole input is valid. Jobs whose key and id the queue already knows are skipped, so it is safe to send a file again if every job has an id. A job without one gets a random id; -o json prints the first 1,000 of them.",
             "The queue is created if necessary. For an existing queue, --partitions and the limits must match its settings; change limits with gq-admin alter-queue."
         })
 @CommandHelp(
-        examples = {"gq jobs enqueue --file jobs.json", "gq jobs enqueue --file jobs.json --queue emails --rate 100/s"})
+        examples = {
+            "gq jobs enqueue --file jobs.json",
+            "gq jobs enqueue --file jobs.json --queue emails --rate 100/s",
+            "gq jobs enqueue --file rows.json --batch import-7"
+        })
 final class EnqueueJobsCommand extends ClientCommand {
 
     private static final int IN_FLIGHT_MAX = 10_000;
     private static final int PARTITIONS_DEFAULT = 6;
+    private static final int IDS_SHOWN = 3;
 
     @Option(names = "--file", paramLabel = "FILE", description = "File or pipe to read. Default: -, standard input.")
-    String file = "-";
+    String file = JobFile.STDIN;
 
     @Option(names = "--queue", paramLabel = "QUEUE", description = JobsCommand.QUEUE_HELP)
     String queue = JobsCommand.QUEUE_DEFAULT;
+
+    @Option(
+            names = "--batch",
+            paramLabel = "BATCH",
+            description = "Add the new jobs to this batch. Seal it with gq jobs batch seal.")
+    @Nullable
+    String batch;
 
     @Option(names = "--replace", description = "Replace cancelled jobs that have the same key and id.")
     boolean replace;
@@ -72,41 +85,65 @@ final class EnqueueJobsCommand extends ClientCommand {
     @Override
     protected int run(GqClient client, Duration limit) {
         QueueLimits requested = limits.limits();
-        try (JobFile jobs = new JobFile(file.equals("-") ? "stdin" : file);
+        if (batch != null) {
+            var unused = BatchHeaders.checkName(batch);
+        }
+        try (JobFile jobs = new JobFile(file);
                 JobQueue target = client.jobs(queue).within(limit)) {
-            load(jobs);
-            jobs.check(target.validator(replace));
+            jobs.load(terminal, remark -> common.remark(terminal, remark));
+            Consumer<NewJob> validator = target.validator(replace || jobs.replaces());
+            jobs.check(input -> validator.accept(inBatch(input.job())));
             if (partitions != null) {
                 PartitionCount.check(client, limit, queue, partitions);
             }
+            boolean created = client.queues().within(limit).find(queue).isEmpty();
             QueueDescription settings = target.ensure(
                     partitions == null ? PARTITIONS_DEFAULT : partitions,
                     requested,
                     warning -> terminal.say("warning: " + warning));
+            if (created) {
+                common.remark(
+                        terminal,
+                        "created: job queue " + queue + " with " + settings.partitions()
+                                + (settings.partitions() == 1 ? " partition" : " partitions"));
+            }
             if (!limits.over(settings.limits()).equals(settings.limits())) {
                 throw new UsageException("Queue " + queue
                         + " exists with different limits, so nothing was enqueued. Change them with: gq-admin alter-queue "
                         + queue + limits.arguments());
             }
-            report(send(jobs, target));
+            warnOfGeneratedIds(jobs);
+            EnqueueCounts counts = send(jobs, target);
+            done(
+                    json(counts)
+                            .with("queue_created", created)
+                            .with("partitions", settings.partitions())
+                            .with("generated_ids", jobs.generatedIds()),
+                    text(counts));
             return ExitCodes.OK;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private void load(JobFile jobs) throws IOException {
-        if (file.equals("-")) {
-            if (terminal.answering()) {
-                common.remark(terminal, "Reading jobs from standard input; finish with Ctrl-D.");
-            }
-            jobs.load(terminal.in());
-        } else if (Files.isDirectory(Path.of(file))) {
-            throw new UsageException("--file: " + file + " (expected: a file, not a directory)");
-        } else {
-            try (InputStream in = Files.newInputStream(Path.of(file))) {
-                jobs.load(in);
-            }
+    private NewJob inBatch(NewJob job) {
+        if (batch == null || batch.equals(job.batch())) {
+            return job;
+        }
+        if (!job.batch().isEmpty()) {
+            throw new IllegalArgumentException(
+                    "batch: '" + job.batch() + "' (expected: none or '" + batch + "', because of --batch)");
+        }
+        return job.batch(batch);
+    }
+
+    private void warnOfGeneratedIds(JobFile jobs) {
+        long count = jobs.withoutId();
+        if (count > 0) {
+            String ids = jobs.generatedIds().stream().limit(IDS_SHOWN).collect(Collectors.joining(", "));
+            terminal.say("warning: This input is not safe to send again, because " + JobText.jobs(count)
+                    + (count == 1 ? " has" : " have") + " no id. Generated: " + ids
+                    + (count > IDS_SHOWN ? ", ..." : ""));
         }
     }
 
@@ -118,42 +155,47 @@ final class EnqueueJobsCommand extends ClientCommand {
         try (ProgressMeter progress = jobs.count() > IN_FLIGHT_MAX
                 ? ProgressMeter.start(terminal, "enqueue", jobs.bytes())
                 : ProgressMeter.none()) {
-            jobs.forEach(job -> {
+            jobs.forEach(input -> {
+                NewJob job = inBatch(input.job());
                 window.acquireUninterruptibly();
                 progress.advanceTo(bytes.addAndGet(JobFile.size(job)));
-                var unused = (replace ? target.replace(job) : target.submit(job)).whenComplete((result, reason) -> {
-                    if (reason == null) {
-                        counts.updateAndGet(before -> before.plus(result));
-                    } else {
-                        failure.compareAndSet(null, reason);
-                    }
-                    window.release();
-                });
+                var unused = (replace || input.replace() ? target.replace(job) : target.submit(job))
+                        .whenComplete((result, reason) -> {
+                            if (reason == null) {
+                                counts.updateAndGet(before -> before.plus(result));
+                            } else {
+                                failure.compareAndSet(null, reason);
+                            }
+                            window.release();
+                        });
                 return failure.get() == null;
             });
             window.acquireUninterruptibly(IN_FLIGHT_MAX);
         }
         Throwable reason = failure.get();
         if (reason != null) {
-            terminal.say("Only " + counts.get().total() + " of " + jobs.count()
-                    + " jobs were acknowledged. It is safe to send the whole input again.");
+            terminal.say("Only " + counts.get().total() + " of " + JobText.jobs(jobs.count()) + " were acknowledged. "
+                    + (jobs.withoutId() == 0
+                            ? "It is safe to send the whole input again."
+                            : "Sending the input again would repeat the jobs that have no id."));
             throw reason instanceof RuntimeException known ? known : new IllegalStateException(reason);
         }
         return counts.get();
     }
 
-    private void report(EnqueueCounts counts) {
+    private JsonObject json(EnqueueCounts counts) {
         boolean reported = counts.unreported() == 0;
-        JsonObject json = JsonObject.of("queue", queue)
+        return JsonObject.of("queue", queue)
                 .with("jobs", counts.total())
                 .with("new", reported ? counts.added() : null)
                 .with("known", reported ? counts.known() : null);
-        done(
-                json,
-                reported
-                        ? "enqueued: " + counts.added() + " jobs in " + queue + " (" + counts.added() + " new, "
-                                + counts.known() + " known)"
-                        : "enqueued: " + counts.total() + " jobs in " + queue
-                                + " (new or known: brokers before 0.3.0 do not report which)");
+    }
+
+    private String text(EnqueueCounts counts) {
+        return counts.unreported() == 0
+                ? "enqueued: " + JobText.jobs(counts.added()) + " in " + queue + " (" + counts.added() + " new, "
+                        + counts.known() + " known)"
+                : "enqueued: " + JobText.jobs(counts.total()) + " in " + queue
+                        + " (new or known: brokers before 0.3.0 do not report which)";
     }
 }

@@ -11,6 +11,8 @@ import io.gq.cli.support.InputText;
 import io.gq.cli.support.UsageException;
 import io.gq.client.jobs.NewJob;
 import io.gq.core.Tags;
+import io.gq.core.queue.JobExtras;
+import io.gq.core.record.BatchHeaders;
 import io.gq.core.record.BrokerHeaders;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -19,10 +21,16 @@ import java.io.PushbackInputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** Parses a JSON array of jobs, or one job after another (JSON Lines), holding one job in memory at a time. */
@@ -36,8 +44,24 @@ final class JobParser {
                     .maxNumberLength(JobInput.JOB_BYTES_MAX)
                     .build())
             .build();
-    private static final List<String> FIELDS =
-            List.of("id", "payload", "type", "key", "timeout_ms", "delay_ms", "priority", "max_retry", "tags");
+    /** The properties of NewJob in the REST API. */
+    private static final List<String> FIELDS = List.of(
+            "id",
+            "type",
+            "key",
+            "payload",
+            "payload_base64",
+            "priority",
+            "delay_ms",
+            "run_at_ms",
+            "timeout_ms",
+            "max_attempts",
+            "max_retry",
+            "tags",
+            "headers",
+            "batch",
+            "replace");
+
     private static final int SHOWN_MAX = 60;
 
     private final String source;
@@ -76,7 +100,7 @@ final class JobParser {
      * @throws UsageException naming the line and field of an error
      */
     @Nullable
-    NewJob next() throws IOException {
+    InputJob next() throws IOException {
         id = null;
         try {
             for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
@@ -115,7 +139,7 @@ final class JobParser {
         return new UsageException(source + ", line " + line + ": " + JobText.oneLine(message));
     }
 
-    private NewJob job() throws IOException {
+    private InputJob job() throws IOException {
         byte[] payload = new byte[0];
         String type = "";
         String key = null;
@@ -124,7 +148,12 @@ final class JobParser {
         int priority = 0;
         OptionalInt attempts = OptionalInt.empty();
         List<String> tags = List.of();
+        Optional<Instant> runAt = Optional.empty();
+        Map<String, String> headers = Map.of();
+        String batch = "";
+        boolean replace = false;
         Set<String> seen = new HashSet<>();
+        Set<String> given = new HashSet<>();
         for (String field = parser.nextFieldName(); field != null; field = parser.nextFieldName()) {
             if (!FIELDS.contains(field)) {
                 throw new IllegalArgumentException(
@@ -133,32 +162,35 @@ final class JobParser {
             if (!seen.add(field)) {
                 throw new IllegalArgumentException("The field " + field + " appears twice.");
             }
-            if (parser.nextToken() == JsonToken.VALUE_NULL && !field.equals("payload")) {
+            if (parser.nextToken() == JsonToken.VALUE_NULL) {
                 continue;
             }
+            given.add(field);
             switch (field) {
-                case "id" -> id = name(field);
+                case "id" -> id = id();
                 case "payload" -> payload = payload();
+                case "payload_base64" -> payload = base64(field);
                 case "type" -> type = text(field);
-                case "key" -> key = name(field);
-                case "timeout_ms" -> timeoutMs = number(field, BrokerHeaders.TIME_MS_MAX);
-                case "delay_ms" -> delayMs = number(field, BrokerHeaders.TIME_MS_MAX);
-                case "priority" -> priority = (int) number(field, BrokerHeaders.PRIORITY_MAX);
+                case "key" -> key = text(field);
+                case "timeout_ms" -> timeoutMs = number(field, 0, BrokerHeaders.TIME_MS_MAX);
+                case "delay_ms" -> delayMs = number(field, 0, BrokerHeaders.TIME_MS_MAX);
+                case "run_at_ms" -> runAt = Optional.of(runAt());
+                case "priority" -> priority = (int) number(field, 0, BrokerHeaders.PRIORITY_MAX);
+                case "max_attempts" ->
+                    attempts = OptionalInt.of((int) number(field, 1, BrokerHeaders.ATTEMPTS_MAX_MAX));
                 case "max_retry" ->
-                    attempts = OptionalInt.of(1 + (int) number(field, BrokerHeaders.ATTEMPTS_MAX_MAX - 1));
+                    attempts = OptionalInt.of(1 + (int) number(field, 0, BrokerHeaders.ATTEMPTS_MAX_MAX - 1));
                 case "tags" -> tags = tags();
+                case "headers" -> headers = headers();
+                case "batch" -> batch = BatchHeaders.checkName(text(field));
+                case "replace" -> replace = flag(field);
                 default -> throw new IllegalStateException(field);
             }
         }
-        if (id == null) {
-            throw new IllegalArgumentException("id: missing (expected: a string or an integer)");
-        }
-        if (id.indexOf('\uFFFD') >= 0) {
-            throw new IllegalArgumentException(
-                    "id: '" + shortened(id) + "' (expected: no replacement character U+FFFD)");
-        }
-        return new NewJob(
-                id,
+        rejectBoth(given, "payload", "payload_base64");
+        rejectBoth(given, "max_attempts", "max_retry");
+        NewJob job = new NewJob(
+                id == null ? UUID.randomUUID().toString().replace("-", "") : id,
                 ByteBuffer.wrap(payload),
                 type,
                 key,
@@ -166,14 +198,32 @@ final class JobParser {
                 Duration.ofMillis(delayMs),
                 priority,
                 attempts,
-                tags);
+                tags,
+                runAt,
+                headers,
+                batch);
+        return new InputJob(job, replace, id == null);
+    }
+
+    private static void rejectBoth(Set<String> given, String one, String other) {
+        if (given.contains(one) && given.contains(other)) {
+            throw new IllegalArgumentException("A job can have either " + one + " or " + other + ".");
+        }
+    }
+
+    private String id() throws IOException {
+        String text = text("id");
+        if (text.indexOf('\uFFFD') >= 0) {
+            throw new IllegalArgumentException(
+                    "id: '" + shortened(text) + "' (expected: no replacement character U+FFFD)");
+        }
+        return text;
     }
 
     /** A string yields its contents. Other values are copied byte for byte, except trailing commas, which workers could not parse. */
     private byte[] payload() throws IOException {
         if (!parser.currentToken().isStructStart()) {
-            return (parser.hasToken(JsonToken.VALUE_STRING) ? text("payload") : parser.getText())
-                    .getBytes(StandardCharsets.UTF_8);
+            return text("payload").getBytes(StandardCharsets.UTF_8);
         }
         ByteArrayOutputStream payload = new ByteArrayOutputStream();
         long from = position();
@@ -201,15 +251,15 @@ final class JobParser {
         return parser.currentTokenLocation().getByteOffset();
     }
 
-    private String name(String field) throws IOException {
-        return parser.hasToken(JsonToken.VALUE_NUMBER_INT) ? parser.getText() : text(field);
-    }
-
+    /** As in the REST API, a number or a boolean stands for its text. */
     private String text(String field) throws IOException {
-        if (!parser.hasToken(JsonToken.VALUE_STRING)) {
+        if (!parser.currentToken().isScalarValue() || parser.hasToken(JsonToken.VALUE_NULL)) {
             throw invalid(field, "a string");
         }
-        String text = parser.getText();
+        return encodable(field, parser.getText());
+    }
+
+    private String encodable(String field, String text) throws IOException {
         for (int i = 0; i < text.length(); i += Character.charCount(text.codePointAt(i))) {
             if (Character.getType(text.codePointAt(i)) == Character.SURROGATE) {
                 throw invalid(field, "no unpaired surrogate, which UTF-8 cannot encode");
@@ -218,13 +268,54 @@ final class JobParser {
         return text;
     }
 
-    private long number(String field, long max) throws IOException {
+    private byte[] base64(String field) throws IOException {
+        String text = text(field);
+        try {
+            return Base64.getDecoder().decode(text);
+        } catch (IllegalArgumentException e) {
+            throw invalid(field, "Base64");
+        }
+    }
+
+    private boolean flag(String field) throws IOException {
+        if (!parser.currentToken().isBoolean()) {
+            throw invalid(field, "true or false");
+        }
+        return parser.getBooleanValue();
+    }
+
+    private long number(String field, long min, long max) throws IOException {
+        return number(field, min, max, "an integer from " + min + " to " + max);
+    }
+
+    private long number(String field, long min, long max, String expected) throws IOException {
         // Every valid value is exact as a double.
         double value = parser.currentToken().isNumeric() ? Double.parseDouble(parser.getText()) : -1;
-        if (value < 0 || value > max || value != Math.rint(value)) {
-            throw invalid(field, "an integer from 0 to " + max);
+        if (value < min || value > max || value != Math.rint(value)) {
+            throw invalid(field, expected);
         }
         return (long) value;
+    }
+
+    private Instant runAt() throws IOException {
+        long latestMs = System.currentTimeMillis() + BrokerHeaders.TIME_MS_MAX;
+        return Instant.ofEpochMilli(number("run_at_ms", 0, latestMs, "milliseconds since 1970, at most a year ahead"));
+    }
+
+    private Map<String, String> headers() throws IOException {
+        if (!parser.hasToken(JsonToken.START_OBJECT)) {
+            throw invalid("headers", "an object such as {\"traceparent\": \"...\"}");
+        }
+        Map<String, String> headers = new LinkedHashMap<>();
+        for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+            String checked = encodable("headers", name);
+            parser.nextToken();
+            headers.put(checked, text("headers." + shortened(name)));
+            if (headers.size() > JobExtras.HEADERS_MAX) {
+                throw new IllegalArgumentException("A job can have at most " + JobExtras.HEADERS_MAX + " headers.");
+            }
+        }
+        return headers;
     }
 
     private List<String> tags() throws IOException {

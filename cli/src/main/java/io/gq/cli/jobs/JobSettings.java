@@ -32,7 +32,7 @@ record JobSettings(int workers, Duration timeout, int attemptsMax) {
     static final JobSettings NONE = new JobSettings(8, Duration.ZERO, Integer.MAX_VALUE);
 
     private static final int WORKERS_MAX = 100_000;
-    private static final Set<String> KEYS = Set.of("worker_count", "task_timeout", "max_retry");
+    private static final Set<String> KEYS = Set.of("worker_count", "task_timeout", "max_attempts", "max_retry");
 
     /**
      * Reads a file.
@@ -94,6 +94,9 @@ record JobSettings(int workers, Duration timeout, int attemptsMax) {
                 if (!seen.add(key)) {
                     throw new IllegalArgumentException(key + " is set twice.");
                 }
+                if (seen.contains("max_attempts") && seen.contains("max_retry")) {
+                    throw new IllegalArgumentException("Set either max_attempts or max_retry.");
+                }
                 settings = settings.with(key, parser.getText().strip());
             } else if (token != JsonToken.START_OBJECT) {
                 warnings.accept(path + " is not a worker setting and has no effect.");
@@ -106,6 +109,8 @@ record JobSettings(int workers, Duration timeout, int attemptsMax) {
     private JobSettings with(String key, String value) {
         return switch (key) {
             case "worker_count" -> new JobSettings(number(key, value, 1, WORKERS_MAX), timeout, attemptsMax);
+            case "max_attempts" ->
+                new JobSettings(workers, timeout, number(key, value, 1, BrokerHeaders.ATTEMPTS_MAX_MAX));
             case "max_retry" ->
                 new JobSettings(workers, timeout, 1 + number(key, value, 0, BrokerHeaders.ATTEMPTS_MAX_MAX - 1));
             default -> new JobSettings(workers, duration(key, value), attemptsMax);

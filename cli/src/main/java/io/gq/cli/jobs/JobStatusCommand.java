@@ -8,12 +8,10 @@ import io.gq.cli.support.Table;
 import io.gq.cli.support.Terminal;
 import io.gq.cli.support.UsageException;
 import io.gq.client.GqClient;
-import io.gq.client.GqException;
 import io.gq.client.jobs.JobQueue;
 import io.gq.client.jobs.JobStatus;
 import io.gq.client.queue.QueueDepth;
 import io.gq.client.queue.QueueDescription;
-import io.gq.core.ErrorCode;
 import io.gq.core.Feature;
 import java.time.Duration;
 import java.util.List;
@@ -30,7 +28,7 @@ import picocli.CommandLine.Parameters;
         sortOptions = false,
         description = {
             "Show job counts by state, or the details of jobs.",
-            "With ids, shows the state, type, payload, attempts and result of every job that has one of them."
+            "With ids, shows the state, type, times, payload, attempts and result of every job that has one of them."
         })
 @CommandHelp(examples = {"gq jobs status", "gq jobs status invoice-7 --key customer-42"})
 final class JobStatusCommand extends ClientCommand {
@@ -79,7 +77,7 @@ final class JobStatusCommand extends ClientCommand {
         QueueDescription queue = client.queues().within(limit).describe(selection.queue);
         QueueDepth depth = client.queues().within(limit).depth(queue.name());
         // Brokers before 0.3.0 report delayed records only through the schedule service.
-        long delayed = hasLevel3(client, limit)
+        long delayed = ClusterFeatures.has(client, limit, Feature.STORED_TABLES)
                 ? depth.delayed()
                 : client.schedules().within(limit).next(queue.topic(), 1).waiting();
         JsonObject json = JsonObject.of("queue", queue.name())
@@ -105,17 +103,6 @@ final class JobStatusCommand extends ClientCommand {
         reply(json, table.text());
         if (queue.paused()) {
             common.remark(terminal, "The queue is paused. Resume it with: gq-admin resume-queue " + queue.name());
-        }
-    }
-
-    private static boolean hasLevel3(GqClient client, Duration limit) {
-        try {
-            return client.admin().within(limit).describeCluster().featureLevel() >= Feature.STORED_TABLES.level();
-        } catch (GqException e) {
-            if (e.code() != ErrorCode.UNAUTHORIZED) {
-                throw e;
-            }
-            return true; // earlier levels have no ACLs
         }
     }
 }

@@ -1,21 +1,28 @@
 package io.gq.cli.jobs;
 
 import io.gq.cli.support.Escapes;
+import io.gq.cli.support.FailureText;
 import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.Table;
+import io.gq.client.jobs.JobState;
 import io.gq.client.jobs.JobStatus;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
+import java.util.LinkedHashMap;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 
 /** Formats jobs as JSON and as text. */
 final class JobText {
 
     private static final int PAYLOAD_SHOWN_MAX = 1_000;
+    private static final int RESULT_SHOWN_MAX = 4_000;
+    private static final int RESULT_IN_TABLE_MAX = 120;
 
     private JobText() {}
 
@@ -25,7 +32,11 @@ final class JobText {
     }
 
     static String shortened(String text, int max) {
-        return text.length() <= max ? text : text.substring(0, max) + "...";
+        return FailureText.shortened(text, max);
+    }
+
+    static String jobs(long count) {
+        return count + (count == 1 ? " job" : " jobs");
     }
 
     /** Returns the payload as text, or nothing if it is not valid UTF-8. */
@@ -53,7 +64,7 @@ final class JobText {
                         "due_ms",
                         job.due().map(due -> (Object) due.toEpochMilli()).orElse(null))
                 .with("progress", job.progress().isEmpty() ? null : job.progress())
-                .with("result", job.result().isEmpty() ? null : job.result())
+                .with("result", job.result().isEmpty() || job.resultDropped() ? null : job.result())
                 .with("partition", job.partition())
                 .with("offset", job.offset())
                 .with("history", job.history().stream().map(JobText::json).toList())
@@ -61,7 +72,13 @@ final class JobText {
                 .with("type", job.type().isEmpty() ? null : job.type())
                 .with("dead_letter", job.letter().orElse(null))
                 .with("priority", job.priority())
-                .with("retry_at_ms", job.retryAt().map(Instant::toEpochMilli).orElse(null));
+                .with("retry_at_ms", job.retryAt().map(Instant::toEpochMilli).orElse(null))
+                .with("enqueued_ms", job.enqueued().map(Instant::toEpochMilli).orElse(null))
+                .with("started_ms", job.started().map(Instant::toEpochMilli).orElse(null))
+                .with("ended_ms", job.ended().map(Instant::toEpochMilli).orElse(null))
+                .with("batch", job.batch().isEmpty() ? null : job.batch())
+                .with("after_batch", job.afterBatch().isEmpty() ? null : job.afterBatch())
+                .with("result_dropped", job.resultDropped());
         job.payload()
                 .ifPresent(payload -> decode(payload)
                         .ifPresentOrElse(
@@ -85,13 +102,18 @@ final class JobText {
         text.append(job.attempts() == 0 ? "" : ", attempt " + job.attempts());
         text.append(job.worker().isEmpty() ? "" : ", worker " + oneLine(job.worker()));
         text.append(job.progress().isEmpty() ? "" : ": " + oneLine(job.progress()));
-        job.due().ifPresent(due -> text.append(", due ").append(due));
+        waitsFor(job).ifPresent(condition -> text.append(", ").append(condition));
         job.letter().ifPresent(letter -> text.append(", dead letter ").append(letter));
         job.retryAt().ifPresent(time -> text.append(", next attempt at ").append(time));
         text.append('\n');
         text.append(job.key().equals(job.id()) ? "" : "key: " + oneLine(job.key()) + "\n");
         text.append(job.type().isEmpty() ? "" : "type: " + oneLine(job.type()) + "\n");
         text.append(job.priority() == 0 ? "" : "priority: " + job.priority() + "\n");
+        text.append(job.batch().isEmpty() ? "" : "batch: " + job.batch() + "\n");
+        job.enqueued().ifPresent(time -> text.append("enqueued: ").append(time).append('\n'));
+        job.started().ifPresent(time -> text.append("started: ").append(time).append('\n'));
+        job.ended().ifPresent(time -> text.append("ended: ").append(time).append('\n'));
+        duration(job).ifPresent(time -> text.append("duration: ").append(time).append('\n'));
         job.payload()
                 .filter(ByteBuffer::hasRemaining)
                 .map(payload -> decode(payload).orElse(payload.remaining() + " bytes of binary data"))
@@ -100,9 +122,65 @@ final class JobText {
                         .append('\n'));
         if (!job.history().isEmpty()) {
             Table table = new Table("ENDED", "WORKER", "RESULT OR CAUSE");
-            job.history().forEach(one -> table.row(one.ended(), one.worker(), one.cause()));
-            text.append(table.text());
+            for (JobStatus.Attempt attempt : job.history()) {
+                table.row(attempt.ended(), attempt.worker(), summary(job, attempt));
+            }
+            text.append(table.text()).append(completeOutcomes(job));
         }
+        return text.toString();
+    }
+
+    /** The due time of a completion job is only a placeholder. */
+    private static Optional<String> waitsFor(JobStatus job) {
+        return job.afterBatch().isEmpty()
+                ? job.due().map(due -> "due " + due)
+                : Optional.of("waits for batch " + job.afterBatch());
+    }
+
+    /** Returns how long the last attempt took. A cancelled job may have ended long after its last attempt. */
+    static Optional<String> duration(JobStatus job) {
+        if (job.state() == JobState.CANCELLED
+                || job.started().isEmpty()
+                || job.ended().isEmpty()) {
+            return Optional.empty();
+        }
+        long ms = Math.max(
+                0, Duration.between(job.started().get(), job.ended().get()).toMillis());
+        return Optional.of(ms < 1_000 ? ms + "ms" : String.format(Locale.ROOT, "%.1fs", ms / 1_000.0));
+    }
+
+    /** Returns one short line: the outcome of the last attempt, or else what the job waits for. */
+    static String summary(JobStatus job) {
+        return job.history().isEmpty()
+                ? waitsFor(job).orElse("")
+                : summary(job, job.history().get(job.history().size() - 1));
+    }
+
+    private static String summary(JobStatus job, JobStatus.Attempt attempt) {
+        return isResult(job, attempt)
+                ? shortened(attempt.cause(), RESULT_IN_TABLE_MAX)
+                : FailureText.summary(attempt.cause());
+    }
+
+    private static boolean isResult(JobStatus job, JobStatus.Attempt attempt) {
+        return job.state() == JobState.COMPLETED
+                && attempt.equals(job.history().get(job.history().size() - 1));
+    }
+
+    /** Returns the results and causes that a table cell cannot hold, each only once. */
+    private static String completeOutcomes(JobStatus job) {
+        Map<String, String> titles = new LinkedHashMap<>();
+        for (JobStatus.Attempt attempt : job.history()) {
+            if (attempt.cause().contains("\n") || !summary(job, attempt).equals(attempt.cause())) {
+                titles.put(attempt.cause(), isResult(job, attempt) ? "result" : "failure at " + attempt.ended());
+            }
+        }
+        StringBuilder text = new StringBuilder();
+        titles.forEach((outcome, title) -> text.append('\n')
+                .append(title)
+                .append(outcome.length() > RESULT_SHOWN_MAX ? " (gq jobs wait prints all of it):\n" : ":\n")
+                .append(FailureText.readable(shortened(outcome, RESULT_SHOWN_MAX))
+                        .indent(2)));
         return text.toString();
     }
 }

@@ -7,15 +7,13 @@ import io.gq.cli.support.ListOutput;
 import io.gq.cli.support.Terminal;
 import io.gq.cli.support.UsageException;
 import io.gq.client.GqClient;
-import io.gq.client.jobs.JobQueue;
 import io.gq.client.jobs.JobState;
 import io.gq.client.jobs.JobStatus;
+import io.gq.core.record.BatchHeaders;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Iterator;
 import java.util.Objects;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -27,13 +25,17 @@ import picocli.CommandLine.Option;
         sortOptions = false,
         description = {
             "List jobs.",
-            "Jobs are ordered by partition, oldest first. A job that has ended is listed until its deduplication window expires."
+            "Jobs are ordered by partition, oldest first, unless --newest is given. DURATION is that of the last attempt. A job that has ended is listed until its deduplication window expires."
         })
-@CommandHelp(examples = {"gq jobs list --state dead", "gq jobs list --state pending --all -o json"})
+@CommandHelp(
+        examples = {
+            "gq jobs list --newest",
+            "gq jobs list --state dead --batch import-7",
+            "gq jobs list --state pending --all -o json"
+        })
 final class ListJobsCommand extends ClientCommand {
 
     private static final int MAX_DEFAULT = 20;
-    private static final Pattern POSITION = Pattern.compile("([0-9]{1,9})-([0-9]{1,18})");
 
     @Option(
             names = "--state",
@@ -46,6 +48,17 @@ final class ListJobsCommand extends ClientCommand {
     @Nullable
     String key;
 
+    @Option(names = "--type", paramLabel = "TYPE", description = "List only jobs of this type.")
+    @Nullable
+    String type;
+
+    @Option(names = "--batch", paramLabel = "BATCH", description = "List only jobs of this batch.")
+    @Nullable
+    String batch;
+
+    @Option(names = "--newest", description = "List the most recently enqueued jobs of all partitions first.")
+    boolean newest;
+
     @Option(names = "--max", paramLabel = "N", description = "Maximum number of jobs. Default: 20.")
     @Nullable
     Long max;
@@ -56,7 +69,8 @@ final class ListJobsCommand extends ClientCommand {
     @Option(
             names = "--after",
             paramLabel = "PARTITION-OFFSET",
-            description = "Continue after this position, which the previous page printed.")
+            description =
+                    "Continue after this position, which the previous page printed. With --newest, it is a list of positions.")
     @Nullable
     String after;
 
@@ -73,43 +87,63 @@ final class ListJobsCommand extends ClientCommand {
             throw new UsageException(all ? "Specify either --max or --all." : "--max: " + max + " (expected: >= 1)");
         }
         long remaining = all ? Long.MAX_VALUE : Objects.requireNonNullElse(max, (long) MAX_DEFAULT);
-        Iterator<JobStatus> jobs = jobs(client.jobs(queue).within(limit))
-                .filter(job -> key == null || key.equals(job.key()))
-                .iterator();
+        if (batch != null) {
+            var unused = BatchHeaders.checkName(batch);
+        }
+        ListCursor cursor = new ListCursor(newest, after);
+        Iterator<JobStatus> jobs =
+                cursor.remaining(client.jobs(queue).within(limit), state).iterator();
         ListOutput out = new ListOutput(
-                terminal, common.json(), "ID", "STATE", "ATTEMPTS", "KEY", "TYPE", "WORKER", "RESULT OR CAUSE");
-        String position = "";
-        for (; remaining > 0 && jobs.hasNext(); remaining--) {
+                terminal,
+                common.json(),
+                "ID",
+                "STATE",
+                "ATTEMPTS",
+                "KEY",
+                "TYPE",
+                "WORKER",
+                "BATCH",
+                "ENQUEUED",
+                "DURATION",
+                "RESULT OR CAUSE");
+        while (remaining > 0 && jobs.hasNext()) {
             JobStatus job = jobs.next();
-            String last = job.history().isEmpty()
-                    ? ""
-                    : job.history().get(job.history().size() - 1).cause();
-            out.add(
-                    JobText.json(job),
-                    job.id(),
-                    JobText.state(job),
-                    job.attempts(),
-                    job.key().equals(job.id()) ? "" : job.key(),
-                    job.type(),
-                    job.worker(),
-                    last);
-            position = job.partition() + "-" + job.offset();
+            cursor.advance(job);
+            if (matches(job)) {
+                add(job, out);
+                remaining--;
+            }
         }
         out.finish();
         if (remaining == 0) {
-            common.remark(terminal, "There may be more jobs. Continue with --after " + position + ", or use --all.");
+            common.remark(
+                    terminal,
+                    "There may be more jobs. Continue with " + (newest ? "--newest " : "") + "--after " + cursor
+                            + " or use --all.");
         }
         return ExitCodes.OK;
     }
 
-    private Stream<JobStatus> jobs(JobQueue jobs) {
-        if (after == null) {
-            return jobs.stream(state);
-        }
-        Matcher match = POSITION.matcher(after);
-        if (!match.matches()) {
-            throw new UsageException("--after: " + after + " (expected: PARTITION-OFFSET, such as 0-17)");
-        }
-        return jobs.stream(state, Integer.parseInt(match.group(1)), Long.parseLong(match.group(2)) + 1);
+    private boolean matches(JobStatus job) {
+        return (key == null || key.equals(job.key()))
+                && (type == null || type.equals(job.type()))
+                && (batch == null || batch.equals(job.batch()));
+    }
+
+    private static void add(JobStatus job, ListOutput out) {
+        out.add(
+                JobText.json(job),
+                job.id(),
+                JobText.state(job),
+                job.attempts(),
+                job.key().equals(job.id()) ? "" : job.key(),
+                job.type(),
+                job.worker(),
+                job.batch(),
+                job.enqueued()
+                        .map(time -> time.truncatedTo(ChronoUnit.SECONDS).toString())
+                        .orElse(""),
+                JobText.duration(job).orElse(""),
+                JobText.summary(job));
     }
 }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.gq.cli.support.ClientCommand;
 import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.FailureText;
 import io.gq.cli.support.Interrupts;
 import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.Terminal;
@@ -16,7 +17,9 @@ import io.gq.client.jobs.JobWorker;
 import io.gq.client.jobs.RunningJob;
 import io.gq.client.queue.QueueDescription;
 import io.gq.client.queue.Queues;
+import io.gq.core.Feature;
 import io.gq.core.TopicName;
+import io.gq.core.queue.Settlement;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -39,7 +42,8 @@ import picocli.CommandLine.Option;
         sortOptions = false,
         description = {
             "Run a worker that executes jobs.",
-            "--exec runs a shell command for each job, with the payload on standard input and GQ_JOB_ID, GQ_JOB_KEY, GQ_JOB_TYPE, GQ_JOB_QUEUE and GQ_JOB_ATTEMPT in its environment. Exit code 0 completes the job, with the end of the output as its result; any other code fails the attempt. A job can run more than once, so the command should be idempotent.",
+            "--exec runs a shell command for each job, with the payload on standard input. Exit code 0 completes the job, with the last 64 KB of the output as its result; any other code fails the attempt. A job can run more than once, so the command should be idempotent.",
+            "The command's environment has GQ_JOB_ID, GQ_JOB_KEY, GQ_JOB_TYPE, GQ_JOB_QUEUE, GQ_JOB_ATTEMPT and GQ_JOB_BATCH. For a completion job, GQ_BATCH_NAME, GQ_BATCH_COMPLETED, GQ_BATCH_DEAD and GQ_BATCH_CANCELLED describe the batch that has ended; otherwise they are empty. The job's headers traceparent, tracestate and baggage become TRACEPARENT, TRACESTATE and BAGGAGE.",
             "The worker waits for a queue that does not exist yet. Ctrl-C lets running jobs finish. A second Ctrl-C, a timeout, a cancellation or the death of the worker kills the command and its child processes."
         })
 @CommandHelp(
@@ -50,6 +54,7 @@ import picocli.CommandLine.Option;
 final class RunJobsCommand extends ClientCommand {
 
     private static final ObjectMapper JSON = new ObjectMapper();
+    private static final int LINE_SHOWN_MAX = 200;
 
     @Option(names = "--exec", paramLabel = "COMMAND", description = "Command to run for each job, with sh -c.")
     @Nullable
@@ -116,7 +121,8 @@ final class RunJobsCommand extends ClientCommand {
     @Option(
             names = "--config",
             paramLabel = "FILE",
-            description = "YAML file with worker_count, task_timeout and max_retry. Options take precedence over it.")
+            description =
+                    "YAML file with worker_count, task_timeout, and max_attempts or max_retry (one less). Options take precedence over it.")
     @Nullable
     Path config;
 
@@ -152,14 +158,19 @@ final class RunJobsCommand extends ClientCommand {
         checkOptions();
         JobSettings settings = config == null ? JobSettings.NONE : JobSettings.read(config, terminal::say);
         Queues admin = client.queues().within(limit);
+        // Below that level, a broker would keep the start of a long result instead of its end.
+        int resultBytesMax = exec != null && ClusterFeatures.has(client, limit, Feature.JOB_DETAILS)
+                ? Settlement.RESULT_BYTES_MAX
+                : ProgramJobs.SHORT_OUTPUT_BYTES;
         try (ProgramSupervisor supervisor =
                         new ProgramSupervisor(System.getenv().getOrDefault("PATH", "") + ":/usr/bin:/bin");
                 WorkerGroup group = new WorkerGroup();
                 Interrupts interrupts = Interrupts.listen(() -> group.drain(drainTimeout), () -> {})) {
             Map<String, JobWorker.Builder> waiting = new LinkedHashMap<>();
             for (String queue : queues) {
-                JobHandler work =
-                        exec == null ? RunJobsCommand::sleep : new ProgramJobs(supervisor, exec, queue, noRetryCodes);
+                JobHandler work = exec == null
+                        ? RunJobsCommand::sleep
+                        : new ProgramJobs(supervisor, exec, queue, noRetryCodes, resultBytesMax);
                 waiting.put(
                         queue,
                         worker(client.jobs(queue).within(limit), settings, job -> attempt(queue, job, work, group)));
@@ -228,7 +239,7 @@ final class RunJobsCommand extends ClientCommand {
         int attempts = settings.attemptsMax();
         for (QueueDescription queue : existing) {
             if (attempts != JobSettings.NONE.attemptsMax() && attempts > queue.attemptsMax()) {
-                throw new UsageException(config + ": max_retry: " + (attempts - 1) + " needs " + attempts
+                throw new UsageException(config + " allows " + attempts
                         + " attempts, but the queue allows " + queue.attemptsMax()
                         + ". Raise its limit with: gq-admin alter-queue " + queue.name() + " --max-attempts "
                         + attempts);
@@ -284,13 +295,19 @@ final class RunJobsCommand extends ClientCommand {
                 .with("told", output)
                 .with("key", job.key())
                 .with("queue", queue);
-        List<String> lines = output.lines().toList();
-        String summary = lines.size() < 2 ? output : lines.get(0) + " ... " + lines.get(lines.size() - 1);
+        String summary = outcome.equals("failed") ? FailureText.summary(output) : firstAndLastLine(output);
         reply(
                 json,
                 JobText.oneLine((queues.size() > 1 ? queue + "  " : "") + job.id() + "  " + outcome + "  " + ms + " ms"
                                 + (summary.isEmpty() ? "" : "  " + summary))
                         + "\n");
+    }
+
+    private static String firstAndLastLine(String output) {
+        List<String> lines = output.lines()
+                .map(line -> JobText.shortened(line, LINE_SHOWN_MAX))
+                .toList();
+        return lines.size() < 2 ? String.join("", lines) : lines.get(0) + " ... " + lines.get(lines.size() - 1);
     }
 
     private static String sleep(RunningJob job) throws InterruptedException, JsonProcessingException {

@@ -22,12 +22,13 @@ import picocli.CommandLine.Parameters;
         sortOptions = false,
         description = {
             "Wait for jobs to end and print their results.",
-            "Waits indefinitely unless --timeout is given. Exits with 0 if all jobs completed, 1 if one is dead or cancelled, 3 if one is unknown, and 5 on timeout."
+            "Waits indefinitely unless --timeout is given. Exits with 0 if all jobs completed, 1 if one is dead or cancelled, 3 if one is unknown, and 5 on timeout.",
+            "A job whose result was larger than 64 KB has completed, but has no result to print."
         })
 @CommandHelp(examples = {"gq jobs wait report-7", "gq jobs wait report-7 --timeout 5m -o json"})
 final class WaitJobCommand extends ClientCommand {
 
-    private static final Duration FOREVER = Duration.ofDays(36_500);
+    static final Duration FOREVER = Duration.ofDays(36_500);
 
     @Parameters(arity = "1..*", paramLabel = "ID", description = "Ids of the jobs.")
     List<String> ids = List.of();
@@ -55,7 +56,14 @@ final class WaitJobCommand extends ClientCommand {
                 code = ExitCodes.NOT_FOUND;
                 continue;
             }
-            reply(JobText.json(job), job.result().isEmpty() ? "" : job.result() + "\n");
+            reply(JobText.json(job), job.result().isEmpty() || job.resultDropped() ? "" : job.result() + "\n");
+            if (job.resultDropped()) {
+                common.remark(
+                        terminal,
+                        JobText.oneLine(
+                                "Job '" + id
+                                        + "' completed, but its result was larger than 64 KB and was not stored. Store large results elsewhere, and return a reference to them."));
+            }
             if (job.state() != JobState.COMPLETED) {
                 common.remark(terminal, JobText.text(job).stripTrailing());
                 code = Math.max(code, ExitCodes.ERROR);

@@ -4,6 +4,7 @@ import io.gq.cli.support.ClientCommand;
 import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.Confirmation;
 import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.FailureText;
 import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.ListOutput;
 import io.gq.cli.support.Subject;
@@ -172,7 +173,7 @@ public final class DeadCommand extends ClientCommand {
                         Instant.ofEpochMilli(letter.timestampMs()),
                         letter.jobId().isEmpty() ? "-" : letter.jobId(),
                         letter.attempts(),
-                        letter.cause()));
+                        FailureText.summary(letter.cause())));
         out.finish();
     }
 
@@ -183,7 +184,8 @@ public final class DeadCommand extends ClientCommand {
             reply(
                     json(letter),
                     "from " + letter.source() + ", offset " + letter.offset() + ", after " + letter.attempts()
-                            + " attempts:\n" + letter.history() + "\n\nkey: " + letter.keyText() + "\n"
+                            + " attempts:\n" + FailureText.readable(letter.history()) + "\n\nkey: " + letter.keyText()
+                            + "\n"
                             + letter.valueText() + "\n");
             if (letter.truncated()) {
                 common.remark(terminal, "The record is truncated; consume the dead-letter topic to read all of it.");

@@ -12,10 +12,13 @@ import io.gq.client.GqException;
 import io.gq.client.producer.Producer;
 import io.gq.client.producer.ProducerRecord;
 import io.gq.client.producer.RecordMetadata;
+import io.gq.client.schedule.Scheduled;
 import io.gq.client.schedule.Schedules;
 import io.gq.core.ErrorCode;
+import io.gq.core.record.BrokerHeaders;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -38,6 +41,7 @@ import picocli.CommandLine.Spec;
             "Manage schedules and delayed records.",
             "'list' shows them by due time. 'create' adds a schedule, or replaces the one with the same --name. "
                     + "'delete' cancels by ID, --name or --key. 'deliver' delivers a delayed record immediately.",
+            "'show', 'pause', 'resume' and 'fire' apply to the schedule with the given --name. A paused schedule stays paused when it is replaced, and does not make up for the firings that it missed. 'fire' fires it once now, even while it is paused; its regular firings are unchanged.",
             "To delay a single record, use gq produce --delay or --deliver-at."
         })
 @CommandHelp(
@@ -45,7 +49,11 @@ import picocli.CommandLine.Spec;
         examples = {
             "gq schedule create reports build --name nightly --cron '0 3 * * 1-5'",
             "gq schedule create jobs '{}' --name cleanup --job-type cleanup --every 1h",
+            "gq schedule create jobs --name sync --job-type sync --every 5m --skip-if-open",
             "gq schedule list reports",
+            "gq schedule list jobs --named",
+            "gq schedule pause reports --name nightly",
+            "gq schedule fire reports --name nightly",
             "gq schedule delete reports --name nightly",
             "gq schedule deliver reminders 0-17"
         })
@@ -55,16 +63,34 @@ public final class ScheduleCommand extends ClientCommand {
         LIST,
         CREATE,
         DELETE,
-        DELIVER;
+        DELIVER,
+        SHOW,
+        PAUSE,
+        RESUME,
+        FIRE;
 
         List<String> options() {
             return switch (this) {
-                case LIST -> List.of("--max", "--after");
+                case LIST -> List.of("--max", "--after", "--named");
                 case CREATE ->
-                    List.of("--name", "--key", "--cron", "--zone", "--every", "--start", "--job-id", "--job-type");
+                    List.of(
+                            "--name",
+                            "--key",
+                            "--cron",
+                            "--zone",
+                            "--every",
+                            "--start",
+                            "--job-id",
+                            "--job-type",
+                            "--skip-if-open");
                 case DELETE -> List.of("--name", "--key");
                 case DELIVER -> List.of();
+                case SHOW, PAUSE, RESUME, FIRE -> List.of("--name");
             };
+        }
+
+        String command() {
+            return "gq schedule " + name().toLowerCase(Locale.ROOT);
         }
     }
 
@@ -72,7 +98,10 @@ public final class ScheduleCommand extends ClientCommand {
     @Nullable
     CommandSpec command;
 
-    @Parameters(index = "0", paramLabel = "ACTION", description = "One of list, create, delete and deliver.")
+    @Parameters(
+            index = "0",
+            paramLabel = "ACTION",
+            description = "One of list, create, show, pause, resume, fire, delete and deliver.")
     Action action = Action.LIST;
 
     @Parameters(index = "1", paramLabel = "TOPIC", description = "The topic that receives the records.")
@@ -86,10 +115,7 @@ public final class ScheduleCommand extends ClientCommand {
     @Nullable
     String argument;
 
-    @Option(
-            names = "--name",
-            paramLabel = "NAME",
-            description = "Name of the schedule to create, replace or delete. Names are unique in a topic.")
+    @Option(names = "--name", paramLabel = "NAME", description = "Name of the schedule. Names are unique in a topic.")
     @Nullable
     String name;
 
@@ -102,6 +128,15 @@ public final class ScheduleCommand extends ClientCommand {
 
     @Mixin
     ScheduleOptions definition = new ScheduleOptions();
+
+    @Option(
+            names = "--skip-if-open",
+            description =
+                    "Skip a firing while the job of the last one has not ended. Needs --name, and --job-type or --job-id.")
+    boolean skipIfOpen;
+
+    @Option(names = "--named", description = "List only the named schedules, sorted by name.")
+    boolean named;
 
     @Option(
             names = "--max",
@@ -127,6 +162,10 @@ public final class ScheduleCommand extends ClientCommand {
                 case CREATE -> create(client, schedules, limit);
                 case DELETE -> delete(schedules);
                 case DELIVER -> deliver(schedules);
+                case SHOW -> show(schedules);
+                case PAUSE -> pause(schedules);
+                case RESUME -> resume(schedules);
+                case FIRE -> fire(schedules);
             }
         } catch (IllegalArgumentException e) {
             throw new UsageException(String.valueOf(e.getMessage()));
@@ -139,8 +178,7 @@ public final class ScheduleCommand extends ClientCommand {
         for (Action other : Action.values()) {
             for (String option : other.options()) {
                 if (given.hasMatchedOption(option) && !action.options().contains(option)) {
-                    throw new UsageException(option + " does not apply to gq schedule "
-                            + action.name().toLowerCase(Locale.ROOT) + ".");
+                    throw new UsageException(option + " does not apply to " + action.command() + ".");
                 }
             }
         }
@@ -153,12 +191,17 @@ public final class ScheduleCommand extends ClientCommand {
         if (argument != null) {
             throw new UsageException("gq schedule list takes only a topic.");
         }
-        ScheduleList list = ScheduleList.read(schedules, topic, after, max);
+        ScheduleList list = named
+                ? ScheduleList.readNamed(schedules, topic, after, max)
+                : ScheduleList.read(schedules, topic, after, max);
         reply(list.json(), list.text());
     }
 
     private void create(GqClient client, Schedules schedules, Duration limit) {
         ProducerRecord record = definition.record(topic, name, key, Objects.requireNonNullElse(argument, ""));
+        if (skipIfOpen && (name == null || !definition.enqueuesJobs())) {
+            throw new UsageException("--skip-if-open requires --name, and --job-type or --job-id.");
+        }
         if (definition.zone != null && definition.every != null) {
             terminal.say("warning: --zone has no effect with --every.");
         }
@@ -175,16 +218,60 @@ public final class ScheduleCommand extends ClientCommand {
             }
             return;
         }
-        Schedules.Saved saved = schedules.put(name, record);
+        Schedules.Saved saved =
+                schedules.put(name, record, skipIfOpen ? Schedules.Overlap.SKIP : Schedules.Overlap.ALLOW);
+        boolean paused = saved.due().toEpochMilli() == BrokerHeaders.NEVER_MS;
         ScheduleId id = new ScheduleId(saved.partition(), saved.offset());
         JsonObject json = result("id", id.toString())
                 .with("name", name)
                 .with("due_ms", saved.due().toEpochMilli())
-                .with("replaced", saved.replaced());
+                .with("replaced", saved.replaced())
+                .with("paused", paused);
         done(
                 json,
-                (saved.replaced() ? "replaced: " : "created: ") + topic + " " + id + " (" + name + "), next at "
-                        + saved.due());
+                (saved.replaced() ? "replaced: " : "created: ") + topic + " " + id + " (" + name + "), "
+                        + (paused ? "paused" : "next at " + saved.due()));
+    }
+
+    private void show(Schedules schedules) {
+        Scheduled schedule = schedules
+                .find(topic, requiredName())
+                .orElseThrow(() -> new GqException(
+                        ErrorCode.UNKNOWN_SCHEDULE, "Topic " + topic + " has no schedule named '" + name + "'."));
+        reply(json(schedule), ScheduleText.text(schedule));
+    }
+
+    private void pause(Schedules schedules) {
+        done(json(schedules.pause(topic, requiredName())), "paused: " + topic + " " + name);
+    }
+
+    private void resume(Schedules schedules) {
+        Scheduled schedule = schedules.resume(topic, requiredName());
+        done(json(schedule), "resumed: " + topic + " " + name + ", next at " + schedule.due());
+    }
+
+    private void fire(Schedules schedules) {
+        Scheduled schedule = schedules.fire(topic, requiredName());
+        boolean skipped = schedule.lastSkipped()
+                .orElse(Instant.MIN)
+                .isAfter(schedule.lastFired().orElse(Instant.MIN));
+        String job = schedule.lastJobId().map(id -> ", job " + id).orElse("");
+        done(
+                json(schedule).with("skipped", skipped),
+                skipped
+                        ? "skipped: " + topic + " " + name + job + " is still open"
+                        : "fired: " + topic + " " + name + job);
+    }
+
+    private String requiredName() {
+        if (name == null || argument != null) {
+            throw new UsageException(action.command() + " takes a topic and --name.");
+        }
+        return name;
+    }
+
+    private JsonObject json(Scheduled schedule) {
+        return ScheduleText.json(schedule).with("topic", topic);
     }
 
     private void delete(Schedules schedules) {

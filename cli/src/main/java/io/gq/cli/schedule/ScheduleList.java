@@ -2,13 +2,15 @@ package io.gq.cli.schedule;
 
 import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.Table;
-import io.gq.cli.support.Values;
+import io.gq.cli.support.UsageException;
 import io.gq.client.schedule.Scheduled;
 import io.gq.client.schedule.Schedules;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /** The output of {@code gq schedule list}. */
 record ScheduleList(String topic, Schedules.Page page) {
@@ -28,15 +30,41 @@ record ScheduleList(String topic, Schedules.Page page) {
         return new ScheduleList(topic, new Schedules.Page(page.waiting(), records, cursor));
     }
 
+    /** Reads the named schedules, sorted by name. A cursor is a name in hexadecimal, which needs no quoting and sorts as the name does. */
+    static ScheduleList readNamed(Schedules schedules, String topic, String after, int max) {
+        if (!after.matches("[0-9a-f]*") || after.length() % 2 != 0) {
+            throw new UsageException(
+                    "--after: " + after + " (expected: a cursor that gq schedule list --named printed)");
+        }
+        List<Scheduled> records = new ArrayList<>();
+        long total = 0;
+        String cursor = "";
+        for (Iterator<Scheduled> all = schedules.named(topic).iterator(); all.hasNext(); total++) {
+            Scheduled schedule = all.next();
+            if (records.size() == max) {
+                cursor = cursor(records.get(max - 1));
+            } else if (cursor(schedule).compareTo(after) > 0) {
+                records.add(schedule);
+            }
+        }
+        return new ScheduleList(topic, new Schedules.Page(total, records, cursor));
+    }
+
+    private static String cursor(Scheduled schedule) {
+        return HexFormat.of().formatHex(schedule.name().getBytes(StandardCharsets.UTF_16BE));
+    }
+
     String text() {
-        Table table = new Table("ID", "DUE", "REPEAT", "NAME", "KEY", "VALUE");
+        Table table = new Table("ID", "DUE", "REPEAT", "NAME", "LAST RUN", "LAST SKIP", "KEY", "VALUE");
         for (Scheduled record : page.records()) {
             String value = Objects.requireNonNullElse(record.valueText(), "");
             table.row(
-                    id(record),
-                    record.due(),
-                    repeat(record),
+                    ScheduleText.id(record),
+                    ScheduleText.due(record),
+                    ScheduleText.repeat(record),
                     record.name(),
+                    ScheduleText.time(record.lastFired()),
+                    ScheduleText.time(record.lastSkipped()),
                     Objects.requireNonNullElse(record.keyText(), ""),
                     value.codePointCount(0, value.length()) <= VALUE_SHOWN
                             ? value
@@ -49,39 +77,7 @@ record ScheduleList(String topic, Schedules.Page page) {
     JsonObject json() {
         return JsonObject.of("topic", topic)
                 .with("waiting", page.waiting())
-                .with(
-                        "next",
-                        page.records().stream().map(record -> json(record)).toList())
-                .with("cursor", emptyToNull(page.cursor()));
-    }
-
-    private static JsonObject json(Scheduled record) {
-        return JsonObject.of("id", id(record))
-                .with("due_ms", record.due().toEpochMilli())
-                .with("key", record.keyText())
-                .with("value", record.valueText())
-                .with("cron", emptyToNull(record.cron()))
-                .with("zone", record.cron().isEmpty() ? null : record.zone())
-                .with(
-                        "every_ms",
-                        record.every().isZero() ? null : record.every().toMillis())
-                .with("name", emptyToNull(record.name()))
-                .with("job_id", emptyToNull(record.jobId()))
-                .with("job_type", emptyToNull(record.jobType()));
-    }
-
-    private static String id(Scheduled record) {
-        return new ScheduleId(record.partition(), record.offset()).toString();
-    }
-
-    private static String repeat(Scheduled record) {
-        if (!record.every().isZero()) {
-            return "every " + Values.text(record.every());
-        }
-        return record.cron().isEmpty() ? "" : record.cron() + " " + record.zone();
-    }
-
-    private static @Nullable String emptyToNull(String text) {
-        return text.isEmpty() ? null : text;
+                .with("next", page.records().stream().map(ScheduleText::json).toList())
+                .with("cursor", ScheduleText.emptyToNull(page.cursor()));
     }
 }

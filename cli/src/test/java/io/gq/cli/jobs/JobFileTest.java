@@ -25,7 +25,7 @@ class JobFileTest {
         try (JobFile jobs = new JobFile("jobs.json")) {
             jobs.load(new ByteArrayInputStream(text.getBytes(charset)));
             List<NewJob> all = new ArrayList<>();
-            jobs.forEach(all::add);
+            jobs.forEach(input -> all.add(input.job()));
             assertThat(all).hasSize((int) jobs.count());
             return all;
         }
@@ -73,7 +73,17 @@ class JobFileTest {
             delimiter = '|',
             quoteCharacter = '`',
             value = {
-                "[{\"id\": 1},~{\"payload\": 2}]|line 2: id: missing",
+                "[{},~{\"max_attempts\": 2, \"max_retry\": 1}]|line 2: A job can have either max_attempts or max_retry",
+                "{\"max_attempts\": 0}|max_attempts: 0 (expected: an integer from 1",
+                "{\"payload\": 1, \"payload_base64\": \"AA==\"}|either payload or payload_base64",
+                "{\"payload_base64\": \"!\"}|(expected: Base64)",
+                "{\"run_at_ms\": 1800000000}|run_at_ms: 1800000000 (expected: milliseconds",
+                "{\"run_at_ms\": 99999999999999}|at most a year ahead",
+                "{\"headers\": {\"gq-id\": \"x\"}}|does not start with gq-",
+                "{\"headers\": {\"a\": null}}|headers.a: null (expected: a string)",
+                "{\"headers\": []}|headers: an array",
+                "{\"batch\": \"\"}|batch: ''",
+                "{\"replace\": 1}|replace: 1 (expected: true or false)",
                 "[{\"id\": 1},~{\"id\": \"1\"}]|line 2: Job '1' has the same id and key",
                 "{\"id\": 1, \"timeout\": 3}|line 1: timeout: unknown",
                 "{\"id\": 1, \"timeout_ms\": -3}|line 1: timeout_ms: -3",
@@ -105,7 +115,7 @@ class JobFileTest {
                 "{\"a\":12345678901234567.89, \"b\":25000000.00,\n \"c\":1e400, \"a\":-0}",
                 "[\"\\u00e9\\/ é😀 ,]\", {}, [ ]]",
                 "1.50",
-                "null"
+                "false"
             })
     void shouldCopyPayloadsExactlyAcrossBufferBoundaries(String payload) throws IOException {
         String text = IntStream.range(0, 3_000)
@@ -121,9 +131,25 @@ class JobFileTest {
     void shouldAcceptNullFieldsWholeDecimalsTrailingCommasAndOneIdForSeveralKeys() throws IOException {
         List<NewJob> jobs = jobs(
                 "{\"id\": 1, \"key\": null, \"timeout_ms\": 5000.0, \"payload\": {\"a\": [1, ],}} {\"id\": 1, \"key\": 42}");
-        assertThat(jobs).extracting(NewJob::key).containsExactly("1", "42");
+        assertThat(jobs).extracting(NewJob::key).containsExactly(null, "42");
         assertThat(jobs.get(0).timeout()).isEqualTo(Duration.ofSeconds(5));
         assertThat(payload(jobs.get(0))).isEqualTo("{\"a\": [1 ]}");
+    }
+
+    @Test
+    void shouldGiveEachJobWithoutAnIdItsOwnAndRememberOnlyTheFirstThousand() throws IOException {
+        try (JobFile jobs = new JobFile("jobs.json")) {
+            String text = "{\"id\": \"mine\"}" + "{\"payload\": null}".repeat(10_000);
+            jobs.load(new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)));
+            List<NewJob> all = new ArrayList<>();
+            jobs.forEach(input -> all.add(input.job()));
+
+            assertThat(jobs.withoutId()).isEqualTo(10_000);
+            assertThat(all.stream().map(NewJob::id).distinct()).hasSize(10_001);
+            assertThat(all).noneMatch(job -> job.payload().hasRemaining());
+            assertThat(jobs.generatedIds())
+                    .isEqualTo(all.subList(1, 1_001).stream().map(NewJob::id).toList());
+        }
     }
 
     @Test

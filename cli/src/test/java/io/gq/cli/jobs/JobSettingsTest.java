@@ -46,6 +46,12 @@ class JobSettingsTest {
     }
 
     @Test
+    void shouldCountTheFirstAttemptInMaxAttempts() throws IOException {
+        assertThat(read("max_attempts: 4", StandardCharsets.UTF_8).attemptsMax())
+                .isEqualTo(4);
+    }
+
+    @Test
     void shouldReadFilesAsEditorsSaveThem() throws IOException {
         assertThat(read("\ufeffworker_count: 5\r\n", StandardCharsets.UTF_16LE).workers())
                 .isEqualTo(5);
@@ -62,6 +68,8 @@ class JobSettingsTest {
         "a: &n 2~worker_count: *n, alias *n",
         "a: 1~---~worker_count: 2, second YAML document",
         "max_retry: 1~worker:~  max_retry: 2, line 3: max_retry is set twice",
+        "max_retry: 1~max_attempts: 2, line 2: Set either max_attempts or max_retry",
+        "max_attempts: 0, max_attempts: '0' (expected: 1 to",
         "'a: [', line",
     })
     void shouldNameWhatIsWrong(String text, String expected) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.gq.client.jobs.JobFailedException;
+import io.gq.core.queue.Settlement;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -42,7 +43,7 @@ class ProgramJobsTest {
     }
 
     private String run(ProgramSupervisor supervisor, String command) throws Exception {
-        return new ProgramJobs(supervisor, command, "jobs", List.of(65))
+        return new ProgramJobs(supervisor, command, "jobs", List.of(65), Settlement.RESULT_BYTES_MAX)
                 .run(StandardCharsets.UTF_8.encode("first\nsecond"), Map.of("DIR", folder.toString()));
     }
 
@@ -58,6 +59,30 @@ class ProgramJobsTest {
                             JobFailedException.class,
                             e -> assertThat(e.retriable()).isFalse());
         }
+    }
+
+    @Test
+    void shouldKeepTheLast64KilobytesAsValidText() throws Exception {
+        try (ProgramSupervisor supervisor = supervisor("neither")) {
+            assertThat(run(supervisor, "seq 200000; printf end"))
+                    .hasSize(65_536)
+                    .endsWith("\n200000\nend");
+            String binary = run(supervisor, "head -c 100000 /dev/zero | tr '\\0' '\\377'; printf end");
+            assertThat(binary).endsWith("\ufffdend");
+            assertThat(binary.getBytes(StandardCharsets.UTF_8)).hasSizeBetween(65_534, 65_536);
+            assertThatThrownBy(() -> run(supervisor, "seq 200000; exit 1"))
+                    .message()
+                    .endsWith("200000")
+                    .hasSizeBetween(3_900, Settlement.CAUSE_MAX);
+        }
+    }
+
+    @Test
+    void shouldPassOnlyTraceContextThatAnEnvironmentCanHold() {
+        assertThat(JobEnvironment.traceContext(Map.of("other", "x"))).isEmpty();
+        assertThat(JobEnvironment.traceContext(
+                        Map.of("traceparent", "00-ab", "tracestate", "a\0b", "baggage", "x".repeat(200_000))))
+                .isEqualTo(Map.of("TRACEPARENT", "00-ab", "TRACESTATE", "", "BAGGAGE", ""));
     }
 
     @Test

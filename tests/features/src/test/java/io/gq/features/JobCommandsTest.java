@@ -4,10 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.gq.cli.Tool;
+import io.gq.client.GqClient;
+import io.gq.client.jobs.JobWorker;
 import io.gq.it.cluster.AdminTool;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.SharedCluster;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -83,6 +87,81 @@ class JobCommandsTest {
 
         assertThat(cli.ok("run --until-empty --exec cat")).contains("completed: 7,");
         assertThat(cli.ok("wait later0 later1")).isEqualTo("new\nold\n");
+    }
+
+    @Test
+    void shouldReportANewQueueAndGeneratedIds(ClusterFixture cluster) throws Exception {
+        JobCli cli = new JobCli(cluster, folder, "anonymous");
+        assertThat(cli.enqueued("{'id':'mine'}", ""))
+                .isEqualTo(
+                        "created: job queue anonymous with 6 partitions\nenqueued: 1 job in anonymous (1 new, 0 known)\n");
+        String second = cli.enqueued("{'payload':'first'} {} {'id':'mine'}", "");
+        assertThat(second)
+                .containsOnlyOnce("not safe to send again")
+                .contains("2 new, 1 known")
+                .doesNotContain("created");
+        assertThat(cli.ok("status", second.replaceAll("(?s).*Generated: (\\w+).*", "$1")))
+                .contains("payload: first");
+
+        cli.ok("cancel mine");
+        assertThat(cli.enqueued("{'id':'mine','replace':true}", "")).contains("1 new");
+    }
+
+    @Test
+    void shouldPageThroughTheNewestMatchingJobs(ClusterFixture cluster) throws Exception {
+        JobCli cli = new JobCli(cluster, folder, "recent");
+        cli.enqueued(numbered(400, "{'id':'old#','type':'mail','batch':'b'}"), "--partitions 3");
+        cli.enqueued(numbered(400, "{'id':'sms#','type':'sms','batch':'b'} {'id':'free#','type':'mail'}"), "");
+        cli.enqueued("{'id':'last','type':'mail','batch':'b'}", "");
+
+        List<String> ids = new ArrayList<>();
+        String next = "--newest";
+        for (int pages = 0; pages < 3; pages++) {
+            Tool.Run page = cli.jobs("list --type mail --batch b --max 150 " + next);
+            page.out().lines().skip(1).forEach(line -> ids.add(line.split(" ", 2)[0]));
+            next = page.err().replaceAll("(?s).*(--newest --after \\S+).*", "$1");
+        }
+
+        assertThat(next).isEmpty();
+        assertThat(ids).hasSize(401).doesNotHaveDuplicates().startsWith("last");
+        assertThat(cli.jobs("list --after 0-1,1-1").exit()).isEqualTo(2);
+    }
+
+    @Test
+    void shouldShowTimesStackTracesAndLargeResults(ClusterFixture cluster) throws Exception {
+        JobCli cli = new JobCli(cluster, folder, "details");
+        cli.enqueued(
+                "{'id':'large','type':'ok','headers':{'traceparent':'00-ab'}} {'id':'huge','type':'java'}"
+                        + "{'id':'bad','type':'bad','max_attempts':1,"
+                        + "'payload':'Traceback (most recent call last):\\n\\tFile app.py\\nKeyError: to'}",
+                "--partitions 1");
+        assertThat(cli.ok("run --max 1 --type ok --exec", "seq 100000; printf $TRACEPARENT"))
+                .hasSizeLessThan(500);
+        cli.ok("run --max 1 --type bad --exec", "cat; exit 1");
+        try (GqClient client = GqClient.connect(cluster.bootstrap());
+                JobWorker worker = client.jobs("details")
+                        .worker()
+                        .handle("java", job -> "x".repeat(65_537))
+                        .build()) {
+            worker.runUntilEmpty();
+        }
+
+        assertThat(cli.ok("wait large")).endsWith("\n100000\n00-ab\n").hasSizeBetween(65_536, 65_537);
+        Tool.Run dropped = cli.jobs("wait huge");
+        assertThat(dropped.exit()).isZero();
+        assertThat(dropped.out()).isEmpty();
+        assertThat(dropped.err()).contains("larger than 64 KB");
+        assertThat(cli.ok("status huge -o json"))
+                .contains("\"result\":null", "\"result_dropped\":true")
+                .containsPattern("\"enqueued_ms\":\\d{13},\"started_ms\":\\d{13},\"ended_ms\":\\d{13}");
+        assertThat(cli.ok("status bad"))
+                .contains(
+                        "enqueued: 2", "started: 2", "ended: 2", "duration: ", "\n      File app.py\n  KeyError: to\n");
+        assertThat(cli.ok("list"))
+                .contains("exit code 1: KeyError: to")
+                .doesNotContain("Traceback")
+                .hasLineCount(4)
+                .hasSizeLessThan(1_000);
     }
 
     @Test
