@@ -18,6 +18,7 @@ describe('console', async () => {
     'routes',
     'queues',
     'jobs',
+    'batches',
     'schedules',
     'access',
     'login',

@@ -1,7 +1,20 @@
 import assert from 'node:assert/strict';
-import { click, follow, open, row, scenario, see, seeColumn, submit } from './support/browser.js';
-import { api, eventually } from './support/cluster.js';
-import { EXACT_JSON, MARKUP } from './support/seed.js';
+import {
+  click,
+  column,
+  fill,
+  follow,
+  open,
+  page,
+  row,
+  scenario,
+  see,
+  seeColumn, seeJobs,
+  shownCommand,
+  submit,
+} from './support/browser.js';
+import { api, eventually, shell } from './support/cluster.js';
+import { EXACT_JSON, enqueue, MARKUP, TRACEBACK } from './support/seed.js';
 
 /** @param {string} job @param {Api['JobState']} expected */
 const awaitState = (job, expected) =>
@@ -49,4 +62,103 @@ scenario('only the matching jobs are cancelled', async () => {
   await submit('Cancel jobs of emails');
   await seeColumn('Jobs', 'State', ['Cancelled', 'Cancelled', 'Cancelled']);
   await awaitState('reminder-1040', 'scheduled');
+});
+
+scenario('a new job queue has six partitions, and lists its newest jobs first', async () => {
+  await open('jobs');
+  await click('Create job queue');
+  await fill({ Name: 'recent' });
+  assert.equal(await shownCommand(), 'gq-admin create-queue recent --jobs --partitions 6');
+  await submit('Create queue');
+  assert.equal((await api('get', '/queues/{queue}', { queue: 'recent' })).partitions, 6);
+  for (const id of ['first', 'second', 'third']) await enqueue('recent', { id, key: 'one-partition' });
+  await seeJobs(['third', 'second', 'first']);
+  await fill({ Order: 'oldest' }, page);
+  await follow(/^Pending/);
+  await seeJobs(['first', 'second', 'third']);
+});
+
+scenario('the list falls back to the oldest jobs if a broker cannot list the newest', async () => {
+  const newest = /order=newest/;
+  const json = { status: 409, name: 'UNSUPPORTED_VERSION', detail: 'Broker 2 does not support it; upgrade it.' };
+  await page.route(newest, (route) => route.fulfill({ status: 409, json }));
+  try {
+    await open('jobs/emails');
+    await see('Showing the oldest jobs first.');
+    await see('receipt-1040');
+    await click('Dismiss');
+  } finally {
+    await page.unroute(newest);
+  }
+});
+
+scenario('lists show the error line, and the job page shows times and the whole stack trace', async () => {
+  await open('jobs/imports?state=dead');
+  await seeColumn('Jobs', 'Details', ["KeyError: 'price'"]);
+  assert.match(String(await column('Jobs', 'Duration')), /^\d+m?s$/);
+  assert.match(String(await column('Jobs', 'Enqueued')), /^now$| ago$/);
+  await follow('page-3');
+  await see('No further attempts');
+  assert.deepEqual(await page.getByRole('group', { name: 'Stack trace' }).allInnerTexts(), [TRACEBACK]);
+  assert.equal(await page.getByText(/^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d$/).count(), 3);
+  await open('queues/imports?tab=dead');
+  await seeColumn('Dead letters', 'Last failure', ["KeyError: 'price'"]);
+});
+
+scenario('a large result is shown in full on request', async () => {
+  await open('jobs/imports/page-1');
+  await page.getByRole('button', { name: /^Show all/ }).click();
+  await see('"SKU-3999"');
+});
+
+scenario('queues and jobs have the same names and counts for their states', async () => {
+  const counts = [];
+  for (const [view, table] of Object.entries({ jobs: 'Job queues', queues: 'Queues' })) {
+    await open(`${view}?q=imports`);
+    counts.push(await Promise.all(['Scheduled', 'Pending', 'In flight', 'Dead'].map((state) => column(table, state))));
+  }
+  assert.equal(counts[0]?.flat().length, 4);
+  assert.deepEqual(counts[0], counts[1]);
+});
+
+scenario('the form and its command line store the same job', async () => {
+  for (const queue of ['by-form', 'by-command'])
+    await api('put', '/queues/{queue}', { queue }, { jobs: true, partitions: 1 });
+  await open('jobs/by-form');
+  await click('Enqueue job');
+  await fill({
+    ID: 'full',
+    Payload: '/wA=',
+    Batch: MARKUP,
+    'Further options': 'on',
+    'Encoding of the payload': 'base64',
+    'Maximum attempts': '2',
+    'Timeout in seconds': '30',
+    Tags: 'gpu, eu',
+    Headers: 'tracestate=a=b',
+    'A cancelled job with this ID': 'replace',
+  });
+  await shell((await shownCommand()).replace('by-form', 'by-command'));
+  await submit('Enqueue in by-form');
+  for (const topic of ['by-form', 'by-command']) {
+    const [record] = (await api('get', '/topics/{topic}/records', { topic })).items;
+    assert.equal(record?.value?.data, '/wA=');
+    assert.deepEqual(
+      record.headers.map(({ value }) => value?.data),
+      ['full', '30000', 'eu,gpu', 'true', '2', 'a=b', MARKUP],
+    );
+  }
+});
+
+scenario('a job without an id is enqueued for a local time', async () => {
+  const tomorrow = new Date(Date.now() + 86_400_000).toISOString().slice(0, 10);
+  await open('jobs/emails');
+  await click('Enqueue job');
+  await submit('Enqueue in emails', { Type: 'timed', 'Or run at': `${tomorrow}T21:00` });
+  await see('Due');
+  const { items } = await api('get', '/queues/{queue}/jobs', { queue: 'emails', type: 'timed' });
+  assert.deepEqual(
+    items.map(({ due_ms }) => due_ms),
+    [Date.parse(`${tomorrow}T21:00+09:00`)],
+  );
 });

@@ -1,7 +1,20 @@
 import assert from 'node:assert/strict';
-import { click, dialog, fill, open, row, scenario, see, seeColumn, submit, TIME_ZONE } from './support/browser.js';
+import {
+  click,
+  dialog,
+  fill,
+  open,
+  page,
+  row,
+  scenario,
+  see,
+  seeColumn,
+  shownCommand,
+  submit,
+  TIME_ZONE,
+} from './support/browser.js';
 import { api, shell } from './support/cluster.js';
-import { produce } from './support/seed.js';
+import { MARKUP, produce } from './support/seed.js';
 
 const topic = 'partner.imports';
 
@@ -20,7 +33,8 @@ scenario('a schedule is created and deleted, and a delayed record is delivered e
   await submit('Delete schedule sync', { 'Type sync to confirm': 'sync' });
   await click('Deliver now');
   await dialog.getByRole('button', { name: /^Deliver/ }).click();
-  await see('Nothing is scheduled');
+  await see('No delayed records');
+  await see('No recurring schedules');
   await open(`topics/${topic}?key=delayed`);
   await seeColumn('Messages', 'Value', ['call Ada']);
 });
@@ -33,4 +47,43 @@ scenario('deleting a schedule named ".." does not delete its topic', async () =>
   await click('Delete schedule ..');
   await see('Use the command line instead.');
   assert.equal((await api('get', '/topics/{topic}/schedules', { topic: 'webhooks' })).total, 1);
+});
+
+scenario('recurring schedules are listed apart from delayed records', async () => {
+  await open('schedules/imports');
+  await seeColumn('Recurring schedules', 'Name or ID', ['price-sync', 'stock-sync']);
+  await see('Paused', row('stock-sync'));
+  await seeColumn('Delayed records', 'Job or key', ['page-5 import', 'catalog-2027-01@completion report']);
+  assert.deepEqual(await row('@completion').getByRole('button').allInnerTexts(), ['Delete']);
+  assert.doesNotMatch(await page.getByRole('main').innerHTML(), /9999-|10000-|in \d{4,}d/);
+});
+
+scenario('a schedule is paused, run now, skipped and resumed', async () => {
+  await api('put', '/queues/{queue}', { queue: 'syncs' }, { jobs: true, partitions: 2 });
+  await shell('gq schedule create syncs unnamed --every 30d');
+  await open('schedules/syncs');
+  await click('Create schedule');
+  await fill({ Name: MARKUP, Repeats: 'every', Interval: '30d', 'If the last job is still open': 'skip' });
+  const create = await shownCommand();
+  await submit('Create schedule');
+  await see('unnamed', page.getByRole('table', { name: 'Recurring schedules' }));
+  await click('Pause');
+  await shell(await shownCommand());
+  await submit(`Pause schedule ${MARKUP}`);
+  await shell(create);
+  await see('Paused', row(MARKUP));
+  await click('Run now');
+  const fire = await shownCommand();
+  await submit(`Run schedule ${MARKUP} now`);
+  assert.equal(JSON.parse(await shell(`${fire} -o json`)).skipped, true);
+  await click('Run now');
+  await click(`Run schedule ${MARKUP} now`);
+  await see('The firing was skipped', dialog);
+  await click('Back');
+  await click('Resume');
+  assert.match(await shownCommand(), /^gq schedule resume syncs --name /);
+  await submit(`Resume schedule ${MARKUP}`);
+  await see(/^in \d+d/, row(MARKUP));
+  await row(MARKUP).getByRole('link').click();
+  await see('Waiting for a worker');
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { audit, violations } from './support/audit.js';
-import { open, page, row, scenario, see } from './support/browser.js';
+import { click, fill, open, page, row, scenario, see } from './support/browser.js';
 import { MARKUP } from './support/seed.js';
 
 const markup = encodeURIComponent(MARKUP);
@@ -20,6 +20,12 @@ const SCREENS = [
   ['job-queues', 'jobs', 'emails'],
   ['jobs', 'jobs/emails', MARKUP],
   ['job', 'jobs/emails/receipt-1041', 'SMTP 421'],
+  ['jobs-of-batch', 'jobs/imports', 'Waits for batch'],
+  ['job-failed', 'jobs/imports/page-3', 'in import_row'],
+  ['job-large-result', 'jobs/imports/page-1', 'Show all'],
+  ['job-dropped-result', 'jobs/imports/page-2', 'was not stored'],
+  ['batch', 'jobs/imports/batches/catalog-2027-01', 'page-5'],
+  ['schedules-with-runs', 'schedules/imports', 'After batch'],
   ['scheduled-topics', 'schedules', 'emails'],
   ['schedules', 'schedules/emails', MARKUP],
   ['brokers', 'brokers', 'Broker 3'],
@@ -43,6 +49,14 @@ scenario('screen: dead-letter', async () => {
   await see('Failed attempts');
   await see(MARKUP);
   await audit('dead-letter');
+});
+
+scenario('screen: enqueue', async () => {
+  await open('jobs/imports');
+  await click('Enqueue job');
+  await fill({ 'Further options': 'on' });
+  await audit('enqueue');
+  await click('Back');
 });
 
 scenario('the accessibility check detects low contrast', async () => {

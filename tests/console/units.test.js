@@ -3,10 +3,11 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { cli } from '#console/lib/cli.js';
+import { errorLine } from '#console/lib/failure.js';
 import { bytes, dateTime, duration, exactDuration, parseDuration } from '#console/lib/format.js';
 import { indentJson } from '#console/lib/json.js';
 import { shell } from './support/cluster.js';
-import { MARKUP } from './support/seed.js';
+import { MARKUP, TRACEBACK } from './support/seed.js';
 
 test('the console is smaller than 150 KB with each file compressed separately', (t) => {
   const root = new URL('.', import.meta.resolve('#console/index.html'));
@@ -39,6 +40,19 @@ test('durations, sizes and times are formatted at their boundaries', () => {
   assert.equal(dateTime(9e15), '9000000000000000');
   for (const ms of [0, 1500, 90_000, 86_400_000]) assert.equal(parseDuration(exactDuration(ms)), ms);
   assert.throws(() => parseDuration('10'), /expected: a number with a unit/);
+});
+
+test('the error line of a failure is found in stack traces and in output', () => {
+  const lines = {
+    '': '',
+    'SMTP 550': 'SMTP 550',
+    [TRACEBACK]: "KeyError: 'price'",
+    [`ValueError: first\n${TRACEBACK}`]: 'ValueError: first',
+    [`exit code 1: log\n${TRACEBACK}\nmore`]: "exit code 1: KeyError: 'price'",
+    'exit code 1: a.js:1\nTypeError: boom\n    at f (a.js:1)\n\nNode.js v20': 'exit code 1: TypeError: boom',
+    'exit code 65: 1\r\nDISKFULL\r\n': 'exit code 65: DISKFULL',
+  };
+  assert.deepEqual(Object.keys(lines).map(errorLine), Object.values(lines));
 });
 
 test('command lines keep their arguments intact', async () => {

@@ -99,3 +99,7 @@ export const column = (table, title) =>
 /** @param {string} table @param {string} title @param {unknown[]} expected */
 export const seeColumn = (table, title, expected) =>
   eventually(async () => assert.deepEqual(await column(table, title), expected.map(String)));
+
+/** Waits until the list of jobs has these ids. @param {string[]} expected */
+export const seeJobs = (expected) =>
+  eventually(async () => assert.deepEqual(await page.locator('[data-label=Job] > a').allInnerTexts(), expected));

@@ -6,6 +6,13 @@ import { api, background, eventually, shell } from './cluster.js';
 export const MARKUP = `<b class="injected">it's</b> &amp; $HOME/?#%41+é`;
 export const EXACT_JSON = '{"id":9007199254740993,"price":1.10,"huge":1e400}';
 export const LARGE_TEXT = `${'lorem ipsum '.repeat(40_000)}the end`;
+export const TRACEBACK = `Traceback (most recent call last):
+  File "/srv/shop/worker.py", line 88, in run
+    result = handler(job.payload)
+  File "/srv/shop/imports.py", line 31, in import_row
+    price = Decimal(row["price"])
+                    ~~~^^^^^^^^^
+KeyError: 'price'`;
 export const ORDERS = 900;
 /** Order `i` was placed `i` times ten seconds after this. */
 export const ORDERS_START_MS = Math.floor(Date.now() / 60_000) * 60_000 - ORDERS * 10_000;
@@ -153,4 +160,46 @@ async function seedEmails() {
   await awaitDepth(queue, { dead: 3 });
 }
 
-export const seed = () => Promise.all([seedOrders(), seedUnusualRecords(), seedWebhooks(), seedEmails()]);
+/** Leases one job and completes it. @param {string} queue @param {unknown} [result] */
+export async function complete(queue, result) {
+  for (const params of await lease(queue, 1))
+    await api('post', '/queues/{queue}/leases/{lease}/complete', params, { result });
+}
+
+async function seedImports() {
+  const queue = 'imports';
+  const batch = 'catalog-2027-01';
+  await api('put', '/queues/{queue}', { queue }, { jobs: true, partitions: 3, settings: { lease_ms: 3_600_000 } });
+  /** @param {number} n @param {Api['NewJob']} [more] */
+  const add = (n, more) =>
+    enqueue(queue, {
+      id: `page-${n}`,
+      type: 'import',
+      batch,
+      payload: { url: `https://example.com/catalog?page=${n}` },
+      ...more,
+    });
+  await add(1);
+  await complete(queue, { skus: range(4000).map((i) => `SKU-${i}`) });
+  await add(2);
+  await complete(queue, 'x'.repeat(70_000));
+  await add(3);
+  await fail(queue, 1, { cause: TRACEBACK, delay_ms: 1 });
+  await fail(queue, 1, { cause: TRACEBACK, retry: false });
+  await add(4);
+  await lease(queue, 1);
+  await add(5, { delay_ms: 7_200_000 });
+  await api('post', '/queues/{queue}/batches/{batch}/seal', { queue, batch }, { type: 'report' });
+  for (const schedule of ['price-sync', 'stock-sync']) {
+    const params = { topic: queue, schedule };
+    const job = { type: 'sync', payload: { source: 'warehouse' } };
+    await api('put', '/topics/{topic}/schedules/{schedule}', params, { every_ms: 86_400_000, job, skip_if_open: true });
+    await api('post', '/topics/{topic}/schedules/{schedule}/fire', params);
+  }
+  await api('post', '/topics/{topic}/schedules/{schedule}/fire', { topic: queue, schedule: 'price-sync' });
+  await api('post', '/topics/{topic}/schedules/{schedule}/pause', { topic: queue, schedule: 'stock-sync' });
+  await awaitDepth(queue, { dead: 1 });
+}
+
+export const seed = () =>
+  Promise.all([seedOrders(), seedUnusualRecords(), seedWebhooks(), seedEmails(), seedImports()]);

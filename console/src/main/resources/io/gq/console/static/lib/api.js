@@ -15,6 +15,9 @@ export class ApiError extends Error {
   }
 }
 
+/** Whether a request failed because a broker or the feature level is too old. @param {unknown} error */
+export const isUnsupported = (error) => error instanceof ApiError && error.problem.name === 'UNSUPPORTED_VERSION';
+
 /** @param {string} path @param {import('./query.js').Query} params */
 function expand(path, { ...params }) {
   const expanded = path.replace(/\{(\w+)\}/g, (_, name) => {

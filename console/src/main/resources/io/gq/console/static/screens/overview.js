@@ -85,7 +85,7 @@ export function overviewScreen() {
     ranking(queues, ({ depth }) => depth.ready + depth.dead, {
       label: 'Largest backlogs',
       section: 'queues',
-      columns: QUEUE_COLUMNS.filter(([title]) => ['Queue', 'Ready', 'Dead', 'Oldest'].includes(title)),
+      columns: QUEUE_COLUMNS.filter(([title]) => ['Queue', 'Pending', 'Dead', 'Oldest'].includes(title)),
       empty: noQueues(),
     }),
   );

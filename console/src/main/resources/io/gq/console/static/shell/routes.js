@@ -4,6 +4,7 @@ import { brokersScreen } from '../screens/cluster/brokers.js';
 import { partitionsScreen } from '../screens/cluster/partitions.js';
 import { groupScreen } from '../screens/groups/group.js';
 import { groupsScreen } from '../screens/groups/list.js';
+import { batchScreen } from '../screens/jobs/batch.js';
 import { jobScreen } from '../screens/jobs/job.js';
 import { jobQueuesScreen, jobsScreen } from '../screens/jobs/list.js';
 import { movesScreen } from '../screens/moves/list.js';
@@ -39,6 +40,7 @@ const ROUTES = {
   jobs: jobQueuesScreen,
   'jobs/*': jobsScreen,
   'jobs/*/*': jobScreen,
+  'jobs/*/batches/*': batchScreen,
   schedules: scheduledTopicsScreen,
   'schedules/*': schedulesScreen,
   brokers: brokersScreen,

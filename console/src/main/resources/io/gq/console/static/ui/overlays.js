@@ -20,7 +20,7 @@ function dismiss() {
   message.value = null;
 }
 
-/** Reports an outcome. A failure stays until it is dismissed. @param {View} text @param {'good' | 'bad'} tone */
+/** Reports an outcome. A failure stays until it is dismissed. @param {View} text @param {'good' | 'info' | 'bad'} tone */
 export function toast(text, tone = 'good') {
   message.value = notice(tone, text, null, iconButton('Dismiss', 'close', dismiss));
   clearTimeout(timer);

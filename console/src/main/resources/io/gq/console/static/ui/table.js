@@ -40,18 +40,18 @@ export function table({ label, rows, columns, id, empty }) {
  * A table of one page from the API.
  * @template T
  * @param {import('../lib/resource.js').Resource<{ items: T[], next?: string, total?: number, unavailable_partitions?: number[] }>} resource
- * @param {Layout<T> & { filtered?: unknown, note?: string }} layout
+ * @param {Layout<T> & { filtered?: unknown, note?: string, cursor?: string }} layout `cursor` is the parameter of the URL that holds the page
  */
-export const pagedTable = (resource, { filtered, note, ...layout }) =>
+export const pagedTable = (resource, { filtered, note, cursor = 'after', ...layout }) =>
   loaded(resource, ({ items, next, total, unavailable_partitions: missing }) => {
-    const { after } = route.value.query;
+    const after = route.value.query[cursor];
     let placeholder = missing?.length ? null : layout.empty;
     if (filtered) placeholder = empty('search', 'No matches', 'Change or clear the filters to see more.');
     if (after) placeholder = empty('search', 'End of the list', 'There are no further results.');
     if (next) placeholder = empty('search', 'No matches so far', 'Continue the search on the next page.');
     const footer = html`<footer class="row spread">
       <small>Showing ${count(items.length)}${total != null && ` of ${count(total)}`}${note && ` · ${note}`}</small>
-      ${row(after && linkButton('First page', withQuery({})), next && linkButton('Next page', withQuery({ after: next })))}
+      ${row(after && linkButton('First page', withQuery({ [cursor]: null })), next && linkButton('Next page', withQuery({ [cursor]: next })))}
     </footer>`;
     return [
       incomplete('partitions', missing),

@@ -1,28 +1,31 @@
-import { NONE, words } from '../../lib/format.js';
+import { dateTime, NONE, words } from '../../lib/format.js';
 import { useApi } from '../../lib/resource.js';
 import { route } from '../../lib/router.js';
 import { Copy } from '../../ui/buttons.js';
+import { causeView } from '../../ui/cause.js';
 import { ago, code, link, muted } from '../../ui/inline.js';
 import { card, columns, facts, Heading, panel } from '../../ui/layout.js';
-import { loaded, paragraph } from '../../ui/states.js';
+import { loaded, notice, paragraph } from '../../ui/states.js';
 import { valuePanel } from '../../ui/value.js';
 import { html } from '../../vendor/vendor.js';
 import { jobButtons } from './actions.js';
-import { jobBadge } from './states.js';
+import { batchLink } from './links.js';
+import { jobBadge, jobDuration } from './states.js';
 
-/** @param {Tone} tone @param {string} title @param {View} [detail] @param {string} [text] */
-const step = (tone, title, detail, text) =>
-  html`<li class=${tone}><strong>${title}</strong> ${muted(detail)}${text && paragraph(code(text))}</li>`;
+/** @param {Tone} tone @param {string} title @param {View} [detail] @param {View} [content] */
+const step = (tone, title, detail, content) =>
+  html`<li class=${tone}><strong>${title}</strong> ${muted(detail)}${content}</li>`;
 
 /** @param {string} queue @param {Api['Job']} job */
-function currentStep(queue, { state, retry_at_ms, due_ms, worker, progress, dead_letter }) {
+function currentStep(queue, { state, retry_at_ms, due_ms, after_batch, worker, progress, dead_letter }) {
   switch (state) {
     case 'scheduled':
+      if (after_batch) return step('warn', 'Waiting for the end of batch', batchLink(queue, after_batch));
       return step('warn', retry_at_ms ? 'Next retry' : 'Due', ago(retry_at_ms ?? due_ms));
     case 'pending':
       return step('neutral', 'Waiting for a worker');
     case 'in_flight':
-      return step('info', 'Running', `on ${worker}`, progress);
+      return step('info', 'Running', `on ${worker}`, progress && paragraph(code(progress)));
     case 'dead':
       return step(
         'bad',
@@ -37,14 +40,30 @@ function currentStep(queue, { state, retry_at_ms, due_ms, worker, progress, dead
 /** @param {string} queue @param {Api['Job']} job */
 function timeline(queue, job) {
   const outcome = ['completed', 'cancelled'].includes(job.state) && job.history.at(-1);
+  const lastFailure = job.history.at(outcome ? -2 : -1);
   const attempts = job.history.map((attempt) => {
     const detail = [ago(attempt.ended_ms), attempt.worker && ` on ${attempt.worker}`];
-    if (attempt !== outcome) return step('bad', 'Failed', detail, attempt.text);
+    if (attempt !== outcome)
+      return step('bad', 'Failed', detail, attempt.text && causeView(attempt.text, attempt === lastFailure));
     return job.state === 'completed'
       ? step('good', 'Completed', detail)
-      : step('neutral', 'Cancelled', detail, attempt.text);
+      : step('neutral', 'Cancelled', detail, attempt.text && causeView(attempt.text));
   });
   return html`<ol class="timeline padded">${attempts}${!outcome && currentStep(queue, job)}</ol>`;
+}
+
+/** @param {number | undefined} ms */
+const time = (ms) => (ms ? dateTime(ms) : NONE);
+
+/** @param {Api['Job']} job */
+function resultView({ result, result_dropped }) {
+  if (result_dropped) {
+    const advice =
+      'The job has completed and does not run again. Store large results elsewhere, and return a reference.';
+    return notice('warn', 'The result was larger than 64 KB and was not stored.', paragraph(advice));
+  }
+  const size = new TextEncoder().encode(result).length;
+  return result && valuePanel('Result', { encoding: 'utf8', data: result, size, truncated: false });
 }
 
 /** @param {string} queue @param {string} id */
@@ -63,15 +82,18 @@ export function jobScreen(queue, id) {
         facts({
           Type: job.type || NONE,
           Key: code(job.key),
+          Batch: batchLink(queue, job.batch),
           Priority: job.priority,
           Attempts: job.attempts,
-          Partition: job.partition,
-          Offset: job.offset,
+          'Partition and offset': `${job.partition}-${job.offset}`,
+          Enqueued: time(job.enqueued_ms),
+          Started: time(job.started_ms),
+          Ended: time(job.ended_ms),
+          Duration: jobDuration(job),
         }),
       ),
-      columns(panel('Attempts', timeline(queue, job)), valuePanel('Payload', job.payload)),
-      job.result &&
-        valuePanel('Result', { encoding: 'utf8', data: job.result, size: job.result.length, truncated: false }),
+      panel('Attempts', timeline(queue, job)),
+      columns(valuePanel('Payload', job.payload), resultView(job)),
     ]),
   ];
 }

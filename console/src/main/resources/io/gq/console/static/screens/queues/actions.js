@@ -20,7 +20,21 @@ export const createQueue = (initialKind) =>
         value: initialKind,
         half: true,
       },
-      partitions: { label: 'Partitions of a new topic', type: 'number', placeholder: 'Default', half: true },
+      partitions: {
+        label: 'Partitions of a new topic',
+        type: 'number',
+        placeholder: 'Default',
+        when: ['kind', ''],
+        half: true,
+      },
+      jobPartitions: {
+        label: 'Partitions of a new topic',
+        type: 'number',
+        value: '6',
+        help: 'A job queue cannot add partitions later.',
+        when: ['kind', 'jobs'],
+        half: true,
+      },
       order: {
         label: 'Order',
         choices: [
@@ -40,13 +54,18 @@ export const createQueue = (initialKind) =>
         half: true,
       },
     },
-    command: ({ name, kind, start, ...rest }) =>
-      cli('gq-admin create-queue', [name || 'NAME'], { jobs: !!kind, 'from-beginning': !!start, ...rest }),
-    async run({ name, kind, partitions, order, topic, start }) {
+    command: ({ name, kind, start, partitions, jobPartitions, ...rest }) =>
+      cli('gq-admin create-queue', [name || 'NAME'], {
+        jobs: !!kind,
+        'from-beginning': !!start,
+        partitions: partitions || jobPartitions,
+        ...rest,
+      }),
+    async run({ name, kind, partitions, jobPartitions, order, topic, start }) {
       const body = {
         jobs: !!kind,
         topic: topic || undefined,
-        partitions: optional(partitions, Number),
+        partitions: optional(partitions || jobPartitions, Number),
         by_key: !!order,
         from_beginning: !!start,
       };

@@ -32,13 +32,16 @@ const CHANGES = {
     noun: 'waiting record',
     destructive: true,
     about:
-      'Permanently removes delayed jobs and all records that are ready or in backoff, including those that arrive before you confirm. The queue, its leased records and its dead letters are kept.',
+      'Permanently removes delayed jobs and all records that are pending or in backoff, including those that arrive before you confirm. The queue, its records in flight and its dead letters are kept.',
   },
 };
 
+const COMPLETION = 'Once a sealed batch has no open job, its completion job runs.';
+
 /** @param {keyof typeof CHANGES} change @param {string} queue @param {Api['Filter']} filter @param {string} [rate] */
-function commandLine(change, queue, { ids = [], cause, key }, rate) {
+function commandLine(change, queue, { ids = [], cause, key, batch, state, q }, rate) {
   if (change === 'purge') return cli('gq-admin purge-queue', [queue]);
+  if (change === 'cancel' && batch && !key && !state && !q) return cli('gq jobs batch cancel', [batch], { queue });
   if (change === 'cancel' || change === 'run-now') return cli(`gq jobs ${change}`, ['ID...'], { queue, key });
   return cli(`gq dead ${change}`, [queue, ...ids], { cause, key, rate });
 }
@@ -54,7 +57,7 @@ export function bulkChange(change, queue, selection, onStart) {
   const post = (body) => api('post', `/queues/{queue}/${change}`, { queue }, body);
   openAction({
     title: `${verb} ${noun}s of ${queue}`,
-    about,
+    about: change === 'cancel' && selection.batch ? `${about} ${COMPLETION}` : about,
     destructive,
     confirm: destructive && !criteria.length ? queue : undefined,
     fields:

@@ -1,11 +1,13 @@
+import { errorLine } from '../../lib/failure.js';
 import { dateTime } from '../../lib/format.js';
 import { useApi } from '../../lib/resource.js';
 import { navigate, route } from '../../lib/router.js';
 import { actionButton } from '../../ui/action.js';
+import { causeView } from '../../ui/cause.js';
 import { Search } from '../../ui/filters.js';
 import { ago, code, link, row } from '../../ui/inline.js';
 import { card, facts, Heading, panel, toolbar } from '../../ui/layout.js';
-import { empty, loaded, notice, paragraph } from '../../ui/states.js';
+import { empty, loaded, notice } from '../../ui/states.js';
 import { pagedTable } from '../../ui/table.js';
 import { snippet } from '../../ui/value.js';
 import { component, html } from '../../vendor/vendor.js';
@@ -32,7 +34,7 @@ export const DeadLetters = component(
         columns: [
           ['ID', ({ id }) => link(id, ['queues', queue, 'dead-letters', id])],
           ['Key', ({ record }) => snippet(record.key), 'name'],
-          ['Last failure', (letter) => code(letter.cause), 'fill'],
+          ['Last failure', (letter) => code(errorLine(letter.cause)), 'fill'],
           ['Attempts', ({ attempts }) => attempts, 'number'],
           ['Time', ({ record }) => ago(record.timestamp_ms), 'number'],
           [
@@ -66,7 +68,7 @@ export function deadLetterScreen(queue, id) {
       ],
     }),
     loaded(resource, ({ record, job_id, attempts, cause, history }) => [
-      notice('warn', 'Last failure', paragraph(code(cause))),
+      notice('warn', 'Last failure', causeView(cause, !history)),
       card(
         facts({
           Key: snippet(record.key),

@@ -1,4 +1,4 @@
-import { count, duration, plural } from '../../lib/format.js';
+import { count, duration, plural, words } from '../../lib/format.js';
 import { useApi } from '../../lib/resource.js';
 import { route } from '../../lib/router.js';
 import { actionButton } from '../../ui/action.js';
@@ -7,6 +7,7 @@ import { badge, highlight, link, muted, row } from '../../ui/inline.js';
 import { card, Heading, toolbar } from '../../ui/layout.js';
 import { empty } from '../../ui/states.js';
 import { pagedTable } from '../../ui/table.js';
+import { isUnfinished, JOB_STATES } from '../jobs/states.js';
 import { createQueue } from './actions.js';
 
 /** @param {Api['Queue']} queue */
@@ -18,6 +19,9 @@ export function queueBadge({ settings, unavailable_partitions: missing }) {
 /** @param {Api['Queue']} queue */
 const deadLink = ({ name, depth }) => link(highlight(depth.dead, 'bad'), ['queues', name], { tab: 'dead' });
 
+/** @param {(typeof JOB_STATES)[number]} state @returns {import('../../ui/table.js').Column<Api['Queue']>} */
+const stateColumn = ({ state, total }) => [words(state), ({ depth }) => count(total(depth)), 'number'];
+
 /** @type {import('../../ui/table.js').Column<Api['Queue']>[]} */
 export const QUEUE_COLUMNS = [
   [
@@ -27,10 +31,7 @@ export const QUEUE_COLUMNS = [
     'name',
   ],
   ['Status', (queue) => row(queueBadge(queue), queue.jobs && badge('Jobs'))],
-  ['Ready', ({ depth }) => count(depth.ready), 'number'],
-  ['Leased', ({ depth }) => count(depth.leased), 'number'],
-  ['Retrying', ({ depth }) => count(depth.retrying), 'number'],
-  ['Delayed', ({ depth }) => count(depth.delayed), 'number'],
+  ...JOB_STATES.filter(({ state }) => isUnfinished(state)).map(stateColumn),
   ['Dead', deadLink, 'number'],
   ['Oldest', ({ depth }) => duration(depth.oldest_ms || null), 'number'],
 ];

@@ -65,6 +65,13 @@ function queueSettings(queue) {
   ]);
 }
 
+/** @param {Api['Queue']} queue */
+function queueStats(queue) {
+  const scheduled = `${count(queue.depth.delayed)} delayed, ${count(queue.depth.retrying)} in backoff`;
+  const numbers = QUEUE_COLUMNS.filter(([, , kind]) => kind === 'number');
+  return stats(numbers.map(([title, cell]) => [title, cell(queue), title === 'Scheduled' && scheduled]));
+}
+
 /** @param {string} name */
 export function queueScreen(name) {
   const resource = useApi('/queues/{queue}', { queue: name }, 2000);
@@ -82,7 +89,7 @@ export function queueScreen(name) {
     }),
     loaded(resource, (queue) => [
       incomplete('partitions', queue.unavailable_partitions),
-      stats(QUEUE_COLUMNS.filter(([, , kind]) => kind === 'number').map(([title, cell]) => [title, cell(queue)])),
+      queueStats(queue),
       tabs('tab', [
         ['', 'Workers and settings'],
         ['dead', 'Dead letters', queue.depth.dead],

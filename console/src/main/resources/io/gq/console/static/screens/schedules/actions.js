@@ -4,6 +4,9 @@ import { parseDuration, relative } from '../../lib/format.js';
 import { navigate } from '../../lib/router.js';
 import { openAction } from '../../ui/action.js';
 
+/** The due time of a paused schedule, and of a job that waits for a batch. */
+const NEVER_MS = 253_402_300_799_000;
+
 /** @param {Api['Schedule']} schedule */
 export const scheduleId = ({ partition, offset }) => `${partition}-${offset}`;
 
@@ -33,15 +36,32 @@ export const createSchedule = (initialTopic) =>
       every: { label: 'Interval', placeholder: 'Such as 30s', required: true, when: ['rule', 'every'] },
       key: { label: 'Key', half: true },
       type: { label: 'Job type', placeholder: 'Only for a job queue', half: true },
+      skip: {
+        label: 'If the last job is still open',
+        choices: [
+          ['', 'Fire anyway'],
+          ['skip', 'Skip the firing (only for a job queue)'],
+        ],
+      },
       value: { label: 'Value', type: 'textarea' },
     },
-    command: ({ topic, name, cron, zone, every, key, type, value }) =>
-      cli('gq schedule create', [topic || 'TOPIC', value], { name, cron, zone, every, key, 'job-type': type }),
-    async run({ topic, name, cron, zone, every, type, value, ...rest }) {
+    command: ({ topic, name, cron, zone, every, key, type, skip, value }) =>
+      cli('gq schedule create', [topic || 'TOPIC', value], {
+        name,
+        cron,
+        zone,
+        every,
+        key,
+        'job-type': type,
+        'job-id': skip && !type && name,
+        'skip-if-open': !!skip,
+      }),
+    async run({ topic, name, cron, zone, every, type, skip, value, ...rest }) {
       const key = rest.key || undefined;
       const body = {
         ...(cron ? { cron, zone } : { every_ms: parseDuration(every) }),
-        ...(type ? { job: { id: name, type, key, payload: value } } : { record: { key, value } }),
+        ...(type || skip ? { job: { id: name, type, key, payload: value } } : { record: { key, value } }),
+        skip_if_open: skip ? true : undefined,
       };
       const { replaced, due_ms } = await api(
         'put',
@@ -50,7 +70,46 @@ export const createSchedule = (initialTopic) =>
         body,
       );
       navigate(['schedules', topic]);
-      return `${replaced ? 'Replaced' : 'Created'} schedule ${name}. It fires ${relative(due_ms)}.`;
+      return `${replaced ? 'Replaced' : 'Created'} schedule ${name}. ${due_ms < NEVER_MS ? `It fires ${relative(due_ms)}` : 'It stays paused'}.`;
+    },
+  });
+
+/** @param {string} topic @param {string} name */
+export const pauseSchedule = (topic, name) =>
+  openAction({
+    title: `Pause schedule ${name}`,
+    about:
+      'It does not fire until it is resumed, even if it is replaced. A firing that is already due may still arrive.',
+    command: () => cli('gq schedule pause', [topic], { name }),
+    async run() {
+      await api('post', '/topics/{topic}/schedules/{schedule}/pause', { topic, schedule: name });
+      return `Paused schedule ${name}.`;
+    },
+  });
+
+/** @param {string} topic @param {string} name */
+export const resumeSchedule = (topic, name) =>
+  openAction({
+    title: `Resume schedule ${name}`,
+    about: 'It continues with its next regular firing, and does not make up for those that it missed.',
+    command: () => cli('gq schedule resume', [topic], { name }),
+    async run() {
+      const { due_ms } = await api('post', '/topics/{topic}/schedules/{schedule}/resume', { topic, schedule: name });
+      return `Resumed schedule ${name}. It fires ${relative(due_ms)}.`;
+    },
+  });
+
+/** @param {string} topic @param {string} name */
+export const fireSchedule = (topic, name) =>
+  openAction({
+    title: `Run schedule ${name} now`,
+    about: 'Fires it once, even while it is paused. Its regular firings are unchanged.',
+    command: () => cli('gq schedule fire', [topic], { name }),
+    async run() {
+      const fired = await api('post', '/topics/{topic}/schedules/{schedule}/fire', { topic, schedule: name });
+      if ((fired.last_skipped_ms ?? 0) > (fired.last_fired_ms ?? 0))
+        throw new Error(`The firing was skipped, because job ${fired.last_job_id} is still open.`);
+      return `Fired schedule ${name}.`;
     },
   });
 
