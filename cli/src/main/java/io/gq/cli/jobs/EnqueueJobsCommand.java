@@ -10,10 +10,13 @@ import io.gq.cli.support.ProgressMeter;
 import io.gq.cli.support.Terminal;
 import io.gq.cli.support.UsageException;
 import io.gq.client.GqClient;
+import io.gq.client.GqException;
 import io.gq.client.jobs.EnqueueCounts;
 import io.gq.client.jobs.JobQueue;
 import io.gq.client.jobs.NewJob;
 import io.gq.client.queue.QueueDescription;
+import io.gq.core.ErrorCode;
+import io.gq.core.Feature;
 import io.gq.core.QueueLimits;
 import io.gq.core.record.BatchHeaders;
 import java.io.IOException;
@@ -93,6 +96,12 @@ final class EnqueueJobsCommand extends ClientCommand {
             jobs.load(terminal, remark -> common.remark(terminal, remark));
             Consumer<NewJob> validator = target.validator(replace || jobs.replaces());
             jobs.check(input -> validator.accept(inBatch(input.job())));
+            // The SDK would reject the first job of a batch only after sending the jobs before it.
+            if (batch == null && jobs.namesBatch() && !ClusterFeatures.has(client, limit, Feature.JOB_BATCHES)) {
+                throw new GqException(
+                        ErrorCode.UNSUPPORTED_VERSION,
+                        "A batch of jobs requires feature level 4, so nothing was enqueued.");
+            }
             if (partitions != null) {
                 PartitionCount.check(client, limit, queue, partitions);
             }

@@ -35,6 +35,7 @@ final class JobFile implements Closeable {
     private long withoutId;
     private long bytes;
     private boolean replaces;
+    private boolean namesBatch;
 
     private interface Visitor {
         /** Returns false to stop. */
@@ -98,6 +99,7 @@ final class JobFile implements Closeable {
         count++;
         bytes += size(input.job());
         replaces |= input.replace();
+        namesBatch |= !input.job().batch().isEmpty();
         if (input.idGenerated() && ++withoutId <= GENERATED_IDS_MAX) {
             generatedIds.add(input.job().id());
         }
@@ -120,6 +122,10 @@ final class JobFile implements Closeable {
     /** Returns whether any job asks to replace a cancelled one. */
     boolean replaces() {
         return replaces;
+    }
+
+    boolean namesBatch() {
+        return namesBatch;
     }
 
     /** Returns the sum of {@link #size} over all jobs. */

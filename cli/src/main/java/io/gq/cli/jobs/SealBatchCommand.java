@@ -7,16 +7,19 @@ import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.Terminal;
 import io.gq.cli.support.UsageException;
 import io.gq.client.GqClient;
+import io.gq.client.GqException;
 import io.gq.client.jobs.BatchCounts;
 import io.gq.client.jobs.EnqueueResult;
 import io.gq.client.jobs.JobBatch;
 import io.gq.client.jobs.JobQueue;
 import io.gq.client.jobs.NewJob;
+import io.gq.core.ErrorCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -71,9 +74,9 @@ final class SealBatchCommand extends ClientCommand {
                         + selection.queue + " --jobs");
             }
             jobs.validator(false).accept(completion);
-            BatchCounts counts = batch.counts();
+            Optional<BatchCounts> counts = countIfPermitted(batch);
             boolean sealed = batch.seal(completion) == EnqueueResult.NEW;
-            if (sealed && counts.total() == 0) {
+            if (sealed && counts.filter(found -> found.total() == 0).isPresent()) {
                 terminal.say("warning: Batch " + batch.name() + " has no jobs, so its completion job runs now.");
             }
             JsonObject json = JsonObject.of("queue", selection.queue)
@@ -83,11 +86,28 @@ final class SealBatchCommand extends ClientCommand {
             done(
                     json,
                     sealed
-                            ? "sealed: " + batch.name() + " with " + JobText.jobs(counts.total()) + " (" + counts.open()
-                                    + " open); completion job: " + batch.completionId()
+                            ? "sealed: " + batch.name()
+                                    + counts.map(SealBatchCommand::text).orElse("") + "; completion job: "
+                                    + batch.completionId()
                             : "already sealed: " + batch.name() + "; its completion job is unchanged");
             return ExitCodes.OK;
         }
+    }
+
+    /** Counting needs the permission to read the queue, which a producer may lack. */
+    private static Optional<BatchCounts> countIfPermitted(JobBatch batch) {
+        try {
+            return Optional.of(batch.counts());
+        } catch (GqException e) {
+            if (e.code() != ErrorCode.UNAUTHORIZED) {
+                throw e;
+            }
+            return Optional.empty();
+        }
+    }
+
+    private static String text(BatchCounts counts) {
+        return " with " + JobText.jobs(counts.total()) + " (" + counts.open() + " open)";
     }
 
     private NewJob read(String path) {
