@@ -9,7 +9,8 @@ import {
   row,
   scenario,
   see,
-  seeColumn, seeJobs,
+  seeColumn,
+  seeJobs,
   shownCommand,
   submit,
 } from './support/browser.js';

@@ -49,7 +49,11 @@ function bulkButtons(queue, selection) {
 
 /** @param {string} queue @param {Api['Job']} job */
 function identity(queue, job) {
-  const labels = [job.type, job.key !== job.id && ['key ', code(job.key)], job.batch && ['batch ', batchLink(queue, job.batch)]];
+  const labels = [
+    job.type,
+    job.key !== job.id && ['key ', code(job.key)],
+    job.batch && ['batch ', batchLink(queue, job.batch)],
+  ];
   const shown = labels.filter(Boolean).map((label, i) => [i > 0 && ' · ', label]);
   return [jobLink(queue, job), shown.length > 0 && html`<small>${shown}</small>`];
 }
