@@ -30,7 +30,8 @@ class JobAccessTest {
     @Test
     void shouldLetAProducerSealABatchAndAWorkerRunIt(@TempDir Path folder) throws Exception {
         Path file = Files.writeString(folder.resolve("jobs.json"), "{\"id\": \"row\"}");
-        try (SecureCluster secure = SecureCluster.start(ClusterFixture.named("job-access").nodes(1))) {
+        try (SecureCluster secure =
+                SecureCluster.start(ClusterFixture.named("job-access").nodes(1))) {
             ok(secure.run(Tool.GQ_ADMIN, SecureCluster.ADMIN, "create-queue", "jobs", "--jobs"));
             secure.createUser(
                     "producer",
@@ -48,9 +49,12 @@ class JobAccessTest {
             ok(secure.run(Tool.GQ, "worker", "jobs", "run", "--max", "2", "--exec", "seq 50000"));
 
             assertThat(ok(gq(secure, "worker", "jobs batch wait rows"))).contains("rows@completion: completed");
-            assertThat(ok(gq(secure, "worker", "jobs wait row"))).endsWith("50000\n").hasSizeGreaterThan(65_000);
+            assertThat(ok(gq(secure, "worker", "jobs wait row")))
+                    .endsWith("50000\n")
+                    .hasSizeGreaterThan(65_000);
             ok(gq(secure, "producer", "schedule create jobs --name sync --job-type sync --every 30d"));
-            assertThat(gq(secure, "worker", "schedule pause jobs --name sync").err()).contains("UNAUTHORIZED");
+            assertThat(gq(secure, "worker", "schedule pause jobs --name sync").err())
+                    .contains("UNAUTHORIZED");
             ok(gq(secure, "producer", "schedule pause jobs --name sync"));
         }
     }
