@@ -65,6 +65,7 @@ printed() {
 
 work=$(mktemp -d)
 mkdir "$work/project" "$work/outputs"
+touch "$work/broker.log"
 "$GQ_ROOT/bin/gq" dev --ephemeral --port-offset "$offset" > "$work/broker.log" 2>&1 &
 broker=$! steps=
 trap '[ -z "$steps" ] || kill -KILL -- "-$steps" 2> /dev/null || true; kill "$broker" 2> /dev/null || true; wait || true; rm -rf "$work"' EXIT

@@ -46,7 +46,8 @@ trap 'rm -rf "$work"' EXIT
 # Whole folders are linked, so that the libraries which the tutorial downloads are kept for the next run.
 link_all_but io "$own" "$work/repository"
 link_all_but gq "$own/io" "$work/repository/io"
-export MAVEN_OPTS="${MAVEN_OPTS:-} -Dmaven.repo.local=$work/repository"
+# The libraries have other paths in this repository, for which Maven would compile every module again.
+export MAVEN_OPTS="${MAVEN_OPTS:-} -Dmaven.repo.local=$work/repository -Dmaven.compiler.useIncrementalCompilation=false"
 [ "$(local_repository)" = "$work/repository" ] || fail "Maven ignores the repository in MAVEN_OPTS; check ~/.mavenrc and MAVEN_ARGS"
 
 "$GQ_ROOT/scripts/run-tutorial.sh" "$GQ_ROOT/docs/tutorials/jobs-spring.md" "$offset"

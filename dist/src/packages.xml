@@ -46,12 +46,6 @@
       <fileMode>0644</fileMode>
     </fileSet>
     <fileSet>
-      <directory>../examples/python</directory>
-      <outputDirectory>examples/python</outputDirectory>
-      <includes><include>job_worker.py</include></includes>
-      <fileMode>0755</fileMode>
-    </fileSet>
-    <fileSet>
       <directory>../docs</directory>
       <outputDirectory>docs</outputDirectory>
       <fileMode>0644</fileMode>
