@@ -153,7 +153,7 @@ final class DevCommand implements Callable<Integer> {
 
     private static String hint(BrokerException e) {
         return switch (e.code()) {
-            case ADDRESS_IN_USE -> "stop the process that uses the port, or use --port-offset 100";
+            case ADDRESS_IN_USE -> "stop the process that uses the port, or use --port-offset 1000";
             case DATA_DIR_IN_USE -> "stop the other broker, or use another --dir";
             default -> e.code().hint();
         };
