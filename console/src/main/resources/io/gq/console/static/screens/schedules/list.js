@@ -94,7 +94,7 @@ function buttons(topic, item) {
   ];
 }
 
-/** @typedef {import('../../lib/resource.js').Resource<Omit<Api['SchedulePage'], 'total'> & { total?: number }>} Items */
+/** @typedef {import('../../lib/resource.js').Resource<Api['NamedSchedulePage'] & Partial<Api['SchedulePage']>>} Items */
 
 /** @param {Items} resource @param {(items: Api['Schedule'][]) => Api['Schedule'][]} change @returns {Items} */
 const withItems = ({ data, error }, change) => ({
