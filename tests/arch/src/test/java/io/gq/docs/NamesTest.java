@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -32,8 +33,9 @@ class NamesTest {
     private static final Pattern WORD = Pattern.compile("[A-Za-z][A-Za-z0-9_]+");
     private static final Pattern SOURCE = Pattern.compile(".*\\.(java|proto|yaml|yml|sh|xml|c|py|ts)|.*/bin/[a-z-]+");
 
-    /** Where other systems' settings stand in the first column. */
-    private static final String COMING_FROM = "docs/coming-from.md";
+    /** The pages whose tables start with columns of other systems' names, and the number of those columns. */
+    private static final Map<String, Integer> FOREIGN_COLUMNS =
+            Map.of("docs/coming-from.md", 1, "docs/migrate/from-celery-bullmq.md", 3);
 
     /** Names of Ratis, the JVM and the system. */
     private static final Set<String> FOREIGN = Set.of(
@@ -82,8 +84,8 @@ class NamesTest {
     @MethodSource("pages")
     void shouldNameWhatStandsInTheCode(String page) {
         String text = prose(page);
-        if (page.equals(COMING_FROM)) {
-            text = text.replaceAll("(?m)^\\|[^|]*\\|", "|");
+        if (FOREIGN_COLUMNS.containsKey(page)) {
+            text = text.replaceAll("(?m)^\\|([^|\n]*\\|){" + FOREIGN_COLUMNS.get(page) + "}", "|");
         }
 
         List<String> names = found(CODE, text).stream()
