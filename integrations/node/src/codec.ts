@@ -10,6 +10,7 @@ const RESULT_BYTES_MAX = 65_536;
 export const DROPPED_RESULT = ' '.repeat(RESULT_BYTES_MAX + 1);
 
 export function encodePayload(value: unknown): { payload?: string; payload_base64?: string } {
+  if (value instanceof ArrayBuffer) return encodePayload(new Uint8Array(value));
   return value instanceof Uint8Array
     ? { payload_base64: bufferOf(value).toString('base64') }
     : { payload: toJson('payload', value) };
@@ -17,6 +18,7 @@ export function encodePayload(value: unknown): { payload?: string; payload_base6
 
 /** Throws if the broker could not store the value. */
 export function encodeResult(value: unknown): string | undefined {
+  if (value instanceof ArrayBuffer) return encodeResult(new Uint8Array(value));
   if (value instanceof Uint8Array && !isUtf8(value)) throw new TypeError('A binary result must be valid UTF-8.');
   const text = value instanceof Uint8Array ? bufferOf(value).toString() : toJson('result', value);
   const bytes = text === undefined ? 0 : Buffer.byteLength(text);
@@ -43,7 +45,8 @@ export function rawBytes(bytes: wire.Bytes | undefined): Buffer {
 
 function toJson(name: string, value: unknown): string | undefined {
   if (value === undefined || value === null) return undefined;
-  const text: string | undefined = JSON.stringify(value);
+  // JSON.stringify would turn these into an empty object.
+  const text: string | undefined = value instanceof Map || value instanceof Set ? undefined : JSON.stringify(value);
   if (text === undefined) throw invalid(name, value, 'a value that JSON can represent');
   return text;
 }

@@ -148,7 +148,8 @@ export function errorOf(problem: wire.Problem, retryAfterMs = 0): GqError {
   // The batcher has isolated a rejected item, so its index in the request means nothing to the user.
   return new GqError(problem.name, problem.detail.replace(/^item 0: |(?<=^The field ')items\.0\./, ''), {
     status: problem.status,
-    retriable: problem.retriable || problem.outcome_unknown,
+    // A queue cannot be created with its usual number of replicas while a broker is down.
+    retriable: problem.retriable || problem.outcome_unknown || problem.name === 'INVALID_REPLICAS',
     outcomeUnknown: problem.outcome_unknown,
     retryAfterMs,
   });

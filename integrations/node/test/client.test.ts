@@ -39,6 +39,8 @@ describe('a client', { concurrency: 4 }, () => {
     assert.equal(await (await queue.enqueue('echo', null)).result(), undefined);
     const binary = await queue.enqueue('hex', Uint8Array.of(1, 0xff, 0).subarray(1));
     assert.equal(await binary.result(), 'ff00');
+    assert.equal(await (await queue.enqueue('hex', Uint8Array.of(0xff).buffer)).result(), 'ff');
+    await assert.rejects(async () => queue.enqueue('echo', new Map([['a', 1]])), /a value that JSON can represent/);
     assert.deepEqual((await binary.status())?.payload, Buffer.of(0xff, 0));
   });
 

@@ -63,7 +63,7 @@ def decode(raw: bytes) -> Any:
         return raw
     try:
         return _DECODER.decode(text)
-    except json.JSONDecodeError:
+    except (ValueError, RecursionError):  # also numbers and nesting beyond the interpreter's limits
         return text
 
 

@@ -184,7 +184,8 @@ def _parse(response: aiohttp.ClientResponse, body: bytes) -> Json:
 
 
 def is_transient(problem: Json) -> bool:
-    return bool(problem["retriable"] or problem["outcome_unknown"])
+    # A queue cannot be created with its usual number of replicas while a broker is down.
+    return bool(problem["retriable"] or problem["outcome_unknown"] or problem.get("name") == "INVALID_REPLICAS")
 
 
 def _rejection(status: int, problem: Json) -> BrokerError:

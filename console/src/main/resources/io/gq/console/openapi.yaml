@@ -1830,7 +1830,7 @@ components:
         progress: {type: string}
         result: {type: string}
         result_dropped: {type: boolean, description: "The job completed with a result of more than 64 KB, which was not stored."}
-        enqueued_ms: {type: integer, format: int64, description: "When it entered the queue. It does so again when its delay ends, or when it is retried after its death."}
+        enqueued_ms: {type: integer, format: int64, description: "When it entered the queue. It does so again when its delay ends, and when a dead job is retried."}
         started_ms: {type: integer, format: int64, description: When it was last leased to a worker.}
         ended_ms: {type: integer, format: int64}
         batch: {type: string, description: The batch that counts it.}

@@ -117,12 +117,22 @@ record AuthorizedQueues(Permissions permissions, QueueService service) implement
 
     @Override
     public CompletableFuture<Long> purge(Principal principal, String queue, int partition) {
+        checkPurge(principal, queue);
+        return service.purge(principal, queue, partition);
+    }
+
+    @Override
+    public CompletableFuture<Long> cancelCompletions(Principal principal, String queue, int partition) {
+        checkPurge(principal, queue);
+        return service.cancelCompletions(principal, queue, partition);
+    }
+
+    private void checkPurge(Principal principal, String queue) {
         checkQueue(principal, Operation.DELETE, queue);
         // Purging a job queue also cancels the topic's delayed records, which its other readers are waiting for.
         topics(queue)
                 .filter(ResourceNames.QueueTopics::jobs)
                 .forEach(topics -> checkTopic(principal, Operation.WRITE, topics.topic()));
-        return service.purge(principal, queue, partition);
     }
 
     @Override

@@ -30,7 +30,7 @@ final class BatchDuty implements LeaderDuty {
     private static final long POLL_MS_MIN = 50;
     private static final long POLL_MS_MAX = 1_000;
 
-    /** Polling slows down so that it adds at most this fraction to the time since the delay index last changed. */
+    /** Polling slows down so that it adds at most this fraction to the time since a batch was last sealed or ended. */
     private static final int POLLS_PER_WAIT = 10;
 
     private static final long SWEEP_MS = 10_000;
@@ -46,10 +46,12 @@ final class BatchDuty implements LeaderDuty {
     private long changedMs;
     private long pollMs;
     private long fromOffset;
+    private long newestOffset = -1;
     private long sweepMs;
     private String sweptTo = "";
     private volatile long version = -1;
     private volatile boolean idle;
+    private volatile boolean delivered;
 
     BatchDuty(LedQueues queues, BatchCensus census, QueueLeader.Outside outside, HostedPartition replica) {
         this.queues = queues;
@@ -80,8 +82,15 @@ final class BatchDuty implements LeaderDuty {
         }
         if (version != completions.version()) {
             version = completions.version();
-            changedMs = nowMs;
-            pollMs = Math.min(pollMs, nowMs + POLL_MS_MIN);
+            // Delayed records and schedules change the version too.
+            NavigableMap<Long, String> sealed =
+                    completions.waiting(newestOffset + 1, PAGE).batches();
+            newestOffset = sealed.isEmpty() ? newestOffset : sealed.lastKey();
+            if (delivered || !sealed.isEmpty()) {
+                delivered = false;
+                changedMs = nowMs;
+            }
+            pollMs = changedMs == nowMs || pollMs == NEVER ? Math.min(pollMs, nowMs + POLL_MS_MIN) : pollMs;
         }
         if (!running.isDone()) {
             return nowMs + POLL_MS_MIN;
@@ -95,7 +104,7 @@ final class BatchDuty implements LeaderDuty {
                     fromOffset == 0 && page.nextOffset() == 0 && page.batches().isEmpty();
             fromOffset = page.nextOffset();
             long pauseMs = Math.max(POLL_MS_MIN, Math.min(POLL_MS_MAX, (nowMs - changedMs) / POLLS_PER_WAIT));
-            pollMs = none ? NEVER : nowMs + (fromOffset == 0 ? pauseMs : POLL_MS_MIN);
+            pollMs = none ? NEVER : nowMs + pauseMs;
             start(() -> complete(placed, page.batches()));
         }
         long nextMs = Math.max(Math.min(pollMs, sweepMs), nowMs + POLL_MS_MIN);
@@ -143,6 +152,9 @@ final class BatchDuty implements LeaderDuty {
                     results.put(offset, tally.result(batch));
                 }
             });
+        }
+        if (!results.isEmpty()) {
+            delivered = true;
         }
         return completions.deliver(results);
     }

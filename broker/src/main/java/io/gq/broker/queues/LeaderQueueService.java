@@ -217,6 +217,19 @@ final class LeaderQueueService implements QueueService {
     }
 
     @Override
+    public CompletableFuture<Long> cancelCompletions(Principal principal, String queue, int partition) {
+        LedQueue led = serving(queue, partition);
+        if (!led.queue().policy().jobs()) {
+            return CompletableFuture.completedFuture(0L);
+        }
+        return led.leader()
+                .batches()
+                .confirm()
+                .thenComposeAsync(
+                        leads -> led.replica().deliveries().completions().cancelAll(), env.reads());
+    }
+
+    @Override
     public CompletableFuture<WorkerPage> workers(Principal principal, String queue, String after, int max) {
         QueueChecks.pageSize(max);
         QueueId id = id(queue);

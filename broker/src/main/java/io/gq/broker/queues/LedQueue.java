@@ -8,6 +8,7 @@ import io.gq.controller.image.ClusterImage.PlacedQueue;
 import io.gq.controller.image.QueueImage;
 import io.gq.controller.image.TopicImage;
 import io.gq.core.queue.QueueDepth;
+import io.gq.partition.leader.delay.CompletionJobs;
 import io.gq.partition.leader.queue.QueueLeader;
 import io.gq.proto.v1.QueueProgress;
 import java.util.concurrent.CompletableFuture;
@@ -98,8 +99,14 @@ final class LedQueue {
         }
         if (opening.compareAndSet(false, true)) {
             long start = queue().startOffset(partition(), replica.view().logStartOffset(), leader.endOffset());
-            CompletableFuture<?> unused =
-                    leader.open(start, image.version()).whenComplete((done, failure) -> opening.set(false));
+            // A queue that skips the topic's jobs must not complete their batches, for which it would count nothing.
+            CompletableFuture<Long> cancelled = queue().policy().jobs() && !queue().fromStart()
+                    ? CompletableFuture.completedFuture(replica.deliveries().completions())
+                            .thenCompose(CompletionJobs::cancelAll)
+                    : CompletableFuture.completedFuture(0L);
+            CompletableFuture<?> unused = cancelled
+                    .thenCompose(count -> leader.open(start, image.version()))
+                    .whenComplete((done, failure) -> opening.set(false));
         }
         return false;
     }

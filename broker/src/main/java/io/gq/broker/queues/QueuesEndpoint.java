@@ -162,7 +162,9 @@ final class QueuesEndpoint extends QueuesGrpc.QueuesImplBase {
     public void purge(PurgeQueueRequest request, StreamObserver<PurgeQueueResponse> out) {
         Answers.respond(
                 out,
-                caller -> queues.purge(caller, request.getQueue(), request.getPartition()),
+                caller -> request.getCompletionsOnly()
+                        ? queues.cancelCompletions(caller, request.getQueue(), request.getPartition())
+                        : queues.purge(caller, request.getQueue(), request.getPartition()),
                 purged -> PurgeQueueResponse.newBuilder().setPurged(purged).build());
     }
 

@@ -130,6 +130,11 @@ final class FakeQueues implements QueueService {
     }
 
     @Override
+    public CompletableFuture<Long> cancelCompletions(Principal principal, String queue, int partition) {
+        return CompletableFuture.completedFuture(0L);
+    }
+
+    @Override
     public CompletableFuture<Long> purge(Principal principal, String queue, int partition) {
         return unknown(queue);
     }

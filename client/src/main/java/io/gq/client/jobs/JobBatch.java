@@ -1,6 +1,5 @@
 package io.gq.client.jobs;
 
-import io.gq.core.queue.JobEncoding;
 import io.gq.core.record.BatchHeaders;
 import java.time.Duration;
 import java.util.Collection;
@@ -27,7 +26,7 @@ public final class JobBatch {
 
     /** Returns the id of the completion job, by which it can be looked up or cancelled like any other. */
     public String completionId() {
-        return JobEncoding.completionId(name);
+        return BatchHeaders.completionId(name);
     }
 
     /** Works like {@link JobQueue#submitAll}, and adds the new jobs to this batch. */

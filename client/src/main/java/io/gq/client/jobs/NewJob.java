@@ -4,6 +4,7 @@ import io.gq.client.producer.ProducerRecord;
 import io.gq.core.Tags;
 import io.gq.core.queue.JobEncoding;
 import io.gq.core.queue.JobExtras;
+import io.gq.core.record.BatchHeaders;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -158,7 +159,7 @@ public record NewJob(
     }
 
     ProducerRecord completionRecord(String queue, String awaited) {
-        return record(queue, JobEncoding.completionId(awaited), false, awaited);
+        return record(queue, BatchHeaders.completionId(awaited), false, awaited);
     }
 
     private ProducerRecord record(String queue, String jobId, boolean replace, String awaited) {

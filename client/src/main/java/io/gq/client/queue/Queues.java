@@ -126,11 +126,17 @@ public final class Queues {
     public long purge(String name) {
         QueueDescription queue = describe(name);
         calls.requireLevel3("Purging a queue", timeout);
+        // Completion jobs go first, or purging one partition would start those in the others.
+        return (queue.jobs() ? purge(queue, true) : 0) + purge(queue, false);
+    }
+
+    private long purge(QueueDescription queue, boolean completionsOnly) {
         long purged = 0;
         for (int partition = 0; partition < queue.partitions(); partition++) {
             PurgeQueueRequest request = PurgeQueueRequest.newBuilder()
-                    .setQueue(name)
+                    .setQueue(queue.name())
                     .setPartition(partition)
+                    .setCompletionsOnly(completionsOnly)
                     .build();
             purged += leaders(queue)
                     .slow(partition, QueuesGrpc.getPurgeMethod(), request)

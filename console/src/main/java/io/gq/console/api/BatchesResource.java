@@ -6,7 +6,6 @@ import io.gq.console.http.Inputs;
 import io.gq.console.http.Request;
 import io.gq.console.http.Response;
 import io.gq.console.http.Routes;
-import io.gq.core.queue.JobEncoding;
 import io.gq.core.record.BatchHeaders;
 import io.gq.core.service.QueueService.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -37,14 +36,14 @@ record BatchesResource(Cluster cluster, RecordWriter writer, JobsResource jobs) 
                         request.body(NewJob.class).completionDraft(cluster, queue, name))
                 .thenApply(written -> Response.created(
                         !written.known(),
-                        new EnqueueResource.Enqueued(JobEncoding.completionId(name), !written.known())));
+                        new EnqueueResource.Enqueued(BatchHeaders.completionId(name), !written.known())));
     }
 
     private CompletableFuture<?> get(Request request) {
         String name = name(request);
         Queue queue = cluster.queue(request.principal(), request.path("queue"));
         // In this order, a completion job that has started never appears beside counts from before the end.
-        return jobs.withoutKey(request, queue, JobEncoding.completionId(name))
+        return jobs.withoutKey(request, queue, BatchHeaders.completionId(name))
                 .thenCompose(completion -> cluster.retry(() -> cluster.onWorker(
                                 cluster.local().queues().batch(request.principal(), queue.name(), name)))
                         .thenApply(tally -> {

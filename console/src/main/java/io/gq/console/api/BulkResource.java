@@ -121,8 +121,11 @@ record BulkResource(Cluster cluster, Logs logs, QueueChanges changes, Operations
             return operations.start(principal, action.label(), queue.name(), count, progress -> {
                 Pacer pacer = new Pacer(cluster, progress, rate, action != Action.PURGE);
                 AtomicInteger partition = new AtomicInteger();
-                return Async.repeat(() -> changes.run(principal, queue, selection, partition.get(), true, pacer)
-                        .thenApply(done -> partition.incrementAndGet() < queue.partitions()));
+                return changes.prepare(principal, queue, selection).thenCompose(cancelled -> {
+                    progress.add(cancelled, null);
+                    return Async.repeat(() -> changes.run(principal, queue, selection, partition.get(), true, pacer)
+                            .thenApply(done -> partition.incrementAndGet() < queue.partitions()));
+                });
             });
         });
     }

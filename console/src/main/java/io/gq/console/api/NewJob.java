@@ -44,7 +44,7 @@ record NewJob(
 
     RecordDraft completionDraft(Cluster cluster, QueueService.Queue queue, String awaited) {
         Inputs.check(id == null, "A completion job can have no id. Its id is BATCH@completion.");
-        return draft(cluster, queue, JobEncoding.completionId(awaited), awaited);
+        return draft(cluster, queue, BatchHeaders.completionId(awaited), awaited);
     }
 
     private RecordDraft draft(Cluster cluster, QueueService.Queue queue, String jobId, String awaited) {

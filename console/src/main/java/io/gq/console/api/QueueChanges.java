@@ -86,12 +86,38 @@ final class QueueChanges {
     private final LocalJobs jobs;
     private final LocalLetters letters;
     private final Call<Step, Result> call;
+    private final Call<Step, Long> cancelCompletions;
 
     QueueChanges(Cluster cluster) {
         this.cluster = cluster;
         jobs = new LocalJobs(cluster);
         letters = new LocalLetters(cluster);
         call = cluster.defineWrite("queues.change", Step.class, new TypeReference<>() {}, this::localStep);
+        cancelCompletions = cluster.defineWrite(
+                "queues.cancel-completions",
+                Step.class,
+                new TypeReference<>() {},
+                (principal, step) -> cluster.local()
+                        .queues()
+                        .cancelCompletions(principal, selected(principal, step).name(), step.partition()));
+    }
+
+    /** Starts a purge by cancelling the completion jobs of all partitions, and returns their number. Does nothing for other changes. */
+    CompletableFuture<Long> prepare(Principal principal, QueueService.Queue queue, Selection selection) {
+        if (selection.action() != Action.PURGE
+                || !queue.policy().jobs()
+                || cluster.local().queues().featureLevel() < Feature.JOB_BATCHES.level()) {
+            return completedFuture(0L);
+        }
+        return Async.mapRange(
+                        queue.partitions(),
+                        partition -> cluster.atLeader(
+                                principal,
+                                queue.topic(),
+                                partition,
+                                cancelCompletions,
+                                new Step(queue.name(), selection, partition, "", 0, true)))
+                .thenApply(counts -> counts.stream().mapToLong(Long::longValue).sum());
     }
 
     CompletableFuture<Void> run(
@@ -144,11 +170,16 @@ final class QueueChanges {
                 .thenApply(done -> total.get());
     }
 
-    private CompletableFuture<Result> localStep(Principal principal, Step step) {
+    private QueueService.Queue selected(Principal principal, Step step) {
         QueueService.Queue queue = cluster.queue(principal, step.queue());
         if (!queue.id().toString().equals(step.selection().queueId())) {
             throw Failures.conflict("Queue " + queue.name() + " was recreated.");
         }
+        return queue;
+    }
+
+    private CompletableFuture<Result> localStep(Principal principal, Step step) {
+        QueueService.Queue queue = selected(principal, step);
         return switch (step.selection().action()) {
             case REDRIVE -> letterStep(principal, step, LetterScan.Action.REDRIVE);
             case DISCARD -> letterStep(principal, step, LetterScan.Action.DISCARD);

@@ -30,11 +30,6 @@ public record JobEncoding(
     private static final String TIMEOUT_MS = "gq-job-timeout-ms";
     private static final Duration TIME_MAX = Duration.ofMillis(BrokerHeaders.TIME_MS_MAX);
 
-    /** The id and key of a batch's completion job. Its identity makes sealing safe to repeat. */
-    public static String completionId(String batch) {
-        return batch + "@completion";
-    }
-
     /** The id of the job that a schedule enqueues for a due time. */
     public static String firingId(String id, long dueMs) {
         return id + "@" + Instant.ofEpochMilli(dueMs);

@@ -1,5 +1,6 @@
 package io.gq.core.record;
 
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** The headers that tie a job to a batch of jobs. */
@@ -18,6 +19,11 @@ public final class BatchHeaders {
     public static final int NAME_MAX = 230;
 
     private BatchHeaders() {}
+
+    /** The id and key of a batch's completion job. Its identity makes sealing safe to repeat. */
+    public static String completionId(String batch) {
+        return batch + "@completion";
+    }
 
     /** Returns the batch that counts a job, or the empty string. */
     public static String member(List<RecordHeader> headers) {
@@ -40,7 +46,8 @@ public final class BatchHeaders {
      *
      * @throws IllegalArgumentException naming the header, its value and the expectation
      */
-    public static boolean check(List<RecordHeader> headers, BrokerHeaders options) {
+    public static boolean check(Record record, BrokerHeaders options) {
+        List<RecordHeader> headers = record.headers();
         boolean awaits = false;
         for (RecordHeader header : headers) {
             if (header.key().equals(MEMBER) || header.key().equals(AWAITED)) {
@@ -54,6 +61,12 @@ public final class BatchHeaders {
         if (awaits && options.deliverAtMs().orElse(0) != BrokerHeaders.NEVER_MS) {
             throw BrokerHeaders.refused(
                     AWAITED, awaited(headers), BrokerHeaders.DELIVER_AT + " = " + BrokerHeaders.NEVER_MS);
+        }
+        String id = awaits ? completionId(awaited(headers)) : "";
+        if (awaits
+                && !(options.id().orElseThrow().equals(id)
+                        && StandardCharsets.UTF_8.encode(id).equals(record.key()))) {
+            throw BrokerHeaders.refused(AWAITED, awaited(headers), "BATCH@completion as the record's id and key");
         }
         if (awaits && awaited(headers).equals(member(headers))) {
             throw new IllegalArgumentException("A completion job cannot belong to the batch that it waits for.");

@@ -122,6 +122,9 @@ public interface QueueService {
     /** Removes the records that are ready or in retry backoff, and a job queue's delayed jobs. Returns their number. May fail partway. */
     CompletableFuture<Long> purge(Principal principal, String queue, int partition);
 
+    /** Cancels the completion jobs that wait in a partition, and returns their number. A purge does so everywhere first, because it ends batches. */
+    CompletableFuture<Long> cancelCompletions(Principal principal, String queue, int partition);
+
     /**
      * @param waiting whether it has a lease call in progress
      * @param sinceLastPoll null if only its leases are known

@@ -34,8 +34,8 @@ class BatchCountsTest {
     }
 
     private static Record completion(String batch) {
-        return DirectJobs.job(
-                batch, batch, BatchHeaders.AWAITED, batch, BrokerHeaders.DELIVER_AT, BrokerHeaders.NEVER_MS);
+        String id = BatchHeaders.completionId(batch);
+        return DirectJobs.job(id, id, BatchHeaders.AWAITED, batch, BrokerHeaders.DELIVER_AT, BrokerHeaders.NEVER_MS);
     }
 
     private BatchTally tally() {
@@ -153,6 +153,13 @@ class BatchCountsTest {
     void shouldRejectBatchHeadersThatCouldNotWork() {
         for (Record record : List.of(
                 DirectJobs.job("a", "a", BatchHeaders.AWAITED, "b"),
+                DirectJobs.job(
+                        "b@completion",
+                        "a",
+                        BatchHeaders.AWAITED,
+                        "b",
+                        BrokerHeaders.DELIVER_AT,
+                        BrokerHeaders.NEVER_MS),
                 DirectJobs.job("a", "a", BrokerHeaders.DELIVER_AT, BrokerHeaders.NEVER_MS),
                 DirectJobs.job("a", "a", BatchHeaders.MEMBER, "b".repeat(BatchHeaders.NAME_MAX + 1)),
                 DirectJobs.job("a", "a", BatchHeaders.MEMBER, "b", BrokerHeaders.EVERY, 1_000),

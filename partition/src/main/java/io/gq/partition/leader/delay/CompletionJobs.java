@@ -9,6 +9,8 @@ import io.gq.core.record.RecordHeaders;
 import io.gq.partition.machine.PartitionStateMachine;
 import io.gq.partition.state.delay.DelayEntry;
 import io.gq.partition.state.delay.DelayedBatch;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -88,6 +90,39 @@ public final class CompletionJobs {
             return CompletableFuture.completedFuture(null);
         }
         return proposer.submit(draft -> plan(draft, results)).thenCompose(this::deliver);
+    }
+
+    /** Cancels the completion jobs that are in the log now, and returns their number. */
+    public CompletableFuture<Long> cancelAll() {
+        long end = machine.appliedOffset();
+        return indexBelow(end).thenCompose(indexed -> cancelBetween(0, end));
+    }
+
+    private CompletableFuture<Long> cancelBetween(long from, long end) {
+        Page page = waiting(from, DelayDraft.RECORDS_MAX);
+        Deque<Long> offsets = new ArrayDeque<>(page.batches().headMap(end).keySet());
+        if (offsets.isEmpty()) {
+            return page.nextOffset() == 0 || page.nextOffset() >= end
+                    ? CompletableFuture.completedFuture(0L)
+                    : cancelBetween(page.nextOffset(), end);
+        }
+        return proposer.submit(draft -> cancel(draft, offsets))
+                .thenCompose(count -> cancelBetween(from, end).thenApply(rest -> count + rest));
+    }
+
+    private long cancel(DelayDraft draft, Deque<Long> offsets) {
+        PayloadReader reader = new PayloadReader(machine);
+        long count = 0;
+        while (!offsets.isEmpty() && !draft.isFull()) {
+            long offset = offsets.remove();
+            DelayEntry entry = machine.delays().read(index -> index.find(offset));
+            if (entry != null) {
+                draft.cancel(reader.read(entry), machine.features());
+                reader.trim();
+                count++;
+            }
+        }
+        return count;
     }
 
     /** Returns those that did not fit into the draft. */

@@ -109,7 +109,13 @@ record DelayRequests(PartitionStateMachine machine, DelayProposer proposer, Dela
                         checkStatusSupported();
                     }
                     ScheduleDefinition definition = ScheduleDefinition.of(name, partition, batch, skipIfOpen, outside);
-                    DelayEntry entry = definition.entry(machine.delays().read(index -> index.named(name)));
+                    DelayEntry replaced = machine.delays().read(index -> index.named(name));
+                    DelayEntry entry = definition.entry(
+                            replaced,
+                            replaced != null
+                                    && definition.hasJobOf(new PayloadReader(machine)
+                                            .read(replaced)
+                                            .record()));
                     draft.putCopy(entry, definition.first().record());
                     return entry;
                 })

@@ -6,14 +6,17 @@ import io.gq.core.record.BrokerHeaders;
 import io.gq.core.record.Compression;
 import io.gq.core.record.DelayedRecords;
 import io.gq.core.record.DelayedRecords.Delayed;
+import io.gq.core.record.Record;
 import io.gq.core.record.RecordBatch;
 import io.gq.core.record.RecordBatches;
+import io.gq.core.record.RecordHeaders;
 import io.gq.core.record.Repeat;
 import io.gq.core.service.ScheduleService.Status;
 import io.gq.partition.state.delay.DelayEntry;
 import io.gq.partition.state.delay.TimedBatch;
 import io.gq.partition.table.Encoder;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -63,8 +66,19 @@ record ScheduleDefinition(DelayEntry.Named named, Delayed first) {
         }
     }
 
-    /** Returns the schedule's entry. A replacement keeps the id, a pause and the last firing, and also the next firing if the timing is the same. */
-    DelayEntry entry(@Nullable DelayEntry replaced) {
+    /** Whether another definition's record has the same job id and key, or is no job either. */
+    boolean hasJobOf(Record other) {
+        String id = RecordHeaders.lastText(first.record().headers(), BrokerHeaders.ID);
+        return id.equals(RecordHeaders.lastText(other.headers(), BrokerHeaders.ID))
+                && (id.isEmpty() || Objects.equals(first.record().key(), other.key()));
+    }
+
+    /**
+     * Returns the schedule's entry. A replacement keeps the id and a pause, and also the next firing if the timing is the same.
+     *
+     * @param sameJob whether the last firing is kept too, from which the id of the last job is derived
+     */
+    DelayEntry entry(@Nullable DelayEntry replaced, boolean sameJob) {
         DelayEntry entry = new DelayEntry(
                 replaced == null ? DelayEntry.UNASSIGNED : replaced.id(),
                 first.dueMs(),
@@ -77,7 +91,9 @@ record ScheduleDefinition(DelayEntry.Named named, Delayed first) {
         if (replaced == null || before == null) {
             return entry;
         }
-        Status status = before.status().skipIfOpen(named.status().skipIfOpen());
+        Status status = sameJob
+                ? before.status().skipIfOpen(named.status().skipIfOpen())
+                : named.status().paused(before.status().paused());
         if (!before.timing().equals(named.timing())) {
             if (before.sequence() != 0 && status.skipIfOpen()) {
                 // Without the outcome of that firing, the next one would not know which job to wait for.

@@ -204,7 +204,7 @@ public record TimedBatch(
 
     private static boolean seals(Record record, BrokerHeaders asked, int number) {
         try {
-            return BatchHeaders.check(record.headers(), asked);
+            return BatchHeaders.check(record, asked);
         } catch (IllegalArgumentException e) {
             throw new InvalidRecordsException(ErrorCode.INVALID_REQUEST, number, String.valueOf(e.getMessage()), e);
         }

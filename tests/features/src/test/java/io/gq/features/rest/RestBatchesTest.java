@@ -98,6 +98,42 @@ class RestBatchesTest {
         assertThat(api.get(QUEUE + "/batches/long").toString()).contains("\"open\":1,\"completed\":6");
     }
 
+    private void sealWithOpenJobs(int batches) {
+        for (int i = 0; i < batches; i++) {
+            api.post(201, QUEUE + "/jobs", "{'batch':'b" + i + "'}");
+            api.post(201, QUEUE + "/batches/b" + i + "/seal", "{'type':'done'}");
+        }
+    }
+
+    @Test
+    void shouldRunNoCompletionJobBecauseOfAPurge(ClusterFixture cluster) {
+        sealWithOpenJobs(60);
+        var poll = api.start("POST", QUEUE + "/leases", "{'worker':'w','wait_ms':3000,'types':['done']}");
+        try (GqClient client = GqClient.connect(cluster.bootstrap())) {
+            assertThat(client.queues().purge("work")).isEqualTo(120);
+        }
+
+        assertThat(Api.parse(poll.join().body()).get("items")).isEmpty();
+        api.post(201, QUEUE + "/batches/b0/seal", "{'replace':true,'type':'done'}");
+        assertThat(lease("done").at("/batch_result/cancelled").asInt()).isEqualTo(1);
+        api.post(201, QUEUE + "/jobs", "{'batch':'rest'}");
+        api.post(201, QUEUE + "/batches/rest/seal", "{'type':'done'}");
+        assertThat(api.apply(QUEUE + "/purge", api.post(200, QUEUE + "/purge", "{'dry_run':true}")))
+                .isEqualTo(2);
+    }
+
+    @Test
+    void shouldNotCompleteTheBatchesOfADeletedQueue() {
+        sealWithOpenJobs(6);
+        api.send(204, "DELETE", QUEUE, "");
+        api.send(201, "PUT", QUEUE, "{'jobs':true}");
+        api.post(201, QUEUE + "/batches/new/seal", "{'type':'done'}");
+
+        assertThat(lease("done").at("/batch_result/batch").asText()).isEqualTo("new");
+        assertThat(api.get("/topics/work/schedules").get("items")).isEmpty();
+        assertThat(api.all(QUEUE + "/jobs?type=done", "/id")).containsExactly("new@completion");
+    }
+
     @Test
     void shouldNestBatchesInTheSdk(ClusterFixture cluster) {
         try (GqClient client = GqClient.connect(cluster.bootstrap());
@@ -155,6 +191,8 @@ class RestBatchesTest {
         }
         assertThat(api.all("/topics/work/named-schedules?limit=3", "/name")).containsExactly("a", "bb", "c", "d");
         api.post(404, "/topics/work/schedules/none/fire", "");
+        api.send(200, "PUT", "/topics/work/schedules/a", "{'cron':'@yearly','job':{'id':'other'}}");
+        assertThat(api.get("/topics/work/schedules/a").has("last_job_id")).isFalse();
         try (GqClient client = GqClient.connect(cluster.bootstrap())) {
             Schedules schedules = client.schedules();
             assertThat(schedules.pause("work", "c").paused()).isTrue();

@@ -1,6 +1,5 @@
 package io.gq.simulation.workload.batches;
 
-import io.gq.core.queue.JobEncoding;
 import io.gq.core.record.BatchHeaders;
 import io.gq.core.record.BrokerHeaders;
 import io.gq.simulation.workload.client.NewRecord;
@@ -37,7 +36,7 @@ final class PlannedBatch {
         for (int left = Draw.between(random, 0, 4); left > 0; left--) {
             first.add(member(partitions, random));
         }
-        String id = JobEncoding.completionId(name);
+        String id = BatchHeaders.completionId(name);
         NewRecord record = NewRecord.of(id, id)
                 .with(BrokerHeaders.ID, id)
                 .with(BrokerHeaders.DELIVER_AT, BrokerHeaders.NEVER_MS)
