@@ -30,7 +30,9 @@ public final class ConfigLoader {
     private static final Set<String> NOT_SETTINGS = Set.of(
             ContainerDefaults.HOST_VARIABLE,
             "GQ_CONFIG",
-            "GQ_HEAP", "GQ_HOME", "GQ_HTTP_URL",
+            "GQ_HEAP",
+            "GQ_HOME",
+            "GQ_HTTP_URL",
             "GQ_JAVA_OPTS",
             "GQ_JIT",
             "GQ_BOOTSTRAP",
