@@ -63,6 +63,14 @@ test('every acknowledged job ends with its result while a leader and a worker ar
       [['all@completion', 1]],
     );
     assert.equal((await queue.counts()).completed, acknowledged.size + 2);
+
+    // A new queue needs the dead broker, which is an outage to wait out and not a mistake.
+    await eventually(async () => {
+      const brokers = await rest('GET', '/brokers', undefined, urlOf((leader % 3) + 1));
+      return brokers.items.some(({ alive }: { alive: boolean }) => !alive);
+    });
+    const fresh = connect(t, 'drill-new', { urls, retryForMs: 2_000 });
+    await assert.rejects(fresh.enqueue('double', 1), { retriable: true, message: /replicas: 3/ });
     await queue.close();
   } finally {
     await run('scripts/stop-cluster.sh', ['--dir', 'cluster']);

@@ -91,3 +91,8 @@ def test_acknowledged_jobs_survive_a_paused_broker_a_killed_leader_and_a_killed_
         ]
     assert sorted(job.id for job in client.list_jobs(type="summary")) == ["all@completion", "early@completion"]
     assert BROKERS[observer].depth(queue)["acknowledged"] == len(acknowledged) + 3
+
+    # A new queue needs the dead broker, which is an outage to wait out and not a mistake.
+    eventually(lambda: not all(broker["alive"] for broker in BROKERS[observer].api("GET", "/brokers")["items"]))
+    with pytest.raises(gq.UnavailableError, match="replicas: 3"):
+        gq.Client(f"{queue}-new", url=BROKERS[observer].url, retry_timeout=2).enqueue("square", 1)
