@@ -53,7 +53,8 @@ for port in "$redis_port" "$(http_port 1)"; do
   port_free "$port" || fail "port $port is in use; choose other ports with --port-offset"
 done
 
-work=$(mktemp -d) workers=() servers=()
+mkdir -p "$GQ_ROOT/target"
+work=$(mktemp -d "$GQ_ROOT/target/bench-python.XXXXXX") workers=() servers=() # /tmp may be in memory, where a sync costs nothing
 clean_up() {
   local status=$?
   [ "$status" -eq 0 ] || tail -v -n 20 "$work"/*.log >&2 || true
