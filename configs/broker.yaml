@@ -50,6 +50,15 @@ security:
   mode: open
   # A file with the password of the first superuser, admin. It is read only while the cluster has no superuser.
   admin_password_file: ""
+  # How the broker reaches the identity providers that gq-admin set-issuer adds.
+  oidc:
+    # Certificates (PEM) that verify providers, in addition to the system trust store.
+    ca_file: ""
+    # A file with a token for the server of bearer_url, such as the service-account token that Kubernetes requires for its
+    # signing keys. It is read before each request.
+    bearer_file: ""
+    # The token in bearer_file is sent only to URLs with this scheme, host and port.
+    bearer_url: https://kubernetes.default.svc
 
 # Five listeners always exist: grpc (clients and brokers), raft (partitions), raft_replicated (partitions of topics with
 # durability=replicated), controller (Raft for the cluster metadata) and http (monitoring, API, console). A listener
@@ -112,8 +121,8 @@ server:
   connections_max: 10000
   # Maximum number of concurrent calls per connection.
   calls_per_connection_max: 256
-  # Maximum size of a call's headers.
-  header_bytes_max: 8KB
+  # Maximum size of a call's headers. A JWT with many groups needs up to 30KB.
+  header_bytes_max: 32KB
   # A connection with no calls is closed after this long.
   connection_idle_timeout: 30m
   # Idle time after which the broker sends a keepalive ping. Values below 10s are treated as 10s.

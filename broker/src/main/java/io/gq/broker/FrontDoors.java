@@ -2,6 +2,7 @@ package io.gq.broker;
 
 import io.gq.broker.admin.AdminEndpoint;
 import io.gq.broker.admin.DiagnosticsEndpoint;
+import io.gq.broker.admin.IssuersEndpoint;
 import io.gq.broker.admin.SecurityEndpoint;
 import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.config.Listener;
@@ -94,6 +95,7 @@ final class FrontDoors {
         List<BindableService> endpoints = new ArrayList<>(List.of(
                 new AdminEndpoint(node.services(), node.operators(), authorizer, threads.calls()),
                 new LoginEndpoint(logins, runtime.scheduler()),
+                new IssuersEndpoint(node.security().issuers()),
                 new SecurityEndpoint(node.security().admin(), node.quotas().tenants()::usage),
                 new GroupsEndpoint(node.services().groups()),
                 node.maintenance().configEndpoint(),

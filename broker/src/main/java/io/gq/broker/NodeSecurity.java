@@ -12,6 +12,7 @@ import io.gq.broker.node.BrokerRuntime;
 import io.gq.broker.security.AclAuthorizer;
 import io.gq.broker.security.CertificateNames;
 import io.gq.broker.security.InitialSecurity;
+import io.gq.broker.security.IssuerAdmin;
 import io.gq.broker.security.Logins;
 import io.gq.broker.security.PasswordHasher;
 import io.gq.broker.security.SecurityAdmin;
@@ -61,6 +62,7 @@ final class NodeSecurity {
     private final AuditSink audit;
     private final Logins.Environment env;
     private final SecurityState state;
+    private final NodeIssuers issuers;
     private final Logins logins;
     private final Authorizer authorizer;
     private final boolean peersSecured;
@@ -112,7 +114,8 @@ final class NodeSecurity {
                 runtime.scheduler(),
                 new PasswordHasher(runtime.threads().passwords(), runtime.random()),
                 audit);
-        logins = new Logins(env, state, certificateNames());
+        issuers = new NodeIssuers(runtime, state);
+        logins = new Logins(env, state, certificateNames(), issuers.verifier());
         runtime.live().onChange(BrokerConfig::peerIdentities, names -> state.changed());
         authorizer = authorizers.apply(
                 new AclAuthorizer(state, !config.peerIdentities().isEmpty(), audit));
@@ -168,7 +171,12 @@ final class NodeSecurity {
                 this::peerIdentities,
                 peersSecured ? Optional.empty() : Optional.of(SecurityConfig.PEER_REQUIREMENTS),
                 exposed);
-        return new SecurityServices(logins, authorizer, new SecurityAdmin(env, settings, state, changes), audit);
+        return new SecurityServices(
+                logins,
+                authorizer,
+                new SecurityAdmin(env, settings, state, changes),
+                new IssuerAdmin(env, state, changes, issuers.keys(), issuers.verifier()),
+                audit);
     }
 
     private void initialize(InitialSecurity initial) {
@@ -201,6 +209,9 @@ final class NodeSecurity {
         if (image != seen) {
             seen = image;
             state.changed();
+        }
+        if (ready) {
+            issuers.follow();
         }
         if (ready && image.mode() != marked) {
             report(image);

@@ -53,8 +53,10 @@ import io.gq.cli.scaling.RebalanceCommand;
 import io.gq.cli.scaling.RemoveBrokerCommand;
 import io.gq.cli.scaling.UndrainCommand;
 import io.gq.cli.security.AlterUserCommand;
+import io.gq.cli.security.CheckTokenCommand;
 import io.gq.cli.security.CreateTokenCommand;
 import io.gq.cli.security.CreateUserCommand;
+import io.gq.cli.security.DeleteIssuerCommand;
 import io.gq.cli.security.DeleteQuotaCommand;
 import io.gq.cli.security.DeleteTenantCommand;
 import io.gq.cli.security.DeleteUserCommand;
@@ -63,12 +65,14 @@ import io.gq.cli.security.DisableUserCommand;
 import io.gq.cli.security.EnableUserCommand;
 import io.gq.cli.security.GrantCommand;
 import io.gq.cli.security.ListAclsCommand;
+import io.gq.cli.security.ListIssuersCommand;
 import io.gq.cli.security.ListQuotasCommand;
 import io.gq.cli.security.ListTenantsCommand;
 import io.gq.cli.security.ListTokensCommand;
 import io.gq.cli.security.ListUsersCommand;
 import io.gq.cli.security.RevokeCommand;
 import io.gq.cli.security.RevokeTokenCommand;
+import io.gq.cli.security.SetIssuerCommand;
 import io.gq.cli.security.SetPasswordCommand;
 import io.gq.cli.security.SetQuotaCommand;
 import io.gq.cli.security.SetSecurityModeCommand;
@@ -192,6 +196,10 @@ public final class GqAdmin {
                 .add(SetTenantCommand.class)
                 .add(ListTenantsCommand.class)
                 .add(DeleteTenantCommand.class)
+                .add(SetIssuerCommand.class)
+                .add(ListIssuersCommand.class)
+                .add(DeleteIssuerCommand.class)
+                .add(CheckTokenCommand.class)
                 .add(DescribeSecurityCommand.class)
                 .add(SetSecurityModeCommand.class)
                 .add(AuditCommand.class)

@@ -1,6 +1,10 @@
 package io.gq.client;
 
 import io.gq.core.security.SecurityNames;
+import io.gq.core.security.Tokens;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.function.Supplier;
 
 /** A password or token with which a client logs in. For a client certificate, see {@link ClientTls#showing}. */
 public sealed interface Credentials {
@@ -10,9 +14,25 @@ public sealed interface Credentials {
         return new Password(user, password);
     }
 
-    /** Logs in with an API token, which the client sends only over TLS or loopback. */
+    /** Logs in with an API token or a JWT, which the client sends only over TLS or loopback. For tokens that expire, see {@link #bearer}. */
     static Credentials token(String token) {
         return new Bearer(token);
+    }
+
+    /**
+     * Logs in with tokens that expire, such as those of a {@link ClientCredentialsGrant}. The client calls the source on a thread of its own,
+     * at first use and after 70 to 85 percent of each JWT's remaining lifetime, and renews its connections without interrupting their calls.
+     *
+     * <p>If the source throws, the client retries it and keeps the previous token. Once that has expired, calls retry until their timeouts,
+     * unless the source threw a {@link GqException} that is not retriable.
+     */
+    static Credentials bearer(Supplier<String> source) {
+        return new Renewed(source, Duration.ofHours(1));
+    }
+
+    /** Logs in with the token in a file that is rewritten before the token expires, as Kubernetes does. It is read at least every 5 seconds. */
+    static Credentials tokenFile(Path file) {
+        return new Renewed(new TokenFile(file), Duration.ofSeconds(5));
     }
 
     /** See {@link #password}. */
@@ -35,10 +55,7 @@ public sealed interface Credentials {
     /** See {@link #token}. */
     record Bearer(String token) implements Credentials {
         public Bearer {
-            if (!token.matches("gq_[0-9a-f]+_[0-9a-f]+")) {
-                throw new IllegalArgumentException(
-                        "The token must have the form gq_ID_SECRET, as printed by gq-admin create-token.");
-            }
+            Tokens.check(token);
         }
 
         @Override
@@ -46,4 +63,11 @@ public sealed interface Credentials {
             return "Bearer";
         }
     }
+
+    /**
+     * See {@link #bearer}.
+     *
+     * @param intervalMax the longest time between two calls of the source
+     */
+    record Renewed(Supplier<String> source, Duration intervalMax) implements Credentials {}
 }

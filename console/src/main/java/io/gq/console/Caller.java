@@ -57,8 +57,7 @@ sealed interface Caller {
 
         @Override
         public Principal principal() {
-            Principal user = session.login().principal();
-            return new Principal(user.type(), user.name(), user.method(), user.tokenId(), origin);
+            return session.login().principal().at(origin);
         }
 
         @Override

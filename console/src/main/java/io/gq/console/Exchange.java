@@ -11,6 +11,7 @@ import io.gq.console.http.Routes;
 import io.gq.core.BrokerException;
 import io.gq.core.quota.Delay;
 import io.gq.core.quota.Quotas;
+import io.gq.core.security.LoginLapsedException;
 import io.gq.core.service.LargeCharge;
 import io.gq.core.service.Principal;
 import io.gq.core.time.Scheduler;
@@ -79,8 +80,11 @@ final class Exchange implements Request {
         watch = caller.onEnd(this::interrupt);
     }
 
-    /** The handler of a change reports its own result, because the change may have been applied. */
+    /** The handler of a change reports its own result, because the change may have been applied. The expiry of a JWT ends only event streams. */
     private void interrupt(BrokerException reason) {
+        if (reason instanceof LoginLapsedException && !route.path().equals(Routes.EVENTS)) {
+            return;
+        }
         if (route.method().equals("GET")) {
             loop.runOnContext(none -> {
                 HttpServerResponse response = context.response();

@@ -84,7 +84,7 @@ class ApiAccessTest {
                 new HttpEnvironment(
                         new NodeId(1),
                         () -> "cluster",
-                        new SecurityServices(new FakeAuthentication(), null, null, AuditSink.NONE),
+                        new SecurityServices(new FakeAuthentication(), null, null, null, AuditSink.NONE),
                         new ClientConnections(InstantSource.system()),
                         quotas,
                         System::nanoTime,

@@ -79,7 +79,7 @@ class LoginTest {
                 new HttpEnvironment(
                         new NodeId(2),
                         () -> clusterId,
-                        new SecurityServices(authentication, null, null, audited::add),
+                        new SecurityServices(authentication, null, null, null, audited::add),
                         new ClientConnections(InstantSource.system()),
                         Quotas.unmetered(nanoTime::get),
                         nanoTime::get,

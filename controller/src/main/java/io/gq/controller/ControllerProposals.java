@@ -10,6 +10,7 @@ import io.gq.controller.image.Wire;
 import io.gq.controller.placement.BrokerLoad;
 import io.gq.controller.placement.Candidate;
 import io.gq.controller.placement.ReplicaPlacer;
+import io.gq.controller.security.SecurityControl;
 import io.gq.controller.topic.CompactionRules;
 import io.gq.controller.topic.ConfigsInForce;
 import io.gq.controller.topic.TopicConfig;
@@ -133,14 +134,13 @@ public final class ControllerProposals {
     /**
      * The change is not tried on the image, which may not yet show a user that was just created through another broker.
      *
-     * @throws BrokerException UNSUPPORTED_VERSION below feature level 3
+     * @throws BrokerException UNSUPPORTED_VERSION below the feature level that the change needs
      */
     public Proposal changeSecurity(ClusterImage image, SecurityCommand change) {
+        int level = SecurityControl.needs(change).level();
         ControllerCommand.Builder command =
-                command(image).setNeedsFeatureLevel(Feature.SECURITY.level()).setChangeSecurity(change);
-        return image.featureLevel() < Feature.SECURITY.level()
-                ? propose(image, command)
-                : new Proposal(command.build(), image);
+                command(image).setNeedsFeatureLevel(level).setChangeSecurity(change);
+        return image.featureLevel() < level ? propose(image, command) : new Proposal(command.build(), image);
     }
 
     /** @throws BrokerException UNSUPPORTED_VERSION below feature level 3 */

@@ -66,13 +66,14 @@ public enum ErrorCode {
     // 1500: permission.
     UNAUTHENTICATED(1500, Kind.FATAL, "connect with valid credentials"),
     UNAUTHORIZED(1501, Kind.FATAL, "use an identity that is permitted to perform this operation"),
-    LOGIN_EXPIRED(1502, Kind.RETRIABLE, "log in again with SCRAM; the SDK does this automatically"),
+    LOGIN_EXPIRED(1502, Kind.RETRIABLE, "log in again with SCRAM or a new JWT; the SDK does this automatically"),
     UNKNOWN_USER(1503, Kind.NOT_FOUND, "see gq-admin list-users"),
     USER_EXISTS(1504, Kind.FATAL, "choose another name, or see gq-admin alter-user"),
     UNKNOWN_TOKEN(1505, Kind.NOT_FOUND, "see gq-admin list-tokens"),
     UNKNOWN_TENANT(1506, Kind.NOT_FOUND, "see gq-admin list-tenants"),
     SECURITY_CHANGE_REJECTED(1507, Kind.FATAL, "see docs/security/access.md"),
     TENANT_LIMIT_EXCEEDED(1508, Kind.FATAL, "delete topics or lower their retention, or see gq-admin set-tenant"),
+    UNKNOWN_ISSUER(1509, Kind.NOT_FOUND, "see gq-admin list-issuers"),
 
     // 1600: consumer groups.
     UNKNOWN_GROUP(1600, Kind.NOT_FOUND, "see gq-admin list-groups"),

@@ -37,13 +37,17 @@ final class Options {
                 s.list("peer_identities", "", Function.identity(), "a list of certificate names"),
                 s.section(() -> new SecurityConfig(
                         s.choice("security.mode", SecurityMode.OPEN),
-                        s.optionalText("security.admin_password_file").map(Path::of))),
+                        s.optionalText("security.admin_password_file").map(Path::of),
+                        new OidcConfig(
+                                s.optionalText("security.oidc.ca_file").map(Path::of),
+                                s.optionalText("security.oidc.bearer_file").map(Path::of),
+                                s.text("security.oidc.bearer_url", "https://kubernetes.default.svc")))),
                 s.size("max_message_size", "1MB"),
                 listeners(s),
                 s.section(() -> new ServerConfig(
                         s.integer("server.connections_max", 10_000),
                         s.integer("server.calls_per_connection_max", 256),
-                        s.size("server.header_bytes_max", "8KB"),
+                        s.size("server.header_bytes_max", "32KB"),
                         s.duration("server.connection_idle_timeout", "30m"),
                         s.duration("server.keepalive_interval", "30s"),
                         s.duration("server.keepalive_timeout", "10s"),

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The initial security state of a cluster. Each setting takes effect once; after that, the controller's state applies. */
-public record SecurityConfig(SecurityMode mode, Optional<Path> adminPasswordFile) {
+/** The security settings. The mode and the password file take effect once; after that, the controller's state applies. */
+public record SecurityConfig(SecurityMode mode, Optional<Path> adminPasswordFile, OidcConfig oidc) {
 
     /** What {@link #securesPeers} requires, for messages. */
     public static final String PEER_REQUIREMENTS =

@@ -73,7 +73,7 @@ final class CallGate implements ServerInterceptor {
                             : start(connection.withPrincipal(caller), call, headers, next);
                 }
                 case CLIENT, OPERATOR -> {
-                    CompletableFuture<ConnectionSessions.Shared> login = sessions.acquire(headers);
+                    CompletableFuture<SharedSession> login = sessions.acquire(headers);
                     if (!login.isDone() || login.isCompletedExceptionally()) {
                         Answers.whenDone(login, (none, failure) -> refuse(call, Objects.requireNonNull(failure)));
                         yield new ServerCall.Listener<>() {};
@@ -88,14 +88,14 @@ final class CallGate implements ServerInterceptor {
     }
 
     private <Q, A> ServerCall.Listener<Q> startInSession(
-            ConnectionSessions.Shared shared,
+            SharedSession shared,
             MethodTable.Access access,
             Connection connection,
             ServerCall<Q, A> call,
             Metadata headers,
             ServerCallHandler<Q, A> next) {
         try {
-            Principal caller = shared.session().principal();
+            Principal caller = shared.principal();
             connection.client().identify(caller, headers.get(USER_AGENT));
             authorizer.admit(caller);
             if (access == MethodTable.Access.OPERATOR) {

@@ -1,6 +1,8 @@
 package io.gq.broker.grpc;
 
 import io.gq.broker.security.Logins;
+import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
 import io.gq.core.security.SecurityMode;
 import io.gq.core.security.Session;
 import io.gq.core.service.Origin;
@@ -19,16 +21,24 @@ final class ConnectionSessions implements AutoCloseable {
 
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
+    /** Links a client's successive tokens, so that it does not renew the calls of someone who stole one and uses the same proxy. */
+    private static final Metadata.Key<String> LOGIN_ID =
+            Metadata.Key.of("gq-login-id", Metadata.ASCII_STRING_MARSHALLER);
+
     static final Attributes.Key<ConnectionSessions> ATTRIBUTE = Attributes.Key.create("gq-sessions");
 
     private static final String BEARER = "Bearer ";
     private static final int CACHED_MAX = 1024;
+    private static final int LOGIN_ID_LENGTH_MAX = 64;
+
+    /** At most one component is set. The connection's own session has neither. */
+    private record Key(String loginId, String bearer) {}
 
     private final Logins logins;
     private final Origin origin;
     private final Optional<X509Certificate> certificate;
-    /** By header value, in access order. The connection's own session has the empty key. */
-    private final Map<String, Shared> cached = new LinkedHashMap<>(4, 0.75f, true);
+    /** In access order. */
+    private final Map<Key, SharedSession> cached = new LinkedHashMap<>(4, 0.75f, true);
 
     private boolean closed;
 
@@ -44,62 +54,55 @@ final class ConnectionSessions implements AutoCloseable {
     }
 
     /** Returns the session of a call, which must release it. A successful result is already complete. */
-    synchronized CompletableFuture<Shared> acquire(Metadata headers) {
+    synchronized CompletableFuture<SharedSession> acquire(Metadata headers) {
         String header = Objects.requireNonNullElse(headers.get(AUTHORIZATION), "");
-        // A proxy may add credentials of its own, which an open cluster has always ignored.
         String value = header.regionMatches(true, 0, BEARER, 0, BEARER.length())
                 ? header.substring(BEARER.length()).strip()
                 : "";
-        String key = value.startsWith("gq") || logins.mode() == SecurityMode.ENFORCED ? value : "";
-        Shared known = cached.get(key);
-        if (known != null && known.session.ended().isEmpty()) {
-            known.users++;
+        String loginId = Objects.requireNonNullElse(headers.get(LOGIN_ID), "");
+        return acquire(value.isEmpty() || loginId.isEmpty() ? new Key("", value) : new Key(loginId, ""), value);
+    }
+
+    private CompletableFuture<SharedSession> acquire(Key key, String value) {
+        SharedSession known = cached.get(key);
+        if (known != null && known.acquire(value)) {
             return CompletableFuture.completedFuture(known);
         }
-        CompletableFuture<Session> login = key.isEmpty()
-                ? CompletableFuture.completedFuture(logins.connect(origin, certificate))
-                : logins.bearer(origin, key);
-        return login.thenApply(session -> cache(key, session));
+        if (value.isEmpty()) {
+            return CompletableFuture.completedFuture(share(key, value, logins.connect(origin, certificate)));
+        }
+        // A proxy may add credentials of its own, which an open cluster has always ignored.
+        if (logins.mode() != SecurityMode.ENFORCED && !logins.recognizes(value)) {
+            return acquire(new Key("", ""), "");
+        }
+        if (key.loginId().length() > LOGIN_ID_LENGTH_MAX) {
+            throw new BrokerException(
+                    ErrorCode.INVALID_REQUEST,
+                    "length of gq-login-id: " + key.loginId().length() + " (expected: <= " + LOGIN_ID_LENGTH_MAX + ")");
+        }
+        return logins.bearer(origin, value).thenApply(session -> share(key, value, session));
     }
 
     @Override
     public synchronized void close() {
         closed = true;
-        cached.values().forEach(Shared::release);
+        cached.values().forEach(SharedSession::release);
         cached.clear();
     }
 
-    private synchronized Shared cache(String key, Session session) {
-        Shared shared = new Shared(session);
+    private synchronized SharedSession share(Key key, String value, Session session) {
+        SharedSession known = cached.get(key);
+        if (known != null && known.renew(value, session)) {
+            return known;
+        }
+        SharedSession shared = SharedSession.open(value, session);
         if (!closed) {
-            shared.users++;
-            Optional.ofNullable(cached.put(key, shared)).ifPresent(Shared::release);
+            shared.retain();
+            Optional.ofNullable(cached.put(key, shared)).ifPresent(SharedSession::release);
         }
         if (cached.size() > CACHED_MAX) {
             cached.remove(cached.keySet().iterator().next()).release();
         }
         return shared;
-    }
-
-    /** A session that stays open while a call uses it or the cache holds it. */
-    final class Shared {
-        private final Session session;
-        private int users = 1;
-
-        private Shared(Session session) {
-            this.session = session;
-        }
-
-        Session session() {
-            return session;
-        }
-
-        void release() {
-            synchronized (ConnectionSessions.this) {
-                if (--users == 0) {
-                    session.close();
-                }
-            }
-        }
     }
 }

@@ -3,24 +3,30 @@ package io.gq.broker.grpc;
 import io.gq.broker.config.Listener;
 import io.gq.broker.wire.ErrorMapping;
 import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
+import io.gq.core.security.LoginLapsedException;
 import io.gq.core.time.Scheduler;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.Objects;
 
-/** A call that fails as soon as its session ends. Its handler sees a cancellation, and anything it sends afterwards is dropped. */
+/**
+ * A call that fails as soon as its session ends. Its handler sees a cancellation, and anything it sends afterwards is dropped. The expiry of a
+ * JWT ends only streams.
+ */
 final class SessionCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
-    private final ConnectionSessions.Shared shared;
+    private final SharedSession shared;
     private volatile Scheduler.Cancellable watch = () -> {};
     private volatile boolean terminated;
     private boolean closed;
 
-    SessionCall(ServerCall<Q, A> call, ConnectionSessions.Shared shared) {
+    SessionCall(ServerCall<Q, A> call, SharedSession shared) {
         super(call);
         this.shared = shared;
     }
@@ -33,7 +39,7 @@ final class SessionCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
     /** Starts to watch the session, and releases it when the call is over. */
     Listener<Q> watch(Listener<Q> handler) {
-        watch = shared.session().onEnd(this::terminate);
+        watch = shared.onEnd(this::terminate);
         return new SimpleForwardingServerCallListener<>(handler) {
             @Override
             public void onMessage(Q message) {
@@ -90,10 +96,17 @@ final class SessionCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     }
 
     private synchronized void terminate(BrokerException cause) {
-        if (!closed) {
-            terminated = true;
-            fail(delegate(), cause);
+        boolean unary = getMethodDescriptor().getType() == MethodDescriptor.MethodType.UNARY;
+        if (closed || terminated || (unary && cause instanceof LoginLapsedException)) {
+            return;
         }
+        terminated = true;
+        // The client repeats a call that fails with LOGIN_EXPIRED, but this one may have been applied.
+        fail(
+                delegate(),
+                unary && cause.code() == ErrorCode.LOGIN_EXPIRED
+                        ? new BrokerException(ErrorCode.OUTCOME_UNKNOWN, String.valueOf(cause.getMessage()))
+                        : cause);
     }
 
     private void release() {

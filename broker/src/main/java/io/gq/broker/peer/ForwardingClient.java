@@ -78,6 +78,7 @@ public final class ForwardingClient implements Peers, AutoCloseable {
                 .setPrincipalName(principal.name())
                 .setLoginMethod(principal.method().name())
                 .setTokenId(principal.tokenId())
+                .addAllRoles(principal.roles())
                 .setListener(principal.origin().listener())
                 .setAddress(principal.origin().address())
                 .setEncrypted(principal.origin().encrypted())

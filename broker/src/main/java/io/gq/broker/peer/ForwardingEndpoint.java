@@ -66,6 +66,7 @@ public final class ForwardingEndpoint extends ForwardingGrpc.ForwardingImplBase 
                 request.getPrincipalName(),
                 request.getLoginMethod().isEmpty() ? LoginMethod.NONE : LoginMethod.valueOf(request.getLoginMethod()),
                 request.getTokenId(),
-                new Origin(request.getListener(), request.getAddress(), request.getEncrypted()));
+                new Origin(request.getListener(), request.getAddress(), request.getEncrypted()),
+                request.getRolesList());
     }
 }

@@ -9,6 +9,7 @@ import io.gq.core.security.AuditSink;
 import io.gq.core.security.Operation;
 import io.gq.core.security.Resource;
 import io.gq.core.security.ResourceType;
+import io.gq.core.security.SecurityMode;
 import io.gq.core.security.Tenant;
 import io.gq.core.service.LoginMethod;
 import io.gq.core.service.Principal;
@@ -27,11 +28,20 @@ final class AdminRights {
     private final boolean superuserExists;
     private final AuditSink audit;
 
-    AdminRights(SecurityImage image, Principal caller, AuditSink audit) {
+    private AdminRights(SecurityImage image, Principal caller, AuditSink audit) {
         this.caller = caller;
         this.grants = new Grants(image, caller);
         this.superuserExists = image.hasSuperuser();
         this.audit = audit;
+    }
+
+    /** @throws BrokerException NOT_READY, or UNAUTHENTICATED if an enforced cluster does not admit the caller */
+    static AdminRights of(SecurityState state, Principal caller, AuditSink audit) {
+        SecurityImage image = state.readyImage();
+        if (image.mode() == SecurityMode.ENFORCED && !new Grants(image, caller).authenticated()) {
+            throw AclAuthorizer.loginRequired(caller);
+        }
+        return new AdminRights(image, caller, audit);
     }
 
     boolean privileged() {
@@ -72,12 +82,12 @@ final class AdminRights {
         return grants.authenticated() ? grants.tenant() : Optional.empty();
     }
 
-    /** A stolen token must not be exchanged for a credential that outlives it. */
+    /** A token must not be exchanged for a credential that outlives its revocation, or its user's removal at the provider. */
     void requireNoToken(String action) {
-        if (caller.method() == LoginMethod.TOKEN) {
+        if (caller.method() == LoginMethod.TOKEN || caller.method() == LoginMethod.OIDC) {
             throw deny(
                     action,
-                    "A caller who logged in with a token cannot create credentials. Log in with a password or certificate.");
+                    "A caller who logged in with a token or through an identity provider cannot create credentials. Log in with a password or certificate.");
         }
     }
 

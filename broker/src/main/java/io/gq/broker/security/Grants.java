@@ -30,7 +30,7 @@ final class Grants {
 
     private final SecurityImage image;
     private final Principal principal;
-    /** A certificate's name needs no user record. */
+    /** The name in a certificate or a JWT needs no user record. */
     private final @Nullable User user;
 
     Grants(SecurityImage image, Principal principal) {
@@ -43,7 +43,10 @@ final class Grants {
 
     boolean authenticated() {
         if (user == null) {
-            return principal.isBroker() || principal.method() == LoginMethod.CERTIFICATE;
+            // A certificate must not claim the name of a provider's user.
+            LoginMethod needed =
+                    image.issuerOf(principal.name()).isPresent() ? LoginMethod.OIDC : LoginMethod.CERTIFICATE;
+            return principal.isBroker() || principal.method() == needed;
         }
         return !user.disabled() && (principal.method() != LoginMethod.CERTIFICATE || user.certificateLogin());
     }
@@ -128,9 +131,7 @@ final class Grants {
         List<String> names = new ArrayList<>();
         names.add(Acl.USER + principal.name());
         names.add(ANY_USER);
-        if (user != null) {
-            user.roles().forEach(role -> names.add(Acl.ROLE + role));
-        }
+        (user == null ? principal.roles() : user.roles()).forEach(role -> names.add(Acl.ROLE + role));
         return names;
     }
 

@@ -2,15 +2,16 @@ package io.gq.broker.security;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.gq.broker.security.oidc.TokenVerifier;
 import io.gq.controller.image.Account;
 import io.gq.controller.image.SecurityImage;
 import io.gq.controller.image.StoredToken;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
-import io.gq.core.security.AuditEvent;
 import io.gq.core.security.AuditEvent.Outcome;
 import io.gq.core.security.AuditSink;
 import io.gq.core.security.AuthenticationService;
+import io.gq.core.security.JwtText;
 import io.gq.core.security.Passwords;
 import io.gq.core.security.ScramCredential;
 import io.gq.core.security.ScramExchange;
@@ -32,6 +33,7 @@ import java.util.HexFormat;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +44,6 @@ public final class Logins implements AuthenticationService {
     /** How long a ticket can start sessions. Those it has started continue. */
     public static final Duration TICKET_LIFETIME = Duration.ofHours(1);
 
-    private static final Duration FAILURE_DELAY = Duration.ofMillis(100);
     private static final int NONCE_BYTES = 18;
 
     /** @param random a secure generator */
@@ -54,13 +55,19 @@ public final class Logins implements AuthenticationService {
     private final CertificateNames certificates;
     private final Sessions sessions;
     private final Tickets tickets;
+    private final LoginResults results;
+    private final TokenVerifier verifier;
+    private final JwtLogins jwts;
 
-    public Logins(Environment env, SecurityState state, CertificateNames certificates) {
+    public Logins(Environment env, SecurityState state, CertificateNames certificates, TokenVerifier verifier) {
         this.env = env;
         this.state = state;
         this.certificates = certificates;
         this.sessions = new Sessions(state, env.clock(), env.scheduler(), env.audit());
         this.tickets = new Tickets(env.clock(), env.random());
+        this.results = new LoginResults(env.audit(), env.scheduler());
+        this.verifier = verifier;
+        this.jwts = new JwtLogins(verifier, state, sessions, results);
     }
 
     public int sessionCount() {
@@ -92,13 +99,13 @@ public final class Logins implements AuthenticationService {
         String method = principal.isAnonymous() ? "anonymous" : "certificate";
         Optional<String> objection = connectionObjection(principal);
         if (objection.isPresent()) {
-            audit(Outcome.FAILURE, principal, method, objection.get());
-            throw principal.isAnonymous() ? AclAuthorizer.loginRequired(principal) : wrongCredentials();
+            results.audit(Outcome.FAILURE, principal, method, objection.get());
+            throw principal.isAnonymous() ? AclAuthorizer.loginRequired(principal) : LoginResults.wrongCredentials();
         }
         if (mode == SecurityMode.OBSERVE && !new Grants(state.image(), principal).authenticated()) {
-            audit(Outcome.OBSERVED, principal, method, "not logged in");
+            results.audit(Outcome.OBSERVED, principal, method, "not logged in");
         } else if (!principal.isAnonymous()) {
-            audit(Outcome.SUCCESS, principal, method, "");
+            results.audit(Outcome.SUCCESS, principal, method, "");
         }
         return sessions.open(
                 principal, Optional.empty(), () -> reclassified.get().or(() -> connectionObjection(principal)));
@@ -124,16 +131,24 @@ public final class Logins implements AuthenticationService {
 
     @Override
     public CompletableFuture<Session> token(Origin origin, String text) {
+        return token(origin, text, jwts::afterFetch);
+    }
+
+    private CompletableFuture<Session> token(
+            Origin origin, String text, BiFunction<Origin, String, CompletableFuture<Session>> jwt) {
         return attempt(() -> {
             requireConfidential(origin, "token");
             SecurityImage image = state.readyImage();
+            if (JwtText.matches(text)) {
+                return jwt.apply(origin, text);
+            }
             Token token = TokenText.id(text)
                     .flatMap(image::token)
                     .filter(stored -> MessageDigest.isEqual(stored.textSha256().toByteArray(), TokenText.sha256(text)))
                     .map(StoredToken::token)
                     .orElse(null);
             if (token == null) {
-                return reject(Principal.anonymous(origin), "token", "unknown token");
+                return results.reject(Principal.anonymous(origin), "token", "unknown token");
             }
             Principal principal = new Principal(Principal.USER, token.owner(), LoginMethod.TOKEN, token.id(), origin);
             Supplier<Optional<String>> objection = () -> userObjection(token.owner())
@@ -141,19 +156,24 @@ public final class Logins implements AuthenticationService {
             Optional<String> failure = unless(!token.expired(env.clock().millis()), "the token has expired")
                     .or(objection);
             if (failure.isPresent()) {
-                return reject(principal, "token", failure.get());
+                return results.reject(principal, "token", failure.get());
             }
-            audit(Outcome.SUCCESS, principal, "token", "");
+            results.audit(Outcome.SUCCESS, principal, "token", "");
             Optional<Instant> expiry =
                     Optional.of(token.expiresMs()).filter(ms -> ms != 0).map(Instant::ofEpochMilli);
             return CompletableFuture.completedFuture(sessions.open(principal, expiry, objection));
         });
     }
 
-    /** Accepts a token or a ticket. A ticket that is not valid fails with LOGIN_EXPIRED. If successful, the result is already complete. */
+    /** Whether a bearer value is meant for this cluster, rather than for a proxy in front of it. */
+    public boolean recognizes(String value) {
+        return value.startsWith("gq") || verifier.recognizes(value);
+    }
+
+    /** Accepts a token, a JWT or a ticket. A ticket that is not valid fails with LOGIN_EXPIRED. If successful, the result is already complete. */
     public CompletableFuture<Session> bearer(Origin origin, String value) {
         if (!value.startsWith(Tickets.PREFIX)) {
-            return token(origin, value);
+            return token(origin, value, jwts::now);
         }
         return attempt(() -> CompletableFuture.completedFuture(tickets.verify(value, origin, state.readyImage())
                 .map(holder -> passwordSession(origin, holder.user(), holder.credential()))
@@ -198,7 +218,7 @@ public final class Logins implements AuthenticationService {
             ScramServer challenged = server;
             server = null; // one guess per challenge
             if (challenged == null) {
-                return reject(Principal.anonymous(origin), mechanism.saslName(), "unexpected SCRAM message");
+                return results.reject(Principal.anonymous(origin), mechanism.saslName(), "unexpected SCRAM message");
             }
             Optional<String> serverFinal = challenged.verify(clientFinal);
             return conclude(
@@ -223,14 +243,14 @@ public final class Logins implements AuthenticationService {
             Origin origin, String method, String user, ScramCredential credential, boolean proved) {
         if (state.image().account(user).isEmpty()) {
             // The name is not audited, because it may be a password that was typed into the wrong field.
-            return reject(Principal.anonymous(origin), method, "unknown user");
+            return results.reject(Principal.anonymous(origin), method, "unknown user");
         }
         Principal principal = new Principal(Principal.USER, user, LoginMethod.PASSWORD, "", origin);
         Optional<String> failure = unless(proved, "wrong password").or(() -> passwordObjection(user, credential));
         if (failure.isPresent()) {
-            return reject(principal, method, failure.get());
+            return results.reject(principal, method, failure.get());
         }
-        audit(Outcome.SUCCESS, principal, method, "");
+        results.audit(Outcome.SUCCESS, principal, method, "");
         return CompletableFuture.completedFuture(passwordSession(origin, user, credential));
     }
 
@@ -276,28 +296,11 @@ public final class Logins implements AuthenticationService {
 
     private void requireConfidential(Origin origin, String method) {
         if (!origin.confidential()) {
-            audit(Outcome.FAILURE, Principal.anonymous(origin), method, "unencrypted connection");
+            results.audit(Outcome.FAILURE, Principal.anonymous(origin), method, "unencrypted connection");
             throw new BrokerException(
                     ErrorCode.UNAUTHENTICATED,
                     "A " + method + " is accepted only over TLS or loopback. Use TLS, or log in with SCRAM.");
         }
-    }
-
-    private <T> CompletableFuture<T> reject(Principal principal, String method, String reason) {
-        audit(Outcome.FAILURE, principal, method, reason);
-        CompletableFuture<T> failure = new CompletableFuture<>();
-        env.scheduler().after(FAILURE_DELAY, () -> failure.completeExceptionally(wrongCredentials()));
-        return failure;
-    }
-
-    private void audit(Outcome outcome, Principal principal, String method, String reason) {
-        env.audit().record(new AuditEvent(AuditEvent.Kind.LOGIN, outcome, principal, method, "", reason));
-    }
-
-    private static BrokerException wrongCredentials() {
-        return new BrokerException(
-                ErrorCode.UNAUTHENTICATED,
-                "Authentication failed: the credentials are invalid or the user is disabled.");
     }
 
     private static Optional<String> unless(boolean valid, String objection) {

@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.gq.controller.image.SecurityWire;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.security.Issuer;
 import io.gq.proto.v1.SecurityRecord;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -36,6 +37,9 @@ record RestoredEntries(SecurityRecord record) {
 
     String summary() {
         return "users " + users() + ", " + record.getTokensCount() + " tokens, " + record.getAclsCount() + " ACLs, "
-                + record.getQuotasCount() + " quotas, " + record.getTenantsCount() + " tenants";
+                + record.getQuotasCount() + " quotas, " + record.getTenantsCount() + " tenants, issuers "
+                + record.getIssuersList().stream()
+                        .map(issuer -> Issuer.checkAlias(issuer.getAlias()))
+                        .toList();
     }
 }

@@ -352,11 +352,7 @@ public final class SecurityAdmin implements SecurityAdminService {
     }
 
     private AdminRights rights(Principal caller) {
-        SecurityImage image = state.readyImage();
-        if (image.mode() == SecurityMode.ENFORCED && !new Grants(image, caller).authenticated()) {
-            throw AclAuthorizer.loginRequired(caller);
-        }
-        return new AdminRights(image, caller, env.audit());
+        return AdminRights.of(state, caller, env.audit());
     }
 
     private AdminRights credentialRights(Principal caller, String user, String action) {

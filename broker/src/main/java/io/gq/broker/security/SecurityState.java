@@ -1,11 +1,14 @@
 package io.gq.broker.security;
 
 import io.gq.controller.image.ClusterImage;
+import io.gq.controller.image.Decision;
 import io.gq.controller.image.SecurityImage;
+import io.gq.controller.security.SecurityControl;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.security.SecurityMode;
 import io.gq.core.time.Scheduler;
+import io.gq.proto.v1.SecurityCommand;
 import java.util.HexFormat;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -62,6 +65,14 @@ public final class SecurityState {
         return image();
     }
 
+    /** Throws what the controller would reject the command with, according to this broker's image. */
+    void validate(SecurityCommand command, long nowMs) {
+        Decision decision = SecurityControl.decide(images.get(), command, nowMs);
+        if (decision.error() != null) {
+            throw new BrokerException(decision.error(), decision.message());
+        }
+    }
+
     /** A value that is the same on all brokers, and secret once the cluster has users. */
     String secret() {
         return images.get().clusterId()
@@ -73,7 +84,7 @@ public final class SecurityState {
         return () -> listeners.remove(listener);
     }
 
-    /** Notifies the listeners that the security image or {@code peer_identities} has changed. */
+    /** Notifies the listeners that the security image, {@code peer_identities} or an issuer's keys have changed. */
     public void changed() {
         listeners.forEach(Runnable::run);
     }

@@ -4,6 +4,7 @@ import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.security.AuditEvent;
 import io.gq.core.security.AuditSink;
+import io.gq.core.security.LoginLapsedException;
 import io.gq.core.security.Session;
 import io.gq.core.service.Principal;
 import io.gq.core.time.Scheduler;
@@ -42,7 +43,23 @@ final class Sessions {
 
     /** @param objection why the login is no longer valid, if it is not */
     Session open(Principal principal, Optional<Instant> expiry, Supplier<Optional<String>> objection) {
-        Registered session = new Registered(principal, expiry, objection);
+        return register(new Registered(principal, expiry, objection, null));
+    }
+
+    /**
+     * Opens a session that its client can replace by logging in with a new token.
+     *
+     * @param doubt why the token has to be verified again, if it has
+     */
+    Session openRenewable(
+            Principal principal,
+            Instant expiry,
+            Supplier<Optional<String>> objection,
+            Supplier<Optional<String>> doubt) {
+        return register(new Registered(principal, Optional.of(expiry), objection, doubt));
+    }
+
+    private Session register(Registered session) {
         open.add(session);
         session.review(); // the state may have changed since the login was checked
         return session;
@@ -57,13 +74,21 @@ final class Sessions {
         private final Principal principal;
         private final Optional<Instant> expiry;
         private final Supplier<Optional<String>> objection;
+        /** Null unless the session is renewable. */
+        private final @Nullable Supplier<Optional<String>> doubt;
+
         private final Set<Consumer<BrokerException>> listeners = ConcurrentHashMap.newKeySet();
         private volatile @Nullable BrokerException ended;
 
-        Registered(Principal principal, Optional<Instant> expiry, Supplier<Optional<String>> objection) {
+        Registered(
+                Principal principal,
+                Optional<Instant> expiry,
+                Supplier<Optional<String>> objection,
+                @Nullable Supplier<Optional<String>> doubt) {
             this.principal = principal;
             this.expiry = expiry;
             this.objection = objection;
+            this.doubt = doubt;
         }
 
         @Override
@@ -95,21 +120,31 @@ final class Sessions {
         }
 
         void review() {
-            expiry.filter(end -> !clock.instant().isBefore(end))
-                    .map(end -> "the token has expired")
-                    .or(objection)
-                    .ifPresent(this::end);
+            objection.get().ifPresent(reason -> endAudited(ErrorCode.UNAUTHENTICATED, reason));
+            if (doubt != null) {
+                doubt.get().ifPresent(reason -> endAudited(ErrorCode.LOGIN_EXPIRED, reason));
+            }
+            if (expiry.filter(end -> !clock.instant().isBefore(end)).isEmpty()) {
+                return;
+            }
+            if (doubt == null) {
+                endAudited(ErrorCode.UNAUTHENTICATED, "the token has expired");
+            } else if (open.remove(this)) {
+                end(new LoginLapsedException());
+            }
         }
 
-        private void end(String reason) {
+        private void endAudited(ErrorCode code, String reason) {
             if (open.remove(this)) {
-                BrokerException cause = new BrokerException(
-                        ErrorCode.UNAUTHENTICATED, "The session has ended, because " + reason + ".");
-                ended = cause;
                 audit.record(new AuditEvent(
                         AuditEvent.Kind.SESSION_END, AuditEvent.Outcome.SUCCESS, principal, "", "", reason));
-                listeners.forEach(listener -> notify(listener, cause));
+                end(new BrokerException(code, "The session has ended, because " + reason + "."));
             }
+        }
+
+        private void end(BrokerException cause) {
+            ended = cause;
+            listeners.forEach(listener -> notify(listener, cause));
         }
 
         /** A failing listener must not keep other sessions alive. */

@@ -11,8 +11,11 @@ import io.gq.broker.security.FakeTopics;
 import io.gq.broker.security.Logins;
 import io.gq.broker.security.PasswordHasher;
 import io.gq.broker.security.SecurityState;
+import io.gq.broker.security.oidc.IssuerKeys;
+import io.gq.broker.security.oidc.TokenVerifier;
 import io.gq.broker.tls.Certificates;
 import io.gq.controller.image.ClusterImage;
+import io.gq.controller.image.SecurityImage;
 import io.gq.core.activity.ClientConnections;
 import io.gq.core.quota.Quotas;
 import io.gq.core.security.AuditSink;
@@ -36,6 +39,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -114,7 +118,20 @@ public final class FrontDoorFixture implements AutoCloseable {
                                 new PasswordHasher(executor, new Random(1)),
                                 AuditSink.NONE),
                         new SecurityState(() -> ClusterImage.EMPTY, () -> true, SecurityMode.OPEN, false),
-                        new CertificateNames(config::peerIdentities, Set.of("grpc"), Set.of("grpc"))),
+                        new CertificateNames(config::peerIdentities, Set.of("grpc"), Set.of("grpc")),
+                        new TokenVerifier(
+                                () -> SecurityImage.EMPTY,
+                                new IssuerKeys(
+                                        new IssuerKeys.Environment(
+                                                InstantSource.system(),
+                                                System::nanoTime,
+                                                scheduler,
+                                                issuer -> new CompletableFuture<>(),
+                                                executor,
+                                                text -> {},
+                                                () -> {}),
+                                        ""),
+                                InstantSource.system())),
                 new ClientConnections(InstantSource.system()),
                 authorizer,
                 new QuotaInterceptor(quotas, scheduler, FrontDoorMetrics.NONE),

@@ -1,5 +1,8 @@
 package io.gq.broker.security;
 
+import io.gq.broker.security.oidc.IssuerKeys;
+import io.gq.broker.security.oidc.SigningKeys;
+import io.gq.broker.security.oidc.TokenVerifier;
 import io.gq.broker.wire.ErrorMapping;
 import io.gq.controller.image.ClusterImage;
 import io.gq.controller.image.Decision;
@@ -8,12 +11,14 @@ import io.gq.core.BrokerException;
 import io.gq.core.security.Acl;
 import io.gq.core.security.AuditEvent;
 import io.gq.core.security.Authorizer;
+import io.gq.core.security.Issuer;
 import io.gq.core.security.SecurityMode;
 import io.gq.core.security.User;
 import io.gq.core.service.LoginMethod;
 import io.gq.core.service.Origin;
 import io.gq.core.service.Principal;
 import io.gq.testing.ManualScheduler;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +26,8 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** A broker's security services over the real controller logic, without Raft and with a manual clock. */
@@ -36,14 +43,27 @@ final class LocalSecurity {
     final Logins logins;
     final Authorizer authorizer;
     final SecurityAdmin admin;
+    final IssuerAdmin issuers;
+
+    /** Stands for the network to all providers. */
+    Function<Issuer, CompletableFuture<SigningKeys>> fetch =
+            issuer -> CompletableFuture.failedFuture(new IOException("unreachable"));
+
+    String storedKeys = "";
+
+    private final SecurityState state;
+    private final IssuerKeys keys;
+
     boolean current = true;
 
-    private ClusterImage image = ClusterImage.EMPTY.change(1).featureLevel(3).build();
+    private ClusterImage image = ClusterImage.EMPTY.change(1).featureLevel(4).build();
 
     /** @param peers {@code peer_identities} */
     LocalSecurity(String... peers) {
         Random random = new Random(1);
-        SecurityState state = new SecurityState(() -> image, () -> current, SecurityMode.OPEN, peers.length > 0);
+        state = new SecurityState(() -> image, () -> current, SecurityMode.OPEN, peers.length > 0);
+        keys = keys();
+        TokenVerifier verifier = new TokenVerifier(state::image, keys, scheduler.clock());
         Logins.Environment env = new Logins.Environment(
                 scheduler.clock(), random, scheduler, new PasswordHasher(Runnable::run, random), audit::add);
         SecurityChanges changes = new SecurityChanges(
@@ -53,13 +73,18 @@ final class LocalSecurity {
                             image, command, scheduler.clock().millis());
                     image = decision.image();
                     state.changed();
+                    keys.follow(image.security().issuers());
                     return decision.error() == null
                             ? CompletableFuture.completedFuture(image.security())
                             : CompletableFuture.failedFuture(new BrokerException(decision.error(), decision.message()));
                 },
                 audit::add);
         logins = new Logins(
-                env, state, new CertificateNames(() -> List.of(peers), Set.of("grpc"), Set.of("grpc", "partners")));
+                env,
+                state,
+                new CertificateNames(() -> List.of(peers), Set.of("grpc"), Set.of("grpc", "partners")),
+                verifier);
+        issuers = new IssuerAdmin(env, state, changes, keys, verifier);
         authorizer = new AclAuthorizer(state, peers.length > 0, audit::add);
         Optional<String> missing = peers.length > 0 ? Optional.empty() : Optional.of("mutual TLS");
         admin = new SecurityAdmin(
@@ -67,6 +92,29 @@ final class LocalSecurity {
                 new SecurityAdmin.Settings(SecurityMode.OPEN, () -> List.of(peers), missing, List.of()),
                 state,
                 changes);
+    }
+
+    /** The verifier of this broker after a restart. */
+    TokenVerifier restartedVerifier() {
+        return new TokenVerifier(state::image, keys(), scheduler.clock());
+    }
+
+    /** Discards all state. */
+    void resetToFeatureLevel(int level) {
+        image = ClusterImage.EMPTY.change(1).featureLevel(level).build();
+    }
+
+    private IssuerKeys keys() {
+        return new IssuerKeys(
+                new IssuerKeys.Environment(
+                        scheduler.clock(),
+                        () -> TimeUnit.MILLISECONDS.toNanos(scheduler.clock().millis()),
+                        scheduler,
+                        issuer -> fetch.apply(issuer),
+                        Runnable::run,
+                        text -> storedKeys = text,
+                        state::changed),
+                storedKeys);
     }
 
     static LocalSecurity enforced() {

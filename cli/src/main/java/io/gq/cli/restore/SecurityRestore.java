@@ -8,6 +8,8 @@ import io.gq.client.load.BackupSecurity;
 import io.gq.core.ErrorCode;
 import io.gq.core.security.Acl;
 import io.gq.core.security.AclFilter;
+import io.gq.core.security.Issuer;
+import io.gq.core.security.IssuerDescription;
 import io.gq.core.security.SecurityMode;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -17,7 +19,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Restores users, tokens, ACLs, quotas and tenants. */
+/** Restores users, tokens, ACLs, quotas, tenants and issuers. */
 record SecurityRestore(Security security, Admin admin, BackupSecurity saved) {
 
     /** Returns the cluster's ACLs, or empty if the caller may not list them. */
@@ -75,10 +77,34 @@ record SecurityRestore(Security security, Admin admin, BackupSecurity saved) {
                         + RestorePlanner.names(added) + ". Use --no-security to leave them out.");
             }
         }
+        notices.addAll(issuerNotices());
         if (saved.enforced() && security.status().mode() != SecurityMode.ENFORCED) {
             notices.add(
                     "The backed-up cluster enforced its ACLs, but this one does not, so anyone can read the restored"
                             + " topics. Change that with gq-admin set-security-mode enforced.");
+        }
+        return notices;
+    }
+
+    private List<String> issuerNotices() {
+        List<Issuer> issuers = saved.decodeIssuers();
+        List<IssuerDescription> present =
+                issuers.isEmpty() ? List.of() : security.issuers().list();
+        List<String> notices = new ArrayList<>();
+        for (Issuer issuer : issuers) {
+            Optional<Issuer> kept = present.stream()
+                    .map(IssuerDescription::issuer)
+                    .filter(other ->
+                            other.alias().equals(issuer.alias()) || other.url().equals(issuer.url()))
+                    .findFirst();
+            if (kept.isEmpty()) {
+                notices.add("The restore adds the issuer " + issuer.alias() + ", so the users of " + issuer.url()
+                        + " can log in.");
+            } else if (!kept.get().equals(issuer)) {
+                notices.add("The issuer " + kept.get().alias() + " of "
+                        + kept.get().url() + " keeps its settings, which differ from those of " + issuer.alias()
+                        + " in the backup.");
+            }
         }
         return notices;
     }

@@ -98,11 +98,17 @@ public record Connection(String profile, Map<ConnectionSetting, String> settings
     }
 
     Optional<Credentials> credentials() {
-        String bearer = get(LOGIN_TOKEN_FILE).isEmpty() ? token : SecretFile.read("token", get(LOGIN_TOKEN_FILE));
+        String tokenFile = get(LOGIN_TOKEN_FILE);
         String user = get(LOGIN_USER);
         try {
-            if (!bearer.isEmpty()) {
-                return Optional.of(Credentials.token(bearer.strip()));
+            if (!tokenFile.isEmpty()) {
+                Credentials first = Credentials.token(SecretFile.readToken(tokenFile));
+                // A pipe can be read only once.
+                return Optional.of(
+                        Files.isRegularFile(Path.of(tokenFile)) ? Credentials.tokenFile(Path.of(tokenFile)) : first);
+            }
+            if (!token.isEmpty()) {
+                return Optional.of(Credentials.token(token.strip()));
             }
             if (user.isEmpty() != get(LOGIN_PASSWORD_FILE).isEmpty()) {
                 throw new UsageException(

@@ -18,6 +18,10 @@ final class ConnectionHints {
     static Optional<String> of(BrokerException failure, Connection connection, Optional<Credentials> credentials) {
         Optional<String> hint = switch (failure.code()) {
             case UNAUTHENTICATED -> Optional.of(login(failure, connection, credentials));
+            case LOGIN_EXPIRED ->
+                connection.get(ConnectionSetting.LOGIN_TOKEN_FILE).isEmpty()
+                        ? Optional.empty()
+                        : Optional.of("write a new token to the file in --login-token-file (GQ_TOKEN_FILE)");
             case UNAUTHORIZED ->
                 connection.hasLogin()
                                 || !connection.get(ConnectionSetting.TLS_CERT).isEmpty()
@@ -56,7 +60,7 @@ final class ConnectionHints {
         return String.valueOf(failure.getMessage()).contains("only over TLS")
                 ? "connect with --tls-ca (GQ_TLS_CA)"
                 : "check the token in " + (connection.token().isEmpty() ? "--login-token-file" : "GQ_TOKEN")
-                        + ", which may have expired or been revoked";
+                        + ", which may have expired or been revoked; for a JWT, an administrator can run gq-admin check-token";
     }
 
     private static Optional<String> transport(BrokerException failure) {

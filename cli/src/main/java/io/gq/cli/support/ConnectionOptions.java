@@ -84,7 +84,7 @@ public final class ConnectionOptions {
             scope = ScopeType.INHERIT,
             paramLabel = "FILE",
             description =
-                    "Log in with the token in this file (environment: GQ_TOKEN holds the token itself, and overrides GQ_USER).")
+                    "Log in with the token or JWT in this file, which is read again when it changes (environment: GQ_TOKEN_FILE, or GQ_TOKEN for the token itself; both override GQ_USER).")
     @Nullable
     String tokenFile;
 
@@ -138,7 +138,10 @@ public final class ConnectionOptions {
         }
         settings.putAll(given);
         String token = password || given.containsKey(LOGIN_TOKEN_FILE) ? "" : environment.getOrDefault("GQ_TOKEN", "");
-        if (!token.isEmpty() || given.containsKey(LOGIN_TOKEN_FILE)) {
+        if (password || !token.isEmpty()) {
+            settings.remove(LOGIN_TOKEN_FILE);
+        }
+        if (!token.isEmpty() || settings.containsKey(LOGIN_TOKEN_FILE)) {
             settings.remove(LOGIN_USER);
             settings.remove(LOGIN_PASSWORD_FILE);
         }

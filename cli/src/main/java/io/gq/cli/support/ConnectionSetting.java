@@ -10,8 +10,7 @@ public enum ConnectionSetting {
     TLS_KEY("--tls-key", "GQ_TLS_KEY"),
     LOGIN_USER("--login-user", "GQ_USER"),
     LOGIN_PASSWORD_FILE("--login-password-file", "GQ_PASSWORD_FILE"),
-    /** Its variable holds the token itself, so that is no value for this setting. */
-    LOGIN_TOKEN_FILE("--login-token-file", "");
+    LOGIN_TOKEN_FILE("--login-token-file", "GQ_TOKEN_FILE");
 
     /** The value of {@link #TLS_CA} that selects the system's trust store. */
     static final String SYSTEM_CA = "system";

@@ -1,6 +1,7 @@
 package io.gq.cli.support;
 
 import io.gq.core.security.Passwords;
+import io.gq.core.security.Tokens;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.AccessDeniedException;
@@ -11,6 +12,10 @@ import java.util.Optional;
 
 /** Reads a password or token from a file. */
 public final class SecretFile {
+
+    private interface Decoder {
+        String read(InputStream in) throws IOException;
+    }
 
     private SecretFile() {}
 
@@ -24,8 +29,16 @@ public final class SecretFile {
 
     /** An error does not repeat the file's name, which may be the secret itself, given by mistake. */
     public static String read(String what, String file) {
+        return read(what, file, Passwords::read);
+    }
+
+    static String readToken(String file) {
+        return read("token", file, Tokens::read);
+    }
+
+    private static String read(String what, String file, Decoder decoder) {
         try (InputStream in = Files.newInputStream(Path.of(file))) {
-            return Passwords.read(in);
+            return decoder.read(in);
         } catch (NoSuchFileException e) {
             throw new UsageException(
                     "The " + what + " file does not exist. Give the name of a file that contains the " + what + ".");

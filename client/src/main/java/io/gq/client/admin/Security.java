@@ -73,6 +73,11 @@ public final class Security {
         return new Security(runtime, admin.within(limit));
     }
 
+    /** Returns the API for identity providers, with the same timeout. */
+    public Issuers issuers() {
+        return new Issuers(admin, this::requireConfidential);
+    }
+
     /** Returns the mode and this client's identity. */
     public SecurityStatus status() {
         DescribeSecurityResponse status =
@@ -272,7 +277,7 @@ public final class Security {
     private void requireConfidential() {
         status();
         if (!runtime.connections().confidential()) {
-            throw new GqException(ErrorCode.UNAUTHORIZED, "Passwords can be set only over TLS or loopback.");
+            throw new GqException(ErrorCode.UNAUTHORIZED, "Passwords and tokens are sent only over TLS or loopback.");
         }
     }
 }

@@ -54,6 +54,11 @@ public final class BrokerConnection {
         return calls;
     }
 
+    /** The channel without credentials. */
+    Channel transport() {
+        return channel;
+    }
+
     void authenticate(BearerInterceptor bearer) {
         calls = ClientInterceptors.intercept(channel, bearer);
     }

@@ -16,7 +16,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /** Obtains the bearer value for each new connection of a client. Thread-safe. */
 public final class ClientLogin {
@@ -27,39 +29,69 @@ public final class ClientLogin {
     private final Credentials credentials;
     private final RandomGenerator random;
     private final ThreadFactory threads;
+    private final @Nullable RenewedLogin renewed;
     /** Every broker sends the same salt, so the password is hashed once. */
     private final Map<ScramClient.Hashing, CompletableFuture<byte[]>> hashes = new ConcurrentHashMap<>();
 
     /**
      * @param random a secure generator
-     * @param threads hash the password, which would stall a transport thread
+     * @param threads hash the password or obtain tokens, which would stall a transport thread
      */
     public ClientLogin(Credentials credentials, RandomGenerator random, ThreadFactory threads) {
         this.credentials = credentials;
         this.random = random;
         this.threads = threads;
+        this.renewed =
+                credentials instanceof Credentials.Renewed source ? new RenewedLogin(source, random, threads) : null;
     }
 
-    /** @param confidential whether the channel uses TLS or loopback */
-    CompletableFuture<String> bearer(Channel channel, boolean confidential, Duration timeout) {
+    /**
+     * @param confidential whether the connection uses TLS or loopback
+     * @param onExpired called when the connection needs a new login
+     */
+    CompletableFuture<BearerInterceptor> logIn(
+            BrokerConnection connection, boolean confidential, Duration timeout, Consumer<GqException> onExpired) {
         if (credentials instanceof Credentials.Password password) {
-            // Kafka's tools can create a user who has only one of the mechanisms.
-            return scram(channel, password, ScramMechanism.SCRAM_SHA_256, timeout)
-                    .exceptionallyCompose(
-                            failure -> switch (Errors.fromCall("login", failure).code()) {
-                                case UNAUTHENTICATED -> scram(channel, password, ScramMechanism.SCRAM_SHA_512, timeout);
-                                case UNSUPPORTED_VERSION ->
-                                    CompletableFuture.failedFuture(new GqException(
-                                            ErrorCode.UNSUPPORTED_VERSION,
-                                            "The broker is older than 0.3.0 and has no logins."));
-                                default -> CompletableFuture.failedFuture(failure);
-                            });
+            return ticket(connection.channel(), password, timeout)
+                    .thenApply(
+                            ticket -> new BearerInterceptor(ticket, "", (expired, reason) -> onExpired.accept(reason)));
         }
-        return confidential
-                ? CompletableFuture.completedFuture(((Credentials.Bearer) credentials).token())
-                : CompletableFuture.failedFuture(new GqException(
-                        ErrorCode.UNAUTHENTICATED,
-                        "A token is sent only over TLS or loopback. Use TLS, or log in with a password."));
+        if (!confidential) {
+            return CompletableFuture.failedFuture(new GqException(
+                    ErrorCode.UNAUTHENTICATED,
+                    "A token is sent only over TLS or loopback. Use TLS, or log in with a password."));
+        }
+        if (renewed != null) {
+            return renewed.logIn(connection, timeout, onExpired);
+        }
+        String token = ((Credentials.Bearer) credentials).token();
+        // No retry can replace a fixed token, so its expiry is final once a broker rejects it for a new connection.
+        return CompletableFuture.completedFuture(new BearerInterceptor(
+                token,
+                "",
+                (expired, reason) -> onExpired.accept(
+                        connection.greeted().isDone()
+                                ? reason
+                                : new GqException(ErrorCode.UNAUTHENTICATED, String.valueOf(reason.getMessage())))));
+    }
+
+    void close() {
+        if (renewed != null) {
+            renewed.close();
+        }
+    }
+
+    private CompletableFuture<String> ticket(Channel channel, Credentials.Password password, Duration timeout) {
+        // Kafka's tools can create a user who has only one of the mechanisms.
+        return scram(channel, password, ScramMechanism.SCRAM_SHA_256, timeout)
+                .exceptionallyCompose(failure -> switch (Errors.fromCall("login", failure)
+                        .code()) {
+                    case UNAUTHENTICATED -> scram(channel, password, ScramMechanism.SCRAM_SHA_512, timeout);
+                    case UNSUPPORTED_VERSION ->
+                        CompletableFuture.failedFuture(new GqException(
+                                ErrorCode.UNSUPPORTED_VERSION, "The broker is older than 0.3.0 and has no logins."));
+                    default -> CompletableFuture.failedFuture(failure);
+                });
     }
 
     private CompletableFuture<String> scram(

@@ -193,14 +193,16 @@ public final class Connections implements AutoCloseable {
             greet(connection, limit);
             return;
         }
-        Futures.whenDone(login.bearer(connection.channel(), secret, limit), (bearer, failure) -> {
-            if (failure == null) {
-                connection.authenticate(new BearerInterceptor(bearer, expired -> failed(connection, expired, false)));
-                greet(connection, limit);
-            } else {
-                failed(connection, Unreachable.reason(connection.address(), tls.isPresent(), failure), true);
-            }
-        });
+        Futures.whenDone(
+                login.logIn(connection, secret, limit, expired -> failed(connection, expired, false)),
+                (bearer, failure) -> {
+                    if (failure == null) {
+                        connection.authenticate(bearer);
+                        greet(connection, limit);
+                    } else {
+                        failed(connection, Unreachable.reason(connection.address(), tls.isPresent(), failure), true);
+                    }
+                });
     }
 
     private void greet(BrokerConnection connection, Duration limit) {
@@ -303,6 +305,9 @@ public final class Connections implements AutoCloseable {
         }
         GqException reason = new GqException(ErrorCode.SHUTTING_DOWN, "the client is closed");
         open.forEach(connection -> connection.close(true, reason));
+        if (login != null) {
+            login.close();
+        }
     }
 
     /** What is known of one address. */

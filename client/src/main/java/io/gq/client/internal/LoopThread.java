@@ -60,6 +60,11 @@ public final class LoopThread implements Executor, Scheduler, AutoCloseable {
         }
     }
 
+    /** Drops all tasks and interrupts the running one, without waiting for it. */
+    void abandon() {
+        pool.shutdownNow();
+    }
+
     /** A single thread for callbacks of users; drops nothing that was handed over before its shutdown. */
     public static ExecutorService callbacks(ThreadFactory threads) {
         return callbacks(1, threads);

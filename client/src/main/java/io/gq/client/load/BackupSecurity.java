@@ -2,8 +2,10 @@ package io.gq.client.load;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.gq.client.internal.IssuerCodec;
 import io.gq.client.internal.SecurityCodec;
 import io.gq.core.security.Acl;
+import io.gq.core.security.Issuer;
 import io.gq.core.security.SecurityMode;
 import io.gq.proto.v1.AclList;
 import io.gq.proto.v1.SecurityRecord;
@@ -15,7 +17,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * The users, tokens, ACLs, quotas and tenants in a backup.
+ * The users, tokens, ACLs, quotas, tenants and issuers in a backup.
  *
  * @param enforced whether the backed-up cluster enforced its ACLs
  * @param parts to be passed to {@link io.gq.client.admin.Security#restore} in this order; empty if there is nothing to restore
@@ -38,15 +40,29 @@ public record BackupSecurity(boolean enforced, List<String> users, int acls, Lis
      * @throws IllegalArgumentException if a part is malformed
      */
     public List<Acl> decodeAcls() {
-        AclList.Builder list = AclList.newBuilder();
+        return SecurityCodec.acls(
+                AclList.newBuilder().addAllAcls(decode().getAclsList()).build());
+    }
+
+    /**
+     * Decodes the identity providers.
+     *
+     * @throws IllegalArgumentException if a part is malformed
+     */
+    public List<Issuer> decodeIssuers() {
+        return decode().getIssuersList().stream().map(IssuerCodec::decode).toList();
+    }
+
+    private SecurityRecord decode() {
+        SecurityRecord.Builder all = SecurityRecord.newBuilder();
         for (ByteBuffer part : parts) {
             try {
-                list.addAllAcls(SecurityRecord.parseFrom(part.duplicate()).getAclsList());
+                all.mergeFrom(SecurityRecord.parseFrom(part.duplicate()));
             } catch (InvalidProtocolBufferException e) {
-                throw new IllegalArgumentException("The ACLs are malformed.", e);
+                throw new IllegalArgumentException("The security state is malformed.", e);
             }
         }
-        return SecurityCodec.acls(list.build());
+        return all.build();
     }
 
     /** Tenants precede their administrators, and a user's tokens are in the same part as the user. */
@@ -58,6 +74,7 @@ public record BackupSecurity(boolean enforced, List<String> users, int acls, Lis
         // Denials must be in place before the users they restrict can log in.
         saved.getAclsList().forEach(acl -> entries.add(entry().addAcls(acl)));
         saved.getQuotasList().forEach(quota -> entries.add(entry().addQuotas(quota)));
+        saved.getIssuersList().forEach(issuer -> entries.add(entry().addIssuers(issuer)));
         saved.getUsersList()
                 .forEach(user -> entries.add(entry().addUsers(user)
                         .addAllTokens(tokens.getOrDefault(user.getUser().getName(), List.of()))));

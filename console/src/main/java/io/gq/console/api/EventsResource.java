@@ -45,7 +45,7 @@ final class EventsResource {
     }
 
     void register(Routes routes) {
-        routes.get("/events", this::stream, "topic", "after", "partition", "key", "q");
+        routes.get(Routes.EVENTS, this::stream, "topic", "after", "partition", "key", "q");
     }
 
     private CompletableFuture<?> stream(Request request) {

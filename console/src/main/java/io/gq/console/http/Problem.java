@@ -41,7 +41,7 @@ public record Problem(
 
     private static int statusOf(ErrorCode code) {
         return switch (code) {
-            case UNAUTHENTICATED -> 401;
+            case UNAUTHENTICATED, LOGIN_EXPIRED -> 401;
             case UNAUTHORIZED, HTTP_ACCESS_DENIED -> 403;
             case CONFLICT,
                     TOPIC_EXISTS,

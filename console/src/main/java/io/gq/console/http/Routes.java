@@ -28,6 +28,9 @@ public final class Routes {
     /** @param parameters the query parameters that it accepts */
     public record Route(String method, String path, List<String> parameters, Kind kind, Handler handler) {}
 
+    /** The only route whose response has no time limit. */
+    public static final String EVENTS = "/events";
+
     private final List<Route> routes = new ArrayList<>();
 
     public void get(String path, Handler handler, String... parameters) {

@@ -1,6 +1,7 @@
 package io.gq.controller.image;
 
 import com.google.protobuf.ByteString;
+import io.gq.core.security.Issuer;
 import io.gq.core.security.Quota;
 import io.gq.core.security.QuotaEntity;
 import io.gq.core.security.SecurityMode;
@@ -13,7 +14,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The users, tokens, ACLs, quotas, tenants and mode of a cluster. Immutable; cluster images share it until one of these changes. */
+/** The users, tokens, ACLs, quotas, tenants, issuers and mode of a cluster. Immutable; cluster images share it until one of these changes. */
 public final class SecurityImage {
 
     public static final SecurityImage EMPTY = new SecurityImage();
@@ -27,6 +28,8 @@ public final class SecurityImage {
     private PersistentMap<String, StoredToken> tokens = PersistentMap.empty(Comparator.naturalOrder());
     private PersistentMap<QuotaEntity, Quota> quotas = PersistentMap.empty(Comparator.naturalOrder());
     private PersistentMap<String, Tenant> tenants = PersistentMap.empty(Comparator.naturalOrder());
+
+    private PersistentMap<String, Issuer> issuers = PersistentMap.empty(Comparator.naturalOrder());
 
     private SecurityImage() {}
 
@@ -95,6 +98,20 @@ public final class SecurityImage {
         return dot < 0 ? Optional.empty() : tenant(name.substring(0, dot));
     }
 
+    /** Sorted by alias. */
+    public List<Issuer> issuers() {
+        return issuers.values();
+    }
+
+    public Optional<Issuer> issuer(String alias) {
+        return Optional.ofNullable(issuers.get(alias));
+    }
+
+    /** The issuer whose alias qualifies this name of a user. */
+    public Optional<Issuer> issuerOf(String name) {
+        return Issuer.aliasOf(name).flatMap(this::issuer);
+    }
+
     /** The size of the largest of the tables of users, tokens, quotas and tenants. */
     public int largestTable() {
         return Math.max(Math.max(accounts.size(), tokens.size()), Math.max(quotas.size(), tenants.size()));
@@ -149,6 +166,14 @@ public final class SecurityImage {
         return copy(next -> next.tenants = tenants.without(name));
     }
 
+    public SecurityImage withIssuer(Issuer issuer) {
+        return copy(next -> next.issuers = issuers.with(issuer.alias(), issuer));
+    }
+
+    public SecurityImage withoutIssuer(String alias) {
+        return copy(next -> next.issuers = issuers.without(alias));
+    }
+
     private SecurityImage copy(Consumer<SecurityImage> change) {
         SecurityImage next = new SecurityImage();
         next.mode = mode;
@@ -159,6 +184,7 @@ public final class SecurityImage {
         next.tokens = tokens;
         next.quotas = quotas;
         next.tenants = tenants;
+        next.issuers = issuers;
         change.accept(next);
         return next;
     }

@@ -20,6 +20,7 @@ import io.gq.core.security.UserChange;
 import io.gq.proto.v1.AclBinding;
 import io.gq.proto.v1.AclList;
 import io.gq.proto.v1.AlterUserRequest;
+import io.gq.proto.v1.IssuerInfo;
 import io.gq.proto.v1.QuotaEntityInfo;
 import io.gq.proto.v1.QuotaInfo;
 import io.gq.proto.v1.ScramRecord;
@@ -52,6 +53,7 @@ public final class SecurityWire {
                 .addAllQuotas(image.quotas().stream().map(SecurityWire::quota).toList())
                 .addAllTenants(
                         image.tenants().stream().map(SecurityWire::tenant).toList())
+                .addAllIssuers(image.issuers().stream().map(IssuerWire::encode).toList())
                 .build();
     }
 
@@ -71,6 +73,9 @@ public final class SecurityWire {
         }
         for (TenantInfo tenant : stored.getTenantsList()) {
             image = image.withTenant(tenant(tenant));
+        }
+        for (IssuerInfo issuer : stored.getIssuersList()) {
+            image = image.withIssuer(IssuerWire.decode(issuer));
         }
         return stored.getMode().isEmpty() ? image : image.withMode(SecurityMode.parse(stored.getMode()));
     }

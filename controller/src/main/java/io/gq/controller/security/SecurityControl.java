@@ -4,12 +4,14 @@ import io.gq.controller.image.Account;
 import io.gq.controller.image.BrokerImage;
 import io.gq.controller.image.ClusterImage;
 import io.gq.controller.image.Decision;
+import io.gq.controller.image.IssuerWire;
 import io.gq.controller.image.SecurityImage;
 import io.gq.controller.image.SecurityWire;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.Feature;
 import io.gq.core.NodeId;
+import io.gq.core.security.Issuer;
 import io.gq.core.security.Quota;
 import io.gq.core.security.QuotaEntity;
 import io.gq.core.security.SecurityMode;
@@ -37,6 +39,12 @@ public final class SecurityControl {
                     ErrorCode.UNSUPPORTED_VERSION,
                     "Security changes need feature level 3; run gq-admin finalize-upgrade.");
         }
+        if (image.featureLevel() < needs(command).level()) {
+            return Decision.refused(
+                    image,
+                    ErrorCode.UNSUPPORTED_VERSION,
+                    "Issuers need feature level 4; run gq-admin finalize-upgrade.");
+        }
         SecurityImage before = image.security();
         if (!before.secret().isEmpty() && command.getRequestId() == before.lastRequestId()) {
             return Decision.accepted(image);
@@ -51,6 +59,15 @@ public final class SecurityControl {
                     .security(after.withRequest(command.getRequestId(), command.getSecret()))
                     .build();
         });
+    }
+
+    /** The newest feature that the command depends on. */
+    public static Feature needs(SecurityCommand command) {
+        return command.hasPutIssuer()
+                        || command.hasDeleteIssuer()
+                        || command.getRestore().getIssuersCount() > 0
+                ? Feature.ISSUERS
+                : Feature.SECURITY;
     }
 
     private static SecurityImage change(ClusterImage image, SecurityCommand command, long timestampMs) {
@@ -73,6 +90,8 @@ public final class SecurityControl {
             case ALTER_QUOTA -> alterQuota(security, command.getAlterQuota());
             case PUT_TENANT -> putTenant(security, SecurityWire.tenant(command.getPutTenant()));
             case DELETE_TENANT -> deleteTenant(security, command.getDeleteTenant());
+            case PUT_ISSUER -> IssuerControl.put(security, IssuerWire.decode(command.getPutIssuer()));
+            case DELETE_ISSUER -> IssuerControl.delete(security, command.getDeleteIssuer());
             case RESTORE -> SecurityMerge.merge(security, command.getRestore(), command.getPrivileged(), timestampMs);
             case CHANGE_NOT_SET -> security;
         };
@@ -126,6 +145,11 @@ public final class SecurityControl {
         if (security.accounts().stream()
                 .anyMatch(account -> tenant.owns(account.user().name()))) {
             throw rejected("Tenant '" + name + "' still has users. Delete them first.");
+        }
+        for (Issuer issuer : security.issuers()) {
+            if (tenant.owns(issuer.alias())) {
+                throw rejected("Tenant '" + name + "' still has the issuer '" + issuer.alias() + "'. Delete it first.");
+            }
         }
         return security.withoutTenant(name);
     }

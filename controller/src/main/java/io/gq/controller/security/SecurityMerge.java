@@ -1,11 +1,13 @@
 package io.gq.controller.security;
 
 import io.gq.controller.image.Account;
+import io.gq.controller.image.IssuerWire;
 import io.gq.controller.image.SecurityImage;
 import io.gq.controller.image.SecurityWire;
 import io.gq.controller.image.StoredToken;
 import io.gq.core.security.Quota;
 import io.gq.proto.v1.AclList;
+import io.gq.proto.v1.IssuerInfo;
 import io.gq.proto.v1.QuotaInfo;
 import io.gq.proto.v1.SecurityRecord;
 import io.gq.proto.v1.TenantInfo;
@@ -28,6 +30,13 @@ final class SecurityMerge {
             Account account = SecurityWire.account(user);
             if (next.account(account.user().name()).isEmpty()) {
                 next = new UserControl(next, privileged).create(account);
+            }
+        }
+        for (IssuerInfo issuer : saved.getIssuersList()) {
+            if (next.issuers().stream()
+                    .noneMatch(present -> present.alias().equals(issuer.getAlias())
+                            || present.url().equals(issuer.getUrl()))) {
+                next = IssuerControl.put(next, IssuerWire.decode(issuer));
             }
         }
         for (TokenRecord record : saved.getTokensList()) {

@@ -28,7 +28,10 @@ public interface AuthenticationService {
     /** Also accepts a token's id as the user, with the token's text as the password. The origin must be confidential. */
     CompletableFuture<Session> password(Origin origin, String user, String password);
 
-    /** The origin must be confidential. For a valid token, the result is already complete. */
+    /**
+     * Accepts one of the cluster's tokens or a JWT. The origin must be confidential. For a JWT, the result may wait for its issuer's keys, and
+     * fails with NOT_READY if they cannot be fetched, or with LOGIN_EXPIRED if a newer token would be accepted.
+     */
     CompletableFuture<Session> token(Origin origin, String token);
 
     ScramExchange scram(Origin origin, ScramMechanism mechanism);

@@ -19,7 +19,10 @@ public interface Session extends AutoCloseable {
     /** When the credential expires, if it does. */
     Optional<Instant> expiry();
 
-    /** The UNAUTHENTICATED error that ended the session, or empty while it is valid. */
+    /**
+     * The error that ended the session, or empty while it is valid. It is UNAUTHENTICATED, or LOGIN_EXPIRED if a new JWT may be accepted. See
+     * also {@link LoginLapsedException}.
+     */
     Optional<BrokerException> ended();
 
     /** Calls the listener once when the broker ends the session, or immediately if it has. The listener must not block. */

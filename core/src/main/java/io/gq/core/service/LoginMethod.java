@@ -7,5 +7,7 @@ public enum LoginMethod {
     /** SCRAM, or a password sent over a confidential connection. */
     PASSWORD,
     TOKEN,
-    CERTIFICATE
+    CERTIFICATE,
+    /** A JWT of an identity provider. */
+    OIDC
 }

@@ -1,12 +1,16 @@
 package io.gq.core.service;
 
+import java.util.List;
+
 /**
  * Who calls, and from where. Every call carries one and passes one authorizer.
  *
  * @param type {@link #USER} or {@link #BROKER}
  * @param tokenId empty unless the method is TOKEN
+ * @param roles empty unless the method is OIDC; a local user's roles are looked up at each call
  */
-public record Principal(String type, String name, LoginMethod method, String tokenId, Origin origin) {
+public record Principal(
+        String type, String name, LoginMethod method, String tokenId, Origin origin, List<String> roles) {
 
     public static final String USER = "user";
     public static final String BROKER = "broker";
@@ -15,6 +19,14 @@ public record Principal(String type, String name, LoginMethod method, String tok
 
     public static final Principal ANONYMOUS = anonymous(Origin.UNKNOWN);
 
+    public Principal {
+        roles = List.copyOf(roles);
+    }
+
+    public Principal(String type, String name, LoginMethod method, String tokenId, Origin origin) {
+        this(type, name, method, tokenId, origin, List.of());
+    }
+
     /** The holder of a certificate, or the anonymous user, at an unknown address. */
     public Principal(String type, String name) {
         this(type, name, name.equals(ANONYMOUS_NAME) ? LoginMethod.NONE : LoginMethod.CERTIFICATE, "", Origin.UNKNOWN);
@@ -22,6 +34,11 @@ public record Principal(String type, String name, LoginMethod method, String tok
 
     public static Principal anonymous(Origin origin) {
         return new Principal(USER, ANONYMOUS_NAME, LoginMethod.NONE, "", origin);
+    }
+
+    /** The same caller on another connection. */
+    public Principal at(Origin other) {
+        return new Principal(type, name, method, tokenId, other, roles);
     }
 
     public boolean isAnonymous() {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Limits the time, memory and connections that a client can take before it has logged in. Used on the connection's event loop only. */
 final class LoginGate {
-    static final int REQUEST_BYTES_MAX = 16 << 10;
+    static final int REQUEST_BYTES_MAX = 32 << 10;
 
     private final Channel channel;
     private final Origin origin;

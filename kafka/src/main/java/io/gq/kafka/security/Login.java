@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.security.AuthenticationService;
+import io.gq.core.security.LoginLapsedException;
 import io.gq.core.security.ScramExchange;
 import io.gq.core.security.ScramMechanism;
 import io.gq.core.security.SecurityMode;
@@ -44,11 +45,16 @@ import org.jspecify.annotations.Nullable;
  *   NEW --any request but ApiVersions and SASL--> ESTABLISHED
  *   NEW --handshake--> EXCHANGING --authenticate, twice for SCRAM--> ESTABLISHED
  *   ESTABLISHED by SASL --handshake with the same mechanism (KIP-368)--> EXCHANGING
+ *   ESTABLISHED --any request but ApiVersions and SASL after its JWT has expired--> the connection closes
  *   any --error--> REJECTED (the connection closes after the response)
  * </pre>
  */
 public final class Login implements AutoCloseable {
     private static final String PLAIN = "PLAIN";
+    private static final String OAUTHBEARER = "OAUTHBEARER";
+
+    /** These send a secret, so they need a confidential connection. */
+    private static final List<String> REVEALING = List.of(PLAIN, OAUTHBEARER);
 
     private enum State {
         NEW,
@@ -67,6 +73,7 @@ public final class Login implements AutoCloseable {
     private volatile Principal principal;
     private volatile String rejection = "";
     private volatile boolean bareTokens;
+    private volatile boolean lapsed;
     private @Nullable String mechanism;
     private @Nullable ScramExchange scram;
     private @Nullable Session session;
@@ -146,6 +153,9 @@ public final class Login implements AutoCloseable {
             adopt(authentication.connect(origin, certificate.get()));
         } else if (state != State.ESTABLISHED) {
             throw new BrokerException(ErrorCode.UNAUTHENTICATED, "the client did not complete its SASL exchange");
+        } else if (lapsed) {
+            throw new BrokerException(
+                    ErrorCode.LOGIN_EXPIRED, "the token has expired, and the client did not re-authenticate");
         }
     }
 
@@ -158,8 +168,8 @@ public final class Login implements AutoCloseable {
         if (!offered.contains(requested) || (mechanism != null && !mechanism.equals(requested))) {
             return response.setErrorCode(reject(
                     Errors.UNSUPPORTED_SASL_MECHANISM,
-                    requested.equals(PLAIN) && !origin.confidential()
-                            ? "PLAIN needs TLS; use TLS or SCRAM"
+                    REVEALING.contains(requested) && !origin.confidential()
+                            ? requested + " needs TLS; use TLS or SCRAM"
                             : "the SASL mechanism is not supported, or differs from the previous one"));
         }
         mechanism = requested;
@@ -175,7 +185,7 @@ public final class Login implements AutoCloseable {
             names.add(scramMechanism.saslName());
         }
         if (origin.confidential()) {
-            names.add(PLAIN);
+            names.addAll(REVEALING);
         }
         return names;
     }
@@ -190,6 +200,9 @@ public final class Login implements AutoCloseable {
         }
         if (PLAIN.equals(mechanism)) {
             return plain(message).thenApply(next -> succeeded(next, ""));
+        }
+        if (OAUTHBEARER.equals(mechanism)) {
+            return bearer(BearerMessage.parse(message)).thenApply(next -> succeeded(next, ""));
         }
         if (scram != null) {
             return scram.finish(message).thenApply(success -> succeeded(success.session(), success.serverFinal()));
@@ -208,6 +221,17 @@ public final class Login implements AutoCloseable {
                     "A PLAIN message must have a user and a password, and cannot name another authorization identity.");
         }
         return authentication.password(origin, fields[1], fields[2]);
+    }
+
+    private CompletableFuture<Session> bearer(BearerMessage message) {
+        return authentication.token(origin, message.token()).thenApply(next -> {
+            if (!message.permits(next.principal().name())) {
+                next.close();
+                throw Errors.SASL_AUTHENTICATION_FAILED.exception(
+                        "The authorization identity differs from the token's user.");
+            }
+            return next;
+        });
     }
 
     private SaslAuthenticateResponseData succeeded(Session next, String serverFinal) {
@@ -256,11 +280,21 @@ public final class Login implements AutoCloseable {
         }
         session = next;
         principal = next.principal();
+        lapsed = false;
         state = State.ESTABLISHED;
         if (closed) {
             next.close();
         } else {
-            next.onEnd(reason -> onEnd.accept(String.valueOf(reason.getMessage())));
+            next.onEnd(reason -> ended(next, reason));
+        }
+    }
+
+    /** Clients re-authenticate only before their next request, so one that is waiting must be able to finish. */
+    private synchronized void ended(Session which, BrokerException reason) {
+        if (!(reason instanceof LoginLapsedException)) {
+            onEnd.accept(String.valueOf(reason.getMessage()));
+        } else if (which == session) {
+            lapsed = true;
         }
     }
 

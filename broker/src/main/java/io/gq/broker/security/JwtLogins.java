@@ -1,0 +1,81 @@
+package io.gq.broker.security;
+
+import io.gq.broker.security.oidc.Identity;
+import io.gq.broker.security.oidc.TokenRejectedException;
+import io.gq.broker.security.oidc.TokenVerifier;
+import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
+import io.gq.core.security.AuditEvent.Outcome;
+import io.gq.core.security.Session;
+import io.gq.core.service.LoginMethod;
+import io.gq.core.service.Origin;
+import io.gq.core.service.Principal;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
+/** Logs in the users of identity providers. Thread-safe; no method blocks. */
+final class JwtLogins {
+
+    private static final String METHOD = "oidc";
+
+    private final TokenVerifier verifier;
+    private final SecurityState state;
+    private final Sessions sessions;
+    private final LoginResults results;
+
+    JwtLogins(TokenVerifier verifier, SecurityState state, Sessions sessions, LoginResults results) {
+        this.verifier = verifier;
+        this.state = state;
+        this.sessions = sessions;
+        this.results = results;
+    }
+
+    /** A successful result is already complete. */
+    CompletableFuture<Session> now(Origin origin, String token) {
+        try {
+            Identity identity = verifier.verify(token);
+            return CompletableFuture.completedFuture(start(origin, identity, identity.acceptedUntil()));
+        } catch (TokenRejectedException e) {
+            return reject(origin, e);
+        }
+    }
+
+    /** Waits if the token's key is being fetched. */
+    CompletableFuture<Session> afterFetch(Origin origin, String token) {
+        return verifier.verifyAfterFetch(token)
+                .thenApply(identity -> start(origin, identity, identity.acceptedUntil()))
+                .exceptionallyCompose(failure ->
+                        failure instanceof CompletionException && failure.getCause() instanceof TokenRejectedException e
+                                ? reject(origin, e)
+                                : CompletableFuture.failedFuture(failure));
+    }
+
+    private Session start(Origin origin, Identity identity, Instant expiry) {
+        Principal principal =
+                new Principal(Principal.USER, identity.user(), LoginMethod.OIDC, "", origin, identity.roles());
+        results.audit(Outcome.SUCCESS, principal, METHOD, "");
+        return sessions.openRenewable(
+                principal,
+                expiry,
+                () -> state.image().issuer(identity.issuer().alias()).isPresent()
+                        ? Optional.empty()
+                        : Optional.of("the issuer was deleted"),
+                () -> verifier.objection(identity));
+    }
+
+    /** Only the audit log has the reason, which would tell a stranger what the issuers accept. */
+    private CompletableFuture<Session> reject(Origin origin, TokenRejectedException rejection) {
+        BrokerException error = switch (rejection.kind()) {
+            case INVALID -> LoginResults.wrongCredentials();
+            case OUTDATED ->
+                new BrokerException(
+                        ErrorCode.LOGIN_EXPIRED, "The token has expired, or its signing key was withdrawn.");
+            case UNDECIDED ->
+                new BrokerException(
+                        ErrorCode.NOT_READY, "The broker has not yet fetched the key that signed the token.");
+        };
+        return results.reject(Principal.anonymous(origin), METHOD, rejection.reason(), error);
+    }
+}

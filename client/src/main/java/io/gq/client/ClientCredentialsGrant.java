@@ -1,0 +1,124 @@
+package io.gq.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.gq.client.internal.Errors;
+import io.gq.client.internal.JsonFields;
+import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
+import io.gq.core.security.ProviderHttp;
+import io.gq.core.security.ProviderUrls;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpRequest;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
+
+/**
+ * Obtains access tokens from an identity provider with OAuth's client-credentials grant. This class is immutable and thread-safe.
+ *
+ * <pre>{@code
+ * Credentials.bearer(ClientCredentialsGrant.of(tokenUrl, "billing", secret).with("scope", "gq"))
+ * }</pre>
+ */
+public final class ClientCredentialsGrant implements Supplier<String> {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    /** The statuses with which a provider rejects a request. Any other may be an outage of the provider or of a proxy. */
+    private static final Set<Integer> REJECTIONS = Set.of(400, 401, 403);
+
+    private final URI tokenUrl;
+    private final String authorization;
+    private final String form;
+    private final ProviderHttp http;
+
+    private ClientCredentialsGrant(URI tokenUrl, String authorization, String form, ProviderHttp http) {
+        this.tokenUrl = tokenUrl;
+        this.authorization = authorization;
+        this.form = form;
+        this.http = http;
+    }
+
+    /**
+     * Creates a grant that authenticates with HTTP Basic.
+     *
+     * @param tokenUrl the provider's token endpoint
+     * @throws IllegalArgumentException unless the URL uses HTTPS, or HTTP on loopback
+     */
+    public static ClientCredentialsGrant of(String tokenUrl, String clientId, String clientSecret) {
+        String login = encode(clientId) + ":" + encode(clientSecret);
+        try {
+            return new ClientCredentialsGrant(
+                    ProviderUrls.check("tokenUrl", tokenUrl),
+                    "Basic " + Base64.getEncoder().encodeToString(login.getBytes(UTF_8)),
+                    "grant_type=client_credentials",
+                    new ProviderHttp(Optional.empty(), TIMEOUT));
+        } catch (BrokerException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+    }
+
+    /** Returns a copy that also sends a parameter, such as {@code scope}, {@code audience} or {@code resource}. */
+    public ClientCredentialsGrant with(String name, String value) {
+        return new ClientCredentialsGrant(
+                tokenUrl, authorization, form + "&" + encode(name) + "=" + encode(value), http);
+    }
+
+    /** Returns a copy that trusts the certificates in a PEM file, in addition to the system trust store. */
+    public ClientCredentialsGrant trusting(Path caFile) {
+        return new ClientCredentialsGrant(
+                tokenUrl, authorization, form, new ProviderHttp(Optional.of(caFile), TIMEOUT));
+    }
+
+    /**
+     * Requests a new token, and blocks for at most 10 seconds.
+     *
+     * @throws GqException UNAUTHENTICATED if the provider rejects the request, INVALID_CONFIG if the CA file is unusable, and otherwise the
+     *     retriable LOGIN_EXPIRED
+     */
+    @Override
+    public String get() {
+        ProviderHttp.Response response = send();
+        JsonFields body = JsonFields.parse(response.body());
+        if (response.status() == 200) {
+            return body.text("access_token").orElseThrow(() -> unavailable(tokenUrl + " returned no access_token"));
+        }
+        Optional<String> error = body.text("error");
+        if (!REJECTIONS.contains(response.status()) || error.isEmpty()) {
+            throw unavailable(tokenUrl + " responded with HTTP status " + response.status());
+        }
+        String reason = error.get()
+                + body.text("error_description").map(text -> " (" + text + ")").orElse("");
+        throw new GqException(
+                ErrorCode.UNAUTHENTICATED,
+                "The identity provider rejected the token request: " + reason.replaceAll("\\p{Cc}", " "));
+    }
+
+    private ProviderHttp.Response send() {
+        try {
+            return http.send(HttpRequest.newBuilder(tokenUrl)
+                            .header("Authorization", authorization)
+                            .header("Content-Type", "application/x-www-form-urlencoded")
+                            .header("Accept", "application/json")
+                            .POST(HttpRequest.BodyPublishers.ofString(form)))
+                    .join();
+        } catch (CompletionException e) {
+            throw unavailable(String.valueOf(Errors.unwrap(e).getMessage()));
+        } catch (BrokerException e) {
+            throw new GqException(e.code(), String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private static GqException unavailable(String reason) {
+        return new GqException(ErrorCode.LOGIN_EXPIRED, "Cannot obtain a token: " + reason + ".");
+    }
+
+    private static String encode(String text) {
+        return URLEncoder.encode(text, UTF_8);
+    }
+}
