@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Logs in any user whose password is {@link #PASSWORD}. It has no tokens, certificates or SCRAM. Not thread-safe. */
+/** Logs in any user whose password is {@link #PASSWORD}. A token is {@code USER.correct}, and logs in as {@code corp:USER}. It has no certificates or SCRAM. Not thread-safe. */
 public final class FakeLogins implements AuthenticationService {
     public static final String PASSWORD = "correct";
 
@@ -45,10 +45,13 @@ public final class FakeLogins implements AuthenticationService {
         }
 
         public void end() {
-            BrokerException disabled = new BrokerException(ErrorCode.UNAUTHENTICATED, "The user was disabled.");
-            reason = disabled;
-            listeners.forEach(listener -> listener.accept(disabled));
-        }
+ end(new BrokerException(ErrorCode.UNAUTHENTICATED, "The user was disabled."));
+ }
+
+ public void end(BrokerException cause) {
+ reason = cause;
+ listeners.forEach(listener -> listener.accept(cause));
+ }
 
         @Override
         public Principal principal() {
@@ -100,7 +103,8 @@ public final class FakeLogins implements AuthenticationService {
 
     @Override
     public CompletableFuture<Session> token(Origin origin, String token) {
-        return CompletableFuture.failedFuture(rejected());
+ String user = "corp:" + token.replace("." + PASSWORD, "");
+ return token.endsWith("." + PASSWORD) ? CompletableFuture.completedFuture(new FakeSession(new Principal(Principal.USER, user, LoginMethod.OIDC, "", origin))) : CompletableFuture.failedFuture(rejected());
     }
 
     @Override

@@ -3,6 +3,8 @@ package io.gq.features;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.time.InstantSource;
+import io.gq.testing.TestProvider;
 import io.gq.cli.Tool;
 import io.gq.client.Credentials;
 import io.gq.client.GqClient;
@@ -62,6 +64,7 @@ class RestoreTest {
     private static GqClient after;
     private static String logsAtFirstPoint;
     private static String token;
+    private static String jwt;
 
     @BeforeAll
     static void backUpAndRestore() throws IOException {
@@ -196,6 +199,10 @@ class RestoreTest {
         ok(admin(source, "create-user ann --password-file", password.toString()));
         ok(admin(source, "grant ann --operation read --topic logs"));
         token = before.security().createToken("ann", "", Duration.ZERO).text();
+ try (TestProvider provider = new TestProvider(InstantSource.system())) {
+ before.security().issuers().put(provider.issuer("corp").withKeys(provider.publicKeys()));
+ jwt = provider.token("bob");
+ }
     }
 
     @Test
@@ -276,6 +283,7 @@ class RestoreTest {
         Map<Credentials, String> logins = Map.of(
                 Credentials.password("ann", "password of ann"), "user:ann",
                 Credentials.token(token), "user:ann",
+Credentials.token(jwt), "user:corp:bob",
                 Credentials.password("admin", "password of " + target.name()), "user:admin");
         logins.forEach((login, principal) -> {
             try (GqClient client = connect(target, login)) {

@@ -66,6 +66,8 @@ final class GrpcDoor implements Door {
         values.put("RevokeTokenRequest.id", cluster.adminToken().split("_", 3)[1]);
         values.put("AlterQuotaRequest.unset", "request_rate");
         values.put("check_after_ms", 60_000L);
+ Stream.of("roles_claim", "keys_url", "IssuerInfo.keys").forEach(name -> values.put(name, ""));
+ values.putAll(Map.of("IssuerInfo.url", "http://127.0.0.1:" + cluster.broker(1).ports().http(), "user_claim", "/sub", "lifetime_max_ms", 60_000L, "RequiredClaimsEntry.key", "/tid"));
         values.put("RouteSpec.dead_letter_topic", "unrouted");
         values.put("RouteRecord.route_id", "7d3c2a10-5b1e-4c6f-9a42-0e8f6b1d2c34");
         values.put("check_interval_ms", 60_000L);

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gq.core.security.JwtText;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -121,9 +122,10 @@ final class KafkaDoor implements Door {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), cluster.kafkaPort(node));
         socket.setSoTimeout((int) SecuredCluster.PATIENCE.toMillis());
         if (!token.isEmpty()) {
-            exchange(socket, ApiKeys.SASL_HANDSHAKE, (short) 1, Map.of("mechanism", "PLAIN"));
-            ByteBuffer plain = UTF_8.encode("\0" + token.split("_", 3)[1] + "\0" + token);
-            ByteBuffer response = exchange(socket, ApiKeys.SASL_AUTHENTICATE, (short) 1, Map.of("auth_bytes", plain));
+            boolean jwt = JwtText.matches(token);
+ exchange(socket, ApiKeys.SASL_HANDSHAKE, (short) 1, Map.of("mechanism", jwt ? "OAUTHBEARER" : "PLAIN"));
+            ByteBuffer login = UTF_8.encode(jwt ? "n,,\1auth=Bearer " + token + "\1\1" : "\0" + token.split("_", 3)[1] + "\0" + token);
+            ByteBuffer response = exchange(socket, ApiKeys.SASL_AUTHENTICATE, (short) 1, Map.of("auth_bytes", login));
             assertThat(read(ApiKeys.SASL_AUTHENTICATE, (short) 1, response).getShort("error_code"))
                     .as("login")
                     .isZero();

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.gq.core.security.Issuer;
+import io.gq.testing.TestProvider;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.gq.broker.grpc.TlsContexts;
@@ -122,11 +124,7 @@ final class SecuredCluster implements AutoCloseable {
                         .get("plan") + "}";
         operation =
                 post("/leaders/balance", "{'approved':{'moves':[]}}").get("id").asText();
-        client = GqClient.builder()
-                .bootstrap(cluster.bootstrap())
-                .tls(ClientTls.trusting(certificates.caFile()))
-                .credentials(Credentials.token(adminToken))
-                .build();
+        client = connect(Credentials.token(adminToken));
         TransactionalProducer producer =
                 client.producer().transactionTimeout(Duration.ofHours(1)).buildTransactional(VAULT);
         admin("PUT", "/topics/ledger", "{}");
@@ -145,7 +143,21 @@ final class SecuredCluster implements AutoCloseable {
                 .asReadOnlyByteBuffer();
     }
 
-    /** Creates a user without permissions, and returns a token of theirs. */
+    /** Adds an issuer, and waits until both brokers accept its tokens. */
+ void trust(TestProvider provider, Issuer issuer) {
+ try (GqClient superuser = connect(Credentials.password("admin", "correct horse battery"))) {
+ superuser.security().within(PATIENCE).issuers().put(issuer);
+ }
+ for (int node : List.of(1, 2)) {
+ await().atMost(PATIENCE).until(() -> send(node, provider.token("probe"), "GET", "/session", "").startsWith("200"));
+ }
+ }
+
+ GqClient connect(Credentials credentials) {
+ return GqClient.builder().bootstrap(cluster.bootstrap()).tls(ClientTls.trusting(certificates.caFile())).credentials(credentials).build();
+ }
+
+ /** Creates a user without permissions, and returns a token of theirs. */
     String user(String name) {
         security.createUser(CreateUserRequest.newBuilder()
                 .setUser(UserInfo.newBuilder().setName(name))
@@ -163,11 +175,15 @@ final class SecuredCluster implements AutoCloseable {
     }
 
     void grant(String user, Operation operation, ResourceType type, String name) {
+ bind("User:" + user, Permission.ALLOW, operation, type, name);
+ }
+
+ void bind(String principal, Permission permission, Operation operation, ResourceType type, String name) {
         security.createAcls(AclList.newBuilder()
                 .addAcls(AclBinding.newBuilder()
-                        .setPrincipal("User:" + user)
+                        .setPrincipal(principal)
                         .setHost("*")
-                        .setPermission(Permission.ALLOW.code())
+                        .setPermission(permission.code())
                         .setOperation(operation.code())
                         .setResourceType(type.code())
                         .setPattern(PatternType.LITERAL.code())

@@ -3,6 +3,8 @@ package io.gq.features.released;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.time.InstantSource;
+import io.gq.testing.TestProvider;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gq.broker.EmbeddedBroker;
 import io.gq.cli.Gq;
@@ -67,7 +69,8 @@ class CommandJsonTest {
                         .start();
                 EmbeddedBroker standby = EmbeddedBroker.start(
                         folder.resolve("standby"), List.of("groups.shards=1", "storage.disk_reserve_bytes=16MB"));
-                GqClient client = SampleState.connect(cluster.bootstrap(), 3)) {
+                TestProvider provider = new TestProvider(InstantSource.system());
+GqClient client = SampleState.connect(cluster.bootstrap(), 3)) {
             Shell anonymous = Shell.ofThisVersion(folder, cluster.bootstrap());
             String password = anonymous.file(SampleState.PASSWORD);
             anonymous.ok("gq-admin create-user admin --superuser --password-file " + password);
@@ -75,6 +78,8 @@ class CommandJsonTest {
             variables.putAll(Map.of(
                     "FOLDER", folder.toString(),
                     "PASSWORD", password,
+"ISSUER", provider.url(),
+"JWT", provider.token("ann", claims -> claims.put("groups", List.of("staff"))),
                     "KAFKA", cluster.kafkaBootstrap(),
                     "STANDBY", "--bootstrap " + standby.bootstrap(),
                     "LARGE", anonymous.file(("x".repeat(999) + "\n").repeat(8_000))));

@@ -1,0 +1,204 @@
+package io.gq.features.access;
+
+import static io.gq.features.access.SecuredCluster.PATIENCE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.gq.broker.wire.ErrorMapping;
+import io.gq.client.ClientCredentialsGrant;
+import io.gq.client.Credentials;
+import io.gq.client.GqClient;
+import io.gq.client.GqException;
+import io.gq.core.ErrorCode;
+import io.gq.core.security.Issuer;
+import io.gq.core.security.Operation;
+import io.gq.core.security.Permission;
+import io.gq.core.security.ResourceType;
+import io.gq.proto.v1.BrokerGrpc;
+import io.gq.proto.v1.HelloRequest;
+import io.gq.proto.v1.LeaderNews;
+import io.gq.proto.v1.WatchLeadersRequest;
+import io.gq.testing.TestProvider;
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
+import io.grpc.Metadata;
+import io.grpc.stub.MetadataUtils;
+import io.grpc.stub.StreamObserver;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** JWTs that expire under running gRPC clients, on an enforced cluster. */
+@Tag("cluster")
+@Timeout(300)
+class TokenExpiryTest {
+
+    private static final TestProvider provider = new TestProvider(InstantSource.system());
+
+    /** The skew gives a busy machine time to renew a token, and is part of its lifetime on the brokers. */
+    private static final Issuer ISSUER = provider.issuer("corp").withTimes(Duration.ofHours(2), Duration.ofSeconds(3));
+
+    private static SecuredCluster cluster;
+
+    @BeforeAll
+    static void start(@TempDir Path keys) throws Exception {
+        cluster = new SecuredCluster(keys);
+        cluster.populate();
+        for (ResourceType type : List.of(ResourceType.TOPIC, ResourceType.GROUP)) {
+            cluster.bind("Role:corp:apps", Permission.ALLOW, Operation.ALL, type, "*");
+        }
+        cluster.trust(provider, ISSUER);
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+        provider.close();
+    }
+
+    @BeforeEach
+    void issueShortTokens() {
+        provider.setLifetime(Duration.ofSeconds(2));
+        provider.setGroups("apps");
+        provider.setDown(false);
+    }
+
+    @Test
+    void shouldRenewOnlyTheStreamsWithTheSameLoginIdAndRoles() throws Exception {
+        Channel channel = cluster.channel(1);
+        await().atMost(PATIENCE).ignoreExceptions().until(() -> hello(as(channel, provider.token("warm"), "")));
+        provider.setLifetime(Duration.ofSeconds(4));
+        String first = provider.token("app");
+        CompletableFuture<ErrorCode> renewed = watch(as(channel, first, "mine"));
+        CompletableFuture<ErrorCode> demoted = watch(as(channel, first, "demoted"));
+        CompletableFuture<ErrorCode> stolen = watch(as(channel, first, "thief"));
+        CompletableFuture<ErrorCode> plain = watch(as(channel, first, ""));
+        provider.setLifetime(Duration.ofHours(1));
+
+        hello(as(channel, provider.token("app"), "mine"));
+        hello(as(channel, first, "mine"));
+        hello(as(channel, provider.token("app", claims -> claims.remove("groups")), "demoted"));
+
+        assertThat(List.of(demoted, stolen, plain)).map(CompletableFuture::join).containsOnly(ErrorCode.LOGIN_EXPIRED);
+        assertThatThrownBy(() -> hello(as(channel, first, "mine"))).hasMessageContaining("expired");
+        assertThat(renewed).isNotDone();
+    }
+
+    @Test
+    void shouldCauseNoDuplicateAttemptOrRebalanceAcrossTenExpiriesAndAKeyRotation() {
+        try (GqClient client = cluster.connect(grant("steady")); ExpiryWorkload workload = new ExpiryWorkload(client, "steady")) {
+            // These tokens would expire while a broker waits until it may fetch keys again.
+ Instant mayFetch = Instant.now().plusSeconds(10);
+ workload.produceUntil(() -> Instant.now().isAfter(mayFetch));
+            provider.rotate();
+            produceForTokens(workload, 10);
+
+            workload.assertEachRecordOnce();
+            assertThat(workload.assignments()).isOne();
+        }
+    }
+
+    @Test
+    void shouldLoseAndRepeatNothingIfStreamsEndBecauseOfNewRolesAnOutageOrAChangedIssuer() {
+        try (GqClient client = cluster.connect(grant("shaken")); ExpiryWorkload workload = new ExpiryWorkload(client, "shaken")) {
+            provider.setGroups("apps", "promoted");
+            produceForTokens(workload, 6);
+            provider.setDown(true);
+            Instant expired = Instant.now().plusSeconds(7);
+            workload.produceUntil(() -> Instant.now().isAfter(expired));
+            provider.setDown(false);
+            produceForTokens(workload, 2);
+            cluster.trust(provider, ISSUER.withTimes(Duration.ofHours(3), ISSUER.clockSkew()));
+            produceForTokens(workload, 2);
+
+            workload.assertEachRecordOnce();
+            assertThat(audit()).contains("the issuer was changed");
+        }
+    }
+
+    @Test
+    void shouldFailForGoodWithAFixedTokenThatHasExpiredAndAcceptOneOfTheLargestSize() {
+        provider.setLifetime(Duration.ofSeconds(-10));
+        try (GqClient client = cluster.connect(Credentials.token(provider.token("late")))) {
+            assertThatThrownBy(() -> client.security().within(PATIENCE).status())
+                    .hasMessageContaining("expired")
+                    .isInstanceOfSatisfying(GqException.class, failure -> assertThat(failure.code()).isEqualTo(ErrorCode.UNAUTHENTICATED));
+        }
+        provider.setLifetime(Duration.ofHours(1));
+        provider.setGroups(IntStream.range(0, 200).mapToObj(i -> i + "g".repeat(105)).toArray(String[]::new));
+        String token = provider.token("joiner");
+        assertThat(token.length()).isGreaterThan(29_000);
+        try (GqClient client = cluster.connect(Credentials.token(token))) {
+            assertThat(client.security().within(PATIENCE).status().principal()).isEqualTo("user:corp:joiner");
+        }
+        assertThat(cluster.send(1, token, "GET", "/session", "")).startsWith("200");
+    }
+
+    private static void produceForTokens(ExpiryWorkload workload, int tokens) {
+        int goal = provider.issued() + tokens;
+        workload.produceUntil(() -> provider.issued() >= goal);
+    }
+
+    private static Credentials grant(String client) {
+        return Credentials.bearer(ClientCredentialsGrant.of(provider.tokenUrl(), client, TestProvider.SECRET));
+    }
+
+    private static String audit() {
+        try {
+            return Files.readString(cluster.broker(1).dataDir().resolve("audit.log"));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static Channel as(Channel channel, String token, String loginId) {
+        Metadata headers = new Metadata();
+        headers.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer " + token);
+        headers.put(Metadata.Key.of("gq-login-id", Metadata.ASCII_STRING_MARSHALLER), loginId);
+        return ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers));
+    }
+
+    private static boolean hello(Channel channel) {
+        return !BrokerGrpc.newBlockingStub(channel).hello(HelloRequest.getDefaultInstance()).hasError();
+    }
+
+    /** Returns once the stream is open, and completes with the error that ends it. */
+    private static CompletableFuture<ErrorCode> watch(Channel channel) {
+        CompletableFuture<Void> open = new CompletableFuture<>();
+        CompletableFuture<ErrorCode> ended = new CompletableFuture<>();
+        BrokerGrpc.newStub(channel).watchLeaders(WatchLeadersRequest.getDefaultInstance(), new StreamObserver<>() {
+            @Override
+            public void onNext(LeaderNews news) {
+                open.complete(null);
+            }
+
+            @Override
+            public void onError(Throwable failure) {
+                open.completeExceptionally(failure);
+                ended.complete(ErrorMapping.toBrokerException(failure).code());
+            }
+
+            @Override
+            public void onCompleted() {
+                onError(new IllegalStateException("the stream ended without an error"));
+            }
+        });
+        open.join();
+        return ended;
+    }
+}
