@@ -194,6 +194,8 @@
           <configuration>
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
+            <!-- The default generates classes for each string concatenation at run time, which slows down the start of every program. -->
+            <compilerArgument>-XDstringConcat=inline</compilerArgument>
           </configuration>
         </plugin>
         <plugin>

@@ -44,9 +44,8 @@ until http_get $((8081 + offset)) /health/ready > /dev/null 2>&1; do
   sleep 0.5
 done
 export GQ_BOOTSTRAP=127.0.0.1:$((9092 + offset))
-for home in "$baseline" "$GQ_ROOT"; do
-  bash -c '. "$0/scripts/lib.sh" && archive_classes "$GQ_BOOTSTRAP"' "$home"
-done
+bash -c '. "$0/scripts/lib.sh" && archive_classes "$GQ_BOOTSTRAP"' "$baseline"
+archive_classes
 for topic in logs orders payments; do "$GQ_ROOT/bin/gq-admin" create-topic "$topic" --partitions 3 > /dev/null; done
 
 # cpu <home> <argument>...: prints the CPU seconds of one run.
@@ -66,7 +65,7 @@ median() {
 . "$GQ_ROOT/bin/java-home.sh"
 gq_find_java
 printf '%-24s %10s %10s %6s\n' "JDK $JAVA_MAJOR, $pairs pairs" "baseline s" "this s" ratio
-for command in list-topics --help "create-topic --help"; do
+for command in list-topics "describe-topic logs" "alter-topic logs --config retention_ms=86400000" list-brokers --help "create-topic --help"; do
   read -r -a words <<< "$command"
   for _ in $(seq "$pairs"); do
     before=$(cpu "$baseline" "${words[@]}")
@@ -74,5 +73,5 @@ for command in list-topics --help "create-topic --help"; do
     echo "$before $after"
   done > "$work/pairs"
   # shellcheck disable=SC2016  # expressions of awk
-  printf '%-24s %10s %10s %6s\n' "$command" "$(median '$1')" "$(median '$2')" "$(median '$2 / $1')"
+  printf '%-24s %10s %10s %6s\n' "${command%% logs*}" "$(median '$1')" "$(median '$2')" "$(median '$2 / $1')"
 done

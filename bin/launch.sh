@@ -5,6 +5,7 @@
 #   GQ_HEAP        the broker's heap, as a size (1g) or a range (default: 512m..1g, or half of a container's memory limit below 2 GB)
 #   GQ_JIT         full or quick, which leaves out the broker's optimizing compiler (default: quick on a single processor)
 #   CACHE_DIRECTORY  where scripts/train-broker.sh keeps its cache, as systemd sets it (default: next to the broker's jar)
+#   XDG_CACHE_HOME   where gq and gq-admin of a package keep their class archive, in gq/ (default: ~/.cache)
 #   JVM_RECORDING  a single JVM option that records a class archive; used by the scripts
 #
 # The command line grows from its end to its begin, in front of the arguments: each option stays whole, whatever the path in it holds.
@@ -71,20 +72,27 @@ set -f # -Xlog:gc* is no file name
 set -- ${GQ_JAVA_OPTS:-} "$@"
 set +f
 
-# Classes made ready: by scripts/train-broker.sh, or else by start-cluster.sh; the JVM takes one archive. One of another build would only be complained about.
+# The JVM takes one class archive. The broker's comes from scripts/train-broker.sh, or else from start-cluster.sh.
+archive=
 case ${JVM_RECORDING:-}${GQ_JAVA_OPTS:-} in
   *-XX:AOT* | *ArchiveFile* | *ArchiveClassesAtExit* | *-Xshare*) ;;
   *)
-    case $main in
-      io.gq.broker.Main) cache=${CACHE_DIRECTORY:-$built}/gq-broker.aot ;;
-      *) cache=$built/gq-${module##*/}-$JAVA_MAJOR.aot ;;
-    esac
-    if [ "$JAVA_MAJOR" -ge 25 ] && gq_of_this_build "$cache" "$built"; then
-      set -- "-XX:AOTCache=$cache" "$@"
-    elif gq_of_this_build "$built/gq-${module##*/}-$JAVA_MAJOR.jsa" "$built"; then
-      set -- "-XX:SharedArchiveFile=$built/gq-${module##*/}-$JAVA_MAJOR.jsa" "$@"
+    if [ "$module" = cli ]; then
+      . "$home/bin/class-archive.sh"
+      gq_find_archive "$home" "$built" || archive=
+    elif [ "$module" = broker ]; then
+      cache=${CACHE_DIRECTORY:-$built}/gq-broker.aot
+      if [ "$main" = io.gq.broker.Main ] && [ "$JAVA_MAJOR" -ge 25 ] && gq_of_this_build "$cache" "$built"; then
+        archive=$cache
+      elif gq_of_this_build "$built/gq-broker-$JAVA_MAJOR.jsa" "$built"; then
+        archive=$built/gq-broker-$JAVA_MAJOR.jsa
+      fi
     fi
     ;;
+esac
+case $archive in
+  *.aot) set -- "-XX:AOTCache=$archive" "$@" ;;
+  *.jsa) set -- "-XX:SharedArchiveFile=$archive" "$@" ;;
 esac
 if [ -n "${JVM_RECORDING:-}" ]; then set -- "$JVM_RECORDING" "$@"; fi
 
@@ -161,7 +169,6 @@ case $main in
     fi
     # Reflection through method handles generates classes, which costs more than the few calls of a command's parser save.
     $copies || set -- -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=10 -Djdk.reflect.useNativeAccessorOnly=true "$@"
-    if [ -n "${JVM_RECORDING:-}" ]; then set -- -Dgq.training=true "$@"; fi
     set -- -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0 \
       -Xlog:disable -Dio.grpc.netty.shaded.io.netty.jfr.enabled=false "$@"
     ;;

@@ -11,6 +11,7 @@
   <name>gq-cli</name>
   <description>The commands gq and gq-admin</description>
   <properties>
+    <asm.version>9.10.1</asm.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
   </properties>
   <dependencies>
@@ -60,12 +61,12 @@
   <build>
     <plugins>
       <plugin>
-        <!-- Renders the pages that Main prints for gq and gq-admin without starting picocli. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution><id>rocksdb</id><phase>none</phase></execution>
           <execution>
+            <!-- Renders the pages that Main prints for gq and gq-admin without starting picocli. -->
             <id>help-pages</id>
             <phase>prepare-package</phase>
             <goals><goal>run</goal></goals>
@@ -84,7 +85,28 @@
               </target>
             </configuration>
           </execution>
+          <execution>
+            <id>archivable-picocli</id>
+            <phase>package</phase>
+            <goals><goal>run</goal></goals>
+            <configuration>
+              <target>
+                <java sourcefile="${project.basedir}/src/build/ArchivablePicocli.java" fork="true" failonerror="true">
+                  <classpath>
+                    <path refid="maven.plugin.classpath"/>
+                    <pathelement location="${info.picocli:picocli:jar}"/>
+                  </classpath>
+                  <jvmarg value="-XX:TieredStopAtLevel=1"/>
+                  <arg value="${info.picocli:picocli:jar}"/>
+                  <arg value="${project.build.directory}/${project.build.finalName}.jar"/>
+                </java>
+              </target>
+            </configuration>
+          </execution>
         </executions>
+        <dependencies>
+          <dependency><groupId>org.ow2.asm</groupId><artifactId>asm</artifactId><version>${asm.version}</version></dependency>
+        </dependencies>
       </plugin>
       <plugin>
         <!-- what java -jar runs; its class path names the libraries in one order, for the archives of classes -->

@@ -248,20 +248,17 @@ build_of() {
   echo "$project"
 }
 
-# archive_classes <bootstrap>: lets a command of the CLI leave its classes as the JVM wants them (JEP 514, before JDK 25 JEP 350), which halves the time the
-# next ones take to start. Its failure is no failure of the cluster.
+# archive_classes: creates the CLI's class archive beside its jars, for all users, unless it exists. Its failure is no failure of the cluster.
 archive_classes() {
-  local target archive new option=-XX:ArchiveClassesAtExit
+  local target archive_name
   target=$(programs cli)
   . "$GQ_ROOT/bin/java-home.sh"
+  . "$GQ_ROOT/bin/class-archive.sh"
   gq_find_java && [ -w "$target" ] || return 0
-  archive="$target/gq-cli-$JAVA_MAJOR.jsa"
-  if [ "$JAVA_MAJOR" -ge 25 ]; then archive="${archive%.jsa}.aot" option=-XX:AOTCacheOutput; fi
-  if ! gq_of_this_build "$archive" "$target"; then
-    new="$archive.$$"
-    JVM_RECORDING="$option=$new" GQ_JAVA_OPTS='' GQ_BOOTSTRAP=$1 "$GQ_ROOT/bin/gq-admin" describe-cluster > /dev/null 2>&1 || true
-    if [ -s "$new" ]; then mv -f "$new" "$archive"; else rm -f "$archive"; fi
-  fi
+  gq_archive_name "$target"
+  [ ! -s "$target/$archive_name" ] || return 0
+  find "$target/." -maxdepth 1 -name "gq-cli-$JAVA_MAJOR-*" ! -name "$archive_name*" -exec rm -rf {} + || true
+  gq_create_archive "$GQ_ROOT" "$target/$archive_name" || true
 }
 
 # archive_broker: lets a broker of its own, with a little load, leave its classes as the JVM wants them (JEP 350): brokers take two

@@ -126,7 +126,7 @@ tour() {
   mount --bind "$home" "$home"
   mount -o remount,bind,ro "$home"
   cd "$home"
-  export HOME="$WORK/home"
+  export HOME="$WORK/home" XDG_CACHE_HOME=''
   bin/gq --version | grep -q '^gq [0-9.]* (commit [0-9a-f]*' || fail "gq --version: $(bin/gq --version) (expected: version and commit)"
   scripts/start-cluster.sh >&2
   bin/gq-admin create-topic logs --partitions 3 --replicas 3 >&2
@@ -134,7 +134,17 @@ tour() {
   bin/gq consume logs --from-beginning --exit-at-end | sort -n > "$WORK/consumed"
   cmp "$WORK/consumed" <(seq 10000) || fail "consume: the output differs from the produced records"
   scripts/stop-cluster.sh >&2
+  archived "$HOME/.cache"
   [ -s "$HOME/.local/state/gq/logs/broker1.log" ] || fail "$HOME/.local/state/gq: no log (expected: data and logs of the cluster)"
+}
+
+# archived <cache directory>: waits for the class archive that the first command creates in the background.
+archived() {
+  local until=$((SECONDS + 180))
+  until compgen -G "$1/gq/gq-cli-*.aot" > /dev/null || compgen -G "$1/gq/gq-cli-*.jsa" > /dev/null; do
+    [ "$SECONDS" -lt "$until" ] || fail "$1/gq: no class archive (expected: one after the first command)"
+    sleep 0.5
+  done
 }
 
 # ready_within <seconds>: whether the broker at the default port is ready by then.
@@ -178,9 +188,11 @@ deb() {
   chroot --userspec gq:gq "$root" env -i PATH=/usr/bin:/bin $start > "$WORK/gq.log" 2>&1 &
   ready_within 60 || { tail -n 40 "$WORK/gq.log" >&2; fail "$start: not ready within 60 s"; }
   [ "$(ps -o user:20= -p $!)" != root ] || fail "the broker runs as root (expected: gq)"
+  export XDG_CACHE_HOME=/tmp/gq-cache
   chroot "$root" gq-admin create-topic logs --replicas 1 > /dev/null
   echo hello | chroot "$root" gq produce logs
   [ "$(chroot "$root" gq consume logs --from-beginning --exit-at-end)" = hello ] || fail "consume: the output differs from the produced records"
+  archived "$root$XDG_CACHE_HOME"
   kill -TERM $!
   wait $! || status=$?
   [ "$status" = 143 ] || { tail -n 40 "$WORK/gq.log" >&2; fail "the broker exited with $status after SIGTERM (expected: 143)"; }
@@ -192,7 +204,7 @@ deb() {
   left=$(traces | grep -v '^/var/lib/gq')
   [ "$left" = "user gq" ] || fail "dpkg --purge left: $left (expected: /var/lib/gq and its user)"
 }
-export -f say fail http_get overlay tour ready_within traces deb
+export -f say fail http_get overlay tour archived ready_within traces deb
 
 step "unpacking the archives in a directory with a space in its name"
 mkdir "$WORK/my folder" "$WORK/zip"

@@ -204,7 +204,7 @@ for node in $nodes; do
     "$node" "$(grpc_port "$node")" "$(kafka_address "$node")" "$(http_port "$node")" "$DIR/logs/broker$node.log"
 done
 printf 'console  http://127.0.0.1:%s/console/\n' "$(http_port "${nodes%% *}")"
-archive_classes "$bootstrap"
+archive_classes
 printf 'ready after %s s; bootstrap %s\n' "$((SECONDS - begin))" "$bootstrap"
 if [ "$OFFSET" -ne 0 ]; then echo "export GQ_BOOTSTRAP=$bootstrap # for gq and gq-admin"; fi
 problems=$(for node in $nodes; do degraded "$node"; done | sort -u)

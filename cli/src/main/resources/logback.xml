@@ -8,6 +8,7 @@
     </encoder>
   </appender>
   <logger name="io.grpc" level="ERROR"/>
+  <logger name="org.apache.kafka" level="${gq.log:-OFF}"/>
   <logger name="io.gq.client.producer" level="${gq.log:-ERROR}"/> <!-- why records failed -->
   <root level="${gq.log:-WARN}">
     <appender-ref ref="stderr"/>

@@ -1,6 +1,7 @@
 package io.gq.cli;
 
 import io.gq.cli.support.ExitCodes;
+import io.gq.cli.support.Terminal;
 import io.gq.core.io.NativeDirectory;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,10 +22,10 @@ public final class Main {
         // No option uses picocli's converters for these types, or Groovy. Loading them takes longer than parsing.
         System.setProperty("picocli.converters.excludes", "java\\.(sql|time)\\..*");
         System.setProperty("picocli.disable.closures", "true");
-        CommandLog.use();
+        DeferredLogback.install();
         NativeDirectory.select(List.of());
         if (Boolean.getBoolean("gq.training")) {
-            Training.run(System.getenv());
+            System.exit(Training.run(Terminal.ofProcess().err()));
         }
         switch (program) {
             case "gq" -> Gq.main(rest);
@@ -36,7 +37,7 @@ public final class Main {
         }
     }
 
-    /** The build renders each program's list of commands, because picocli is slow to load: the JVM does not archive its Java 5 classes. */
+    /** The build renders each program's list of commands, because reading the annotations of all commands is slow. */
     private static boolean printBuiltHelp(String program) throws IOException {
         try (InputStream page = Main.class.getResourceAsStream(program + "-help.txt")) {
             if (page == null) {

@@ -3,6 +3,7 @@ package io.gq.client;
 import io.gq.core.HostName;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** A broker's client endpoint: a host name or IP address (IPv6 without brackets) and a TCP port. */
 public record BrokerAddress(String host, int port) {
@@ -54,6 +55,17 @@ public record BrokerAddress(String host, int port) {
     private static IllegalArgumentException malformed(String text) {
         return new IllegalArgumentException("broker address: '" + text
                 + "' (expected: host:port or [ipv6]:port, a host name without _, port 1 to 65535)");
+    }
+
+    // Every command hashes an address, and the generated methods take milliseconds to link.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof BrokerAddress address && host.equals(address.host) && port == address.port;
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * host.hashCode() + port;
     }
 
     @Override

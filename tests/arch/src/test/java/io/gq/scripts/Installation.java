@@ -21,7 +21,7 @@ record Installation(Path home, Path jdk) {
             #!/bin/sh
             for argument; do
               printf '%s\\n' "$argument"
-              case $argument in -XX:ArchiveClassesAtExit=*) echo archive > "${argument#*=}" ;; esac
+              case $argument in -XX:ArchiveClassesAtExit=* | -XX:AOTCacheOutput=*) echo archive > "${argument#*=}" ;; esac
             done
             printf 'locale %s\\n' "${LC_ALL:-}"
             """;
@@ -47,8 +47,16 @@ record Installation(Path home, Path jdk) {
 
     /** What a launcher or script writes, in lines, to standard output and standard error. */
     List<String> run(Map<String, String> environment, String file, String... arguments) throws Exception {
-        String[] command = Stream.concat(Stream.of(home.resolve(file).toString()), Arrays.stream(arguments))
-                .toArray(String[]::new);
+        return run(environment, Stream.of(home.resolve(file).toString()), arguments);
+    }
+
+    /** Runs commands of bash, for which {@code $0} is the installation. */
+    void shell(String commands, String... arguments) throws Exception {
+        var unused = run(Map.of(), Stream.of("bash", "-c", commands, home.toString()), arguments);
+    }
+
+    private List<String> run(Map<String, String> environment, Stream<String> program, String... arguments) throws Exception {
+        String[] command = Stream.concat(program, Arrays.stream(arguments)).toArray(String[]::new);
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().keySet().removeIf(name -> name.startsWith("GQ_") || name.startsWith("LC_"));
         builder.environment().put("JAVA_HOME", jdk.toString());

@@ -29,13 +29,15 @@ class LaunchersTest {
     void shouldPassPathsWholeWhateverTheyHold(String launcher, String module) throws Exception {
         Installation gq = Installation.at(dir.resolve(NAME));
         Path target = gq.home().resolve(module).resolve("target");
-        Path archive = Files.createFile(target.resolve("gq-" + module + "-25.jsa"));
+        Path archive = Files.createFile(target.resolve("gq-broker-25.jsa"));
         Files.setLastModifiedTime(archive, FileTime.from(Instant.now().plusSeconds(60)));
+        gq.shell(". \"$0/scripts/lib.sh\" && archive_classes");
+        String option = module.equals("cli") ? "-XX:AOTCache=" + target.resolve("gq-cli-25-") : "-XX:SharedArchiveFile=" + archive;
 
         List<String> arguments = gq.run(Map.of(), "bin/" + launcher, "a  b", "*");
 
         assertThat(arguments)
-                .contains("-XX:SharedArchiveFile=" + archive)
+                .anyMatch(argument -> argument.startsWith(option))
                 .containsSequence(
                         "-jar", target.resolve("gq-" + module + "-1.jar").toString())
                 .containsSequence("a  b", "*");
