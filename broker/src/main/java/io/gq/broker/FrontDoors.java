@@ -7,6 +7,8 @@ import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.config.Listener;
 import io.gq.broker.groups.GroupsEndpoint;
 import io.gq.broker.grpc.BrokerEndpoint;
+import io.gq.broker.grpc.DryRunMethods;
+import io.gq.broker.grpc.FrontDoorMetrics;
 import io.gq.broker.grpc.GrpcFrontDoor;
 import io.gq.broker.grpc.LoginEndpoint;
 import io.gq.broker.grpc.QuotaInterceptor;
@@ -15,6 +17,7 @@ import io.gq.broker.node.NodeThreads;
 import io.gq.broker.peer.ForwardingEndpoint;
 import io.gq.broker.peer.PeerEndpoint;
 import io.gq.broker.security.Logins;
+import io.gq.broker.service.RunMode;
 import io.gq.console.HttpListener;
 import io.gq.console.MonitoringPages;
 import io.gq.core.activity.ClientConnections;
@@ -22,6 +25,10 @@ import io.gq.core.security.Authorizer;
 import io.gq.core.service.Address;
 import io.gq.core.service.FrontDoor;
 import io.gq.core.service.HealthView;
+import io.gq.core.service.Services;
+import io.gq.proto.v1.AdminGrpc;
+import io.gq.proto.v1.BrokerGrpc;
+import io.gq.proto.v1.GroupsGrpc;
 import io.grpc.BindableService;
 import java.io.IOException;
 import java.time.Duration;
@@ -101,6 +108,7 @@ final class FrontDoors {
                 forwarding,
                 peers));
         endpoints.addAll(node.endpoints());
+        endpoints.addAll(dryRuns(runtime, node));
         open(new GrpcFrontDoor(
                 runtime.nanoClock(),
                 runtime.live(),
@@ -126,6 +134,37 @@ final class FrontDoors {
                         threads.rounds(),
                         BrokerEndpoint.PRODUCE,
                         threads.rounds())));
+    }
+
+    /** The features add their own. */
+    private static List<BindableService> dryRuns(BrokerRuntime runtime, NodeServices node) {
+        Services services = node.dryRunServices();
+        BrokerEndpoint records = new BrokerEndpoint(
+                runtime.nanoClock(),
+                runtime.scheduler(),
+                runtime.config().produce(),
+                () -> runtime.live().current().fetch(),
+                services,
+                FrontDoorMetrics.NONE);
+        AdminEndpoint admin = new AdminEndpoint(
+                services,
+                node.operators(RunMode.DRY),
+                node.security().authorizer(),
+                runtime.threads().calls());
+        return List.of(
+                DryRunMethods.of(records, BrokerGrpc.getProduceMethod()),
+                DryRunMethods.of(
+                        admin,
+                        AdminGrpc.getCreateTopicMethod(),
+                        AdminGrpc.getAlterTopicMethod(),
+                        AdminGrpc.getAddPartitionsMethod(),
+                        AdminGrpc.getDeleteTopicMethod(),
+                        AdminGrpc.getTransferLeaderMethod(),
+                        AdminGrpc.getBalanceLeadersMethod()),
+                DryRunMethods.of(
+                        new GroupsEndpoint(services.groups()),
+                        GroupsGrpc.getCommitMethod(),
+                        GroupsGrpc.getDeleteMethod()));
     }
 
     void open(FrontDoor door) {

@@ -10,6 +10,7 @@ import io.gq.broker.audit.AuditReader;
 import io.gq.broker.backup.NodeBackups;
 import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.config.LiveConfig;
+import io.gq.broker.groups.DryRunGroups;
 import io.gq.broker.groups.ExistingOffsets;
 import io.gq.broker.groups.GroupFlows;
 import io.gq.broker.groups.GroupMeters;
@@ -54,6 +55,7 @@ import io.gq.broker.service.PartitionProduceService;
 import io.gq.broker.service.PartitionStorageService;
 import io.gq.broker.service.ProducerIds;
 import io.gq.broker.service.Router;
+import io.gq.broker.service.RunMode;
 import io.gq.broker.transactions.NodeTransactions;
 import io.gq.controller.ControllerProposals;
 import io.gq.core.security.Authorizer;
@@ -95,6 +97,7 @@ final class NodeServices {
     private final MetadataChanges changes;
     private final NodeQuotas quotas;
     private final Services services;
+    private final Services dryRunServices;
     private final SecurityServices security;
     private final ActivityService activity;
     private final QueuePeer queuePeer;
@@ -147,7 +150,7 @@ final class NodeServices {
                 config.cluster().requestTimeout());
         security = nodeSecurity.start(proposals, changes);
         quotas = new NodeQuotas(runtime, state.images(), state.tenants(), brokerReports());
-        ControllerTopicService topics = topics();
+        ControllerTopicService topics = topics(changes);
         ShardedGroupService groups = groups();
         activity = new BrokerActivity(
                 runtime.node(),
@@ -159,6 +162,7 @@ final class NodeServices {
         ProducerIds producerIds = producerIds();
         ResourceNames names = new ImageNames(state.images()::image);
         TopicService authorizedTopics = AuthorizingServices.topics(authorizer, names, topics);
+        TopicService dryRunTopics = AuthorizingServices.topics(authorizer, names, topics(changes.dryRun()));
         FeatureContext node = new FeatureContext(
                 runtime,
                 state,
@@ -168,7 +172,8 @@ final class NodeServices {
                 changes,
                 room,
                 budgets(),
-                new Permissions(authorizer, names));
+                new Permissions(authorizer, names),
+                RunMode.REAL);
         transactions = new NodeTransactions(node, groups, producerIds);
         groups.start(transactions.cluster(), state.led());
         endpoints.add(NodeBackups.wire(node, groups));
@@ -183,7 +188,7 @@ final class NodeServices {
                 authorizer,
                 names,
                 new Services(
-                        produce(),
+                        produce(RunMode.REAL),
                         fetch(),
                         storageService(),
                         topics,
@@ -193,13 +198,15 @@ final class NodeServices {
                         producerIds,
                         groups,
                         groupProtocols(groups, queues),
-                        serve(queues.wire()),
+                        serve(queues.wire(dryRunTopics)),
                         serve(NodeSchedules.wire(node)),
                         serve(NodeHalfMessages.wire(node, state::stopping)),
-                        serve(NodeMoves.wire(node, controller, replicas, load::diskFull)),
-                        serve(transactions.wire(produce())),
-                        serve(NodeRoutes.wire(node, authorizedTopics)),
+                        serve(NodeMoves.wire(node, replicas, load::diskFull)),
+                        serve(transactions.wire(produce(RunMode.REAL))),
+                        serve(NodeRoutes.wire(node, authorizedTopics, dryRunTopics)),
                         node.budgets()));
+        dryRunServices = AuthorizingServices.replacing(
+                services, node.permissions(), produce(RunMode.DRY), topics(changes.dryRun()), new DryRunGroups(groups));
     }
 
     private <S> S serve(Wired<S> feature) {
@@ -215,6 +222,11 @@ final class NodeServices {
     /** What front doors are given: each call asks the authorizer. */
     Services services() {
         return services;
+    }
+
+    /** As {@link #services}, except that producing and changing topics or groups are dry runs. */
+    Services dryRunServices() {
+        return dryRunServices;
     }
 
     SecurityServices security() {
@@ -261,6 +273,11 @@ final class NodeServices {
     }
 
     Operators operators() {
+        return operators(RunMode.REAL);
+    }
+
+    /** @param mode of moving leaders */
+    Operators operators(RunMode mode) {
         return new Operators(
                 new ReplicaAdmin(
                         state.images(),
@@ -268,7 +285,8 @@ final class NodeServices {
                         state.leaders(),
                         replicas,
                         state::heardLately,
-                        config.shutdown().transferTimeout()),
+                        config.shutdown().transferTimeout(),
+                        mode),
                 new PartitionRecovery(router, changes, this::controllerGroup, state.leaders(), replicas),
                 new PartitionVerification(router, replicas, runtime.random()),
                 new UpgradeFinalization(
@@ -289,7 +307,7 @@ final class NodeServices {
         return new PartitionRecovery.Replicated(ControllerHost.groupOf(storage.clusterId()), 0, roster.voters());
     }
 
-    private PartitionProduceService produce() {
+    private PartitionProduceService produce(RunMode mode) {
         return new PartitionProduceService(
                 router,
                 quotas.tenants(),
@@ -300,7 +318,8 @@ final class NodeServices {
                         state.member()::steadyMs,
                         new CronCalendar().acceptedBy(state.images()),
                         state.pauseGate()),
-                runtime.scheduler());
+                runtime.scheduler(),
+                mode);
     }
 
     private FetchService fetch() {
@@ -323,10 +342,10 @@ final class NodeServices {
                 config.cluster().requestTimeout());
     }
 
-    private ControllerTopicService topics() {
+    private ControllerTopicService topics(MetadataChanges metadata) {
         return new ControllerTopicService(
                 proposals,
-                changes,
+                metadata,
                 state.images(),
                 router,
                 state.leaders(),

@@ -16,6 +16,10 @@ import io.gq.client.queue.QueueConsumer;
 import io.gq.client.queue.Queues;
 import io.gq.client.schedule.Schedules;
 import io.gq.client.transaction.Transactions;
+import io.gq.core.ErrorCode;
+import io.gq.core.Feature;
+import io.gq.proto.v1.BrokerGrpc;
+import io.gq.proto.v1.HelloRequest;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -126,6 +130,38 @@ public final class GqClient implements AutoCloseable {
     /** Returns a builder for a consumer of the named queue. */
     public QueueConsumer.Builder queueConsumer(String queue) {
         return new QueueConsumer.Builder(runtime, queue);
+    }
+
+    /**
+     * Lets the brokers check a change without making it. The change gets a client of its own, on which every request that would change the
+     * cluster fails with DRY_RUN_PASSED once it has passed the brokers' checks, or with UNSUPPORTED_VERSION if it has no dry run. Each
+     * request is checked against the cluster's present state. Repeating the call is safe.
+     *
+     * <pre>{@code
+     * client.dryRun(timeout, dry -> dry.admin().deleteTopic("logs"));
+     * }</pre>
+     *
+     * @param timeout for reaching a broker
+     * @param change must use only the client that it is given
+     * @return false, without running the change, if the cluster's feature level is below 4
+     * @throws GqException whatever the change throws, except DRY_RUN_PASSED
+     */
+    public boolean dryRun(Duration timeout, java.util.function.Consumer<GqClient> change) {
+        int level = runtime.metadata()
+                .anyBroker()
+                .await(BrokerGrpc.getHelloMethod(), HelloRequest.getDefaultInstance(), timeout)
+                .getFeatureLevel();
+        if (level < Feature.DRY_RUNS.level()) {
+            return false;
+        }
+        try (GqClient dry = new GqClient(runtime.dryRun())) {
+            change.accept(dry);
+        } catch (GqException e) {
+            if (e.code() != ErrorCode.DRY_RUN_PASSED) {
+                throw e;
+            }
+        }
+        return true;
     }
 
     /**

@@ -45,6 +45,7 @@ public enum ErrorCode {
     UNSUPPORTED_VERSION(1209, Kind.FATAL, "use the newer version; for brokers see docs/operate/upgrade.md"),
     UPGRADE_UNFINISHED(1210, Kind.FATAL, "upgrade or start the listed brokers, then finalize again"),
     KEY_REQUIRED(1220, Kind.FATAL, "give every record for a compacted topic a key"),
+    DRY_RUN_PASSED(1230, Kind.FATAL, "repeat the request without the dry run to make the change"),
 
     // 1300: idempotent producers.
     OUT_OF_ORDER_SEQUENCE(

@@ -87,7 +87,9 @@ public enum Feature {
     /** Batches of jobs: their counters in queues, and their delayed members and completion jobs in the delay index. */
     JOB_BATCHES(4),
     /** The status of a named schedule: whether it is paused, and when it last fired. */
-    SCHEDULE_STATUS(4);
+    SCHEDULE_STATUS(4),
+    /** The calls that check a change without making it. */
+    DRY_RUNS(4);
 
     /** Of the first release, and of every cluster it founded. */
     public static final int LEVEL_FIRST = 1;

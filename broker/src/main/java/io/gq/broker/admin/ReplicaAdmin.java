@@ -5,6 +5,7 @@ import io.gq.broker.metadata.ImageHolder;
 import io.gq.broker.metadata.LeaderTable;
 import io.gq.broker.peer.ReplicaClient;
 import io.gq.broker.service.Router;
+import io.gq.broker.service.RunMode;
 import io.gq.broker.wire.ErrorMapping;
 import io.gq.controller.image.BrokerImage;
 import io.gq.controller.image.ClusterImage;
@@ -43,6 +44,7 @@ public final class ReplicaAdmin {
     private final ReplicaClient replicas;
     private final Predicate<NodeId> alive;
     private final Duration transferTimeout;
+    private final RunMode mode;
 
     /** @param alive whether a node was heard of lately; this node always was */
     public ReplicaAdmin(
@@ -51,13 +53,15 @@ public final class ReplicaAdmin {
             LeaderTable leaders,
             ReplicaClient replicas,
             Predicate<NodeId> alive,
-            Duration transferTimeout) {
+            Duration transferTimeout,
+            RunMode mode) {
         this.images = images;
         this.router = router;
         this.leaders = leaders;
         this.replicas = replicas;
         this.alive = alive;
         this.transferTimeout = transferTimeout;
+        this.mode = mode;
     }
 
     /**
@@ -128,6 +132,7 @@ public final class ReplicaAdmin {
                         new TopicPartition(topic.name(), partition.partition()) + " currently has no leader",
                         Optional.empty(),
                         0));
+        mode.beforeChange();
         return leader.node().equals(to)
                 ? CompletableFuture.completedFuture(null)
                 : replicas.transferLeader(leader.node(), partition.group(), to, transferTimeout);
@@ -135,6 +140,7 @@ public final class ReplicaAdmin {
 
     /** Moves leaders to their preferred nodes, a few at a time; what cannot be moved is counted and left. */
     public CompletableFuture<BalanceLeadersResponse> balanceLeaders() {
+        mode.beforeChange();
         Deque<Move> moves = new ConcurrentLinkedDeque<>();
         BalanceLeadersResponse.Builder counts = BalanceLeadersResponse.newBuilder();
         for (TopicImage topic : images.ready().topics()) {

@@ -1,9 +1,12 @@
 package io.gq.broker.half;
 
+import io.gq.broker.grpc.DryRunMethods;
 import io.gq.broker.node.FeatureContext;
 import io.gq.broker.node.NodeState;
 import io.gq.broker.node.Wired;
+import io.gq.broker.service.RunMode;
 import io.gq.core.service.HalfMessageService;
+import io.gq.proto.v1.HalfMessagesGrpc;
 import java.util.function.BooleanSupplier;
 
 /** Wires half messages. */
@@ -26,7 +29,16 @@ public final class NodeHalfMessages {
                 node.runtime().scheduler(),
                 node.runtime().threads().reads());
         HalfMessageService service =
-                new AuthorizedHalfMessages(node.permissions(), new PartitionHalfMessageService(env));
-        return Wired.of(service, new HalfMessagesEndpoint(service));
+                new AuthorizedHalfMessages(node.permissions(), new PartitionHalfMessageService(env, RunMode.REAL));
+        HalfMessageService dryRun =
+                new AuthorizedHalfMessages(node.permissions(), new PartitionHalfMessageService(env, RunMode.DRY));
+        return Wired.of(
+                service,
+                new HalfMessagesEndpoint(service),
+                DryRunMethods.of(
+                        new HalfMessagesEndpoint(dryRun),
+                        HalfMessagesGrpc.getCommitMethod(),
+                        HalfMessagesGrpc.getRollbackMethod(),
+                        HalfMessagesGrpc.getRecheckMethod()));
     }
 }

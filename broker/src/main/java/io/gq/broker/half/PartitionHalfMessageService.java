@@ -4,6 +4,7 @@ import io.gq.broker.host.HostedPartition;
 import io.gq.broker.host.HostedPartitions;
 import io.gq.broker.service.DiskRoom;
 import io.gq.broker.service.Router;
+import io.gq.broker.service.RunMode;
 import io.gq.broker.service.TenantStorage;
 import io.gq.controller.image.TopicImage;
 import io.gq.controller.topic.TopicConfig;
@@ -55,9 +56,11 @@ final class PartitionHalfMessageService implements HalfMessageService {
             Executor reads) {}
 
     private final Environment env;
+    private final RunMode mode;
 
-    PartitionHalfMessageService(Environment env) {
+    PartitionHalfMessageService(Environment env, RunMode mode) {
         this.env = env;
+        this.mode = mode;
     }
 
     @Override
@@ -95,6 +98,7 @@ final class PartitionHalfMessageService implements HalfMessageService {
     public CompletableFuture<Long> commit(Principal principal, Target target) {
         HostedPartition replica = leader(target.topic(), target.partition());
         env.room().check(topic(target.topic()), target.partition());
+        mode.beforeChange();
         return call(replica, leader -> leader.commit(target.id()));
     }
 
@@ -106,6 +110,7 @@ final class PartitionHalfMessageService implements HalfMessageService {
             if (!leader.knows(target.id())) {
                 env.tenants().checkReserve(replica.name().topic());
             }
+            mode.beforeChange();
             return leader.rollback(target.id());
         });
     }
@@ -117,7 +122,9 @@ final class PartitionHalfMessageService implements HalfMessageService {
 
     @Override
     public CompletableFuture<Void> recheck(Principal principal, Target target) {
-        return call(leader(target.topic(), target.partition()), leader -> leader.recheck(target.id()));
+        HostedPartition replica = leader(target.topic(), target.partition());
+        mode.beforeChange();
+        return call(replica, leader -> leader.recheck(target.id()));
     }
 
     @Override

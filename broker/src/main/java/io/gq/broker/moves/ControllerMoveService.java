@@ -1,8 +1,8 @@
 package io.gq.broker.moves;
 
 import io.gq.broker.metadata.ImageHolder;
-import io.gq.broker.peer.ControllerClient;
 import io.gq.broker.peer.ReplicaClient;
+import io.gq.broker.service.MetadataChanges;
 import io.gq.broker.service.Router;
 import io.gq.controller.ControllerProposals;
 import io.gq.controller.Proposal;
@@ -44,7 +44,7 @@ import java.util.stream.Stream;
 final class ControllerMoveService implements MoveService {
 
     private final ControllerProposals proposals;
-    private final ControllerClient controller;
+    private final MetadataChanges changes;
     private final ImageHolder images;
     private final Supplier<Optional<GroupReplica>> controllerReplica;
     private final MoveScheduler order;
@@ -53,14 +53,14 @@ final class ControllerMoveService implements MoveService {
 
     ControllerMoveService(
             ControllerProposals proposals,
-            ControllerClient controller,
+            MetadataChanges changes,
             ImageHolder images,
             Supplier<Optional<GroupReplica>> controllerReplica,
             MoveScheduler order,
             ReplicaClient replicas,
             Executor executor) {
         this.proposals = proposals;
-        this.controller = controller;
+        this.changes = changes;
         this.images = images;
         this.controllerReplica = controllerReplica;
         this.order = order;
@@ -201,10 +201,7 @@ final class ControllerMoveService implements MoveService {
                 }
             }
             Proposal proposal = proposals.move(image, command);
-            return controller
-                    .propose(proposal.command(), timeout)
-                    .thenCompose(reply -> images.await(reply.getImageVersion()))
-                    .thenApply(recorded -> changed(image, proposal));
+            return changes.propose(proposal, timeout).thenApply(recorded -> changed(image, proposal));
         });
     }
 

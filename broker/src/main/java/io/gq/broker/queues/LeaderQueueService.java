@@ -3,6 +3,7 @@ package io.gq.broker.queues;
 import io.gq.broker.metadata.ImageHolder;
 import io.gq.broker.service.DiskRoom;
 import io.gq.broker.service.Router;
+import io.gq.broker.service.RunMode;
 import io.gq.broker.service.TenantStorage;
 import io.gq.controller.image.ClusterImage;
 import io.gq.controller.image.QueueImage;
@@ -49,11 +50,13 @@ final class LeaderQueueService implements QueueService {
     private final QueueAdmin admin;
     private final LedQueues queues;
     private final WorkerRegistry workers;
+    private final RunMode mode;
 
-    LeaderQueueService(Environment env, QueueAdmin admin, LedQueues queues) {
+    LeaderQueueService(Environment env, QueueAdmin admin, LedQueues queues, RunMode mode) {
         this.env = env;
         this.admin = admin;
         this.queues = queues;
+        this.mode = mode;
         this.workers = new WorkerRegistry(env.nanoTime());
     }
 
@@ -180,7 +183,9 @@ final class LeaderQueueService implements QueueService {
     @Override
     public CompletableFuture<List<@Nullable BrokerException>> settle(
             Principal principal, String queue, List<Settlement> settlements) {
-        return new SettleCall(queues, queues.require(queue).queue(), settlements, false).start();
+        QueueImage image = queues.require(queue).queue();
+        mode.beforeChange();
+        return new SettleCall(queues, image, settlements, false).start();
     }
 
     @Override
@@ -208,6 +213,8 @@ final class LeaderQueueService implements QueueService {
     public CompletableFuture<Long> purge(Principal principal, String queue, int partition) {
         QueueChecks.feature(env.images(), Feature.STORED_TABLES, "purging a queue");
         LedQueue led = serving(queue, partition);
+        mode.beforeChange();
+
         if (!led.queue().policy().jobs()) {
             return led.leader().purge();
         }
@@ -219,6 +226,8 @@ final class LeaderQueueService implements QueueService {
     @Override
     public CompletableFuture<Long> cancelCompletions(Principal principal, String queue, int partition) {
         LedQueue led = serving(queue, partition);
+        mode.beforeChange();
+
         if (!led.queue().policy().jobs()) {
             return CompletableFuture.completedFuture(0L);
         }
@@ -256,6 +265,7 @@ final class LeaderQueueService implements QueueService {
             env.tenants().checkRoom(led.topic().name());
             env.room().check(led.topic(), led.partition());
         }
+        mode.beforeChange();
         return led.letters().scan(scan);
     }
 

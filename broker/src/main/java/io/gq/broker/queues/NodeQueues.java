@@ -1,5 +1,6 @@
 package io.gq.broker.queues;
 
+import io.gq.broker.grpc.DryRunMethods;
 import io.gq.broker.letters.ClusterLetterTopic;
 import io.gq.broker.letters.DeadLetters;
 import io.gq.broker.limits.SharedLimits;
@@ -14,6 +15,7 @@ import io.gq.core.service.GroupService;
 import io.gq.core.service.QueueService;
 import io.gq.core.service.TopicService;
 import io.gq.partition.leader.queue.QueueLeader;
+import io.gq.proto.v1.QueuesGrpc;
 
 /** Assembles a node's queue services. */
 public final class NodeQueues {
@@ -21,6 +23,8 @@ public final class NodeQueues {
     private final FeatureContext node;
     private final ClusterLetterTopic.Cluster cluster;
     private final LedQueues queues;
+    private final QueueSync sync;
+    private final LeaderQueueService.Environment env;
     private final LeaderQueueService service;
 
     /** Starts to lead queues. */
@@ -69,32 +73,41 @@ public final class NodeQueues {
         var unused = state.led().add("batches", (replica, term) -> new BatchDuty(queues, census, outside, replica));
         QueueMeters.register(runtime.metrics(), queues::depths);
         state.flows().add(() -> QueueFlows.read(state.images().image(), queues.depths()));
-        QueueSync sync = new QueueSync(
+        sync = new QueueSync(
                 runtime.scheduler(), cluster.peers(), state.leaders(), state::heardLately, cluster.timeout());
-        service = new LeaderQueueService(
-                new LeaderQueueService.Environment(
-                        state.images(),
-                        node.room(),
-                        state.tenants(),
-                        runtime.scheduler(),
-                        runtime.nanoClock(),
-                        runtime.threads().reads(),
-                        metrics,
-                        census),
-                new QueueAdmin(
-                        state.images(),
-                        cluster.proposals(),
-                        cluster.changes(),
-                        authorizedTopics,
-                        sync,
-                        cluster.timeout()),
-                queues);
+        env = new LeaderQueueService.Environment(
+                state.images(),
+                node.room(),
+                state.tenants(),
+                runtime.scheduler(),
+                runtime.nanoClock(),
+                runtime.threads().reads(),
+                metrics,
+                census);
+        service = service(node, authorizedTopics);
     }
 
-    public Wired<QueueService> wire() {
+    private LeaderQueueService service(FeatureContext context, TopicService authorizedTopics) {
+        QueueAdmin admin = new QueueAdmin(
+                env.images(), context.proposals(), context.changes(), authorizedTopics, sync, cluster.timeout());
+        return new LeaderQueueService(env, admin, queues, context.mode());
+    }
+
+    public Wired<QueueService> wire(TopicService dryRunTopics) {
         QueueService authorized = new AuthorizedQueues(node.permissions(), service);
+        QueueService dryRun = new AuthorizedQueues(node.permissions(), service(node.dryRun(), dryRunTopics));
         return Wired.of(
-                authorized, new QueuesEndpoint(authorized, node.budgets().fetch()));
+                authorized,
+                new QueuesEndpoint(authorized, node.budgets().fetch()),
+                DryRunMethods.of(
+                        new QueuesEndpoint(dryRun, node.budgets().fetch()),
+                        QueuesGrpc.getCreateMethod(),
+                        QueuesGrpc.getAlterMethod(),
+                        QueuesGrpc.getDeleteMethod(),
+                        QueuesGrpc.getPurgeMethod(),
+                        QueuesGrpc.getSettleMethod(),
+                        QueuesGrpc.getRedriveMethod(),
+                        QueuesGrpc.getDiscardMethod()));
     }
 
     public ShareQueues shareQueues() {

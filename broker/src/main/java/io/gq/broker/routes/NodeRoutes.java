@@ -1,5 +1,6 @@
 package io.gq.broker.routes;
 
+import io.gq.broker.grpc.DryRunMethods;
 import io.gq.broker.node.BrokerRuntime;
 import io.gq.broker.node.FeatureContext;
 import io.gq.broker.node.NodeState;
@@ -10,6 +11,7 @@ import io.gq.core.service.RouteService;
 import io.gq.core.service.TopicService;
 import io.gq.partition.leader.route.RouteMemory;
 import io.gq.partition.leader.route.RoutePump;
+import io.gq.proto.v1.RoutesGrpc;
 
 /** Assembles a node's content routing. */
 public final class NodeRoutes {
@@ -18,7 +20,8 @@ public final class NodeRoutes {
     private NodeRoutes() {}
 
     /** Starts to run routes. */
-    public static Wired<RouteService> wire(FeatureContext node, TopicService authorizedTopics) {
+    public static Wired<RouteService> wire(
+            FeatureContext node, TopicService authorizedTopics, TopicService dryRunTopics) {
         BrokerRuntime runtime = node.runtime();
         NodeState state = node.state();
         RouteCluster cluster = new RouteCluster(
@@ -47,12 +50,25 @@ public final class NodeRoutes {
                 state.led());
         RouteMeters.register(runtime.metrics(), led);
         state.flows().add(() -> RouteFlows.read(state.images().image(), led.reports()));
-        AuthorizedRoutes service = new AuthorizedRoutes(
+        AuthorizedRoutes service = service(node, cluster, authorizedTopics, sampler);
+        return Wired.of(
+                service,
+                new RoutesEndpoint(service),
+                DryRunMethods.of(
+                        new RoutesEndpoint(service(node.dryRun(), cluster, dryRunTopics, sampler)),
+                        RoutesGrpc.getCreateMethod(),
+                        RoutesGrpc.getAlterMethod(),
+                        RoutesGrpc.getSetPausedMethod(),
+                        RoutesGrpc.getDeleteMethod()),
+                new RoutePeerEndpoint(cluster.images(), forwarder, led, sampler));
+    }
+
+    private static AuthorizedRoutes service(
+            FeatureContext node, RouteCluster cluster, TopicService authorizedTopics, RouteSampler sampler) {
+        return new AuthorizedRoutes(
                 node.permissions().authorizer(),
-                runtime.audit(),
+                node.runtime().audit(),
                 cluster.images()::current,
                 new ClusterRouteService(cluster, node.proposals(), node.changes(), authorizedTopics, sampler));
-        return Wired.of(
-                service, new RoutesEndpoint(service), new RoutePeerEndpoint(cluster.images(), forwarder, led, sampler));
     }
 }

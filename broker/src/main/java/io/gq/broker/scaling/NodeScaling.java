@@ -1,5 +1,6 @@
 package io.gq.broker.scaling;
 
+import io.gq.broker.grpc.DryRunMethods;
 import io.gq.broker.host.KnownRoster;
 import io.gq.broker.node.BrokerRuntime;
 import io.gq.broker.node.FeatureContext;
@@ -7,9 +8,11 @@ import io.gq.broker.node.NodeState;
 import io.gq.broker.node.Wired;
 import io.gq.broker.peer.ControllerClient;
 import io.gq.broker.peer.ReplicaClient;
+import io.gq.broker.service.MetadataChanges;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.service.ScalingService;
+import io.gq.proto.v1.ScalingGrpc;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
@@ -37,17 +40,27 @@ public record NodeScaling(FeatureContext node, KnownRoster roster, BrokerReports
                 .start();
         ScalingMeters.register(
                 runtime.metrics(), () -> DrainProgress.of(state.images().image(), roster.voters(), reports));
-        ScalingService service = new AuthorizedScaling(
+        ScalingService service = service(node.changes());
+        return Wired.of(
+                service,
+                new ScalingEndpoint(service),
+                DryRunMethods.of(
+                        new ScalingEndpoint(service(node.changes().dryRun())),
+                        ScalingGrpc.getUndrainMethod(),
+                        ScalingGrpc.getCancelRebalanceMethod()));
+    }
+
+    private ScalingService service(MetadataChanges changes) {
+        return new AuthorizedScaling(
                 node.permissions().authorizer(),
                 new ControllerScalingService(
-                        state.images(),
+                        node.state().images(),
                         node.proposals(),
-                        node.changes(),
+                        changes,
                         reports,
                         this::barrier,
                         roster::voters,
-                        executor));
-        return Wired.of(service, new ScalingEndpoint(service));
+                        node.runtime().threads().calls()));
     }
 
     private CompletableFuture<Void> barrier() {

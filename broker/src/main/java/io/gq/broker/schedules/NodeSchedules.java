@@ -1,10 +1,12 @@
 package io.gq.broker.schedules;
 
+import io.gq.broker.grpc.DryRunMethods;
 import io.gq.broker.metrics.PartitionMeters;
 import io.gq.broker.node.FeatureContext;
 import io.gq.broker.node.NodeState;
 import io.gq.broker.node.Wired;
 import io.gq.core.service.ScheduleService;
+import io.gq.proto.v1.SchedulesGrpc;
 
 /** Wires the service for delayed and recurring records. */
 public final class NodeSchedules {
@@ -19,7 +21,23 @@ public final class NodeSchedules {
                         "gq_delayed_records",
                         "Delayed records that are not yet delivered, in partitions led by this broker",
                         () -> PartitionMeters.delayed(state.hosted()));
-        ScheduleService service = new AuthorizedSchedules(
+        ScheduleService service = service(node);
+        return Wired.of(
+                service,
+                new SchedulesEndpoint(service),
+                DryRunMethods.of(
+                        new SchedulesEndpoint(service(node.dryRun())),
+                        SchedulesGrpc.getPutMethod(),
+                        SchedulesGrpc.getControlMethod(),
+                        SchedulesGrpc.getDeleteMethod(),
+                        SchedulesGrpc.getCancelMethod(),
+                        SchedulesGrpc.getCancelByKeyMethod(),
+                        SchedulesGrpc.getDeliverNowMethod()));
+    }
+
+    private static ScheduleService service(FeatureContext node) {
+        NodeState state = node.state();
+        return new AuthorizedSchedules(
                 node.permissions(),
                 new PartitionScheduleService(
                         node.router(),
@@ -27,7 +45,7 @@ public final class NodeSchedules {
                         node.room(),
                         state.tenants(),
                         node.runtime().threads().reads(),
-                        node.runtime().scheduler()));
-        return Wired.of(service, new SchedulesEndpoint(service));
+                        node.runtime().scheduler(),
+                        node.mode()));
     }
 }

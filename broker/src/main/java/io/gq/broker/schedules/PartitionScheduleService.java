@@ -4,6 +4,7 @@ import io.gq.broker.host.HostedPartition;
 import io.gq.broker.host.HostedPartitions;
 import io.gq.broker.service.DiskRoom;
 import io.gq.broker.service.Router;
+import io.gq.broker.service.RunMode;
 import io.gq.broker.service.TenantStorage;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
@@ -35,6 +36,7 @@ final class PartitionScheduleService implements ScheduleService {
     private final TenantStorage tenants;
     private final Executor reads;
     private final Scheduler scheduler;
+    private final RunMode mode;
 
     /** @param reads may block on the disk */
     PartitionScheduleService(
@@ -43,13 +45,15 @@ final class PartitionScheduleService implements ScheduleService {
             DiskRoom room,
             TenantStorage tenants,
             Executor reads,
-            Scheduler scheduler) {
+            Scheduler scheduler,
+            RunMode mode) {
         this.router = router;
         this.hosted = hosted;
         this.room = room;
         this.tenants = tenants;
         this.reads = reads;
         this.scheduler = scheduler;
+        this.mode = mode;
     }
 
     @Override
@@ -78,18 +82,18 @@ final class PartitionScheduleService implements ScheduleService {
 
     @Override
     public CompletableFuture<Void> cancel(Principal principal, TopicSpec topic, int partition, long offset) {
-        return leader(topic, partition).deliveries().cancel(offset);
+        return changing(leader(topic, partition)).cancel(offset);
     }
 
     @Override
     public CompletableFuture<Cancelled> cancelByKey(
             Principal principal, TopicSpec topic, int partition, ByteBuffer key, long fromOffset) {
-        return leader(topic, partition).deliveries().cancelByKey(key, fromOffset);
+        return changing(leader(topic, partition)).cancelByKey(key, fromOffset);
     }
 
     @Override
     public CompletableFuture<Void> deliverNow(Principal principal, TopicSpec topic, int partition, long offset) {
-        return writable(topic, partition).deliveries().deliverNow(offset);
+        return changing(writable(topic, partition)).deliverNow(offset);
     }
 
     @Override
@@ -98,7 +102,10 @@ final class PartitionScheduleService implements ScheduleService {
         int target = Router.partition(router.topic(topic), partition).partition();
         HostedPartition replica = writable(topic, NAMES_PARTITION);
         tenants.checkRoom(replica.name().topic());
-        return replica.deliveries().put(name, target, batch, skipIfOpen);
+        if (mode == RunMode.DRY) {
+            replica.deliveries().checkPut(name, target, batch, skipIfOpen);
+        }
+        return changing(replica).put(name, target, batch, skipIfOpen);
     }
 
     @Override
@@ -115,12 +122,12 @@ final class PartitionScheduleService implements ScheduleService {
     @Override
     public CompletableFuture<Listed> control(Principal principal, TopicSpec topic, String name, Control control) {
         if (control != Control.FIRE) {
-            DelayedDispatcher deliveries = leader(topic, NAMES_PARTITION).deliveries();
+            DelayedDispatcher deliveries = changing(leader(topic, NAMES_PARTITION));
             return deliveries.control(name, control).thenApplyAsync(dueMs -> find(deliveries, name), reads);
         }
         HostedPartition replica = writable(topic, NAMES_PARTITION);
         tenants.checkRoom(replica.name().topic());
-        return replica.deliveries()
+        return changing(replica)
                 .control(name, control)
                 .thenCompose(dueMs -> awaitFiring(replica.deliveries(), name, dueMs, FIRING_POLLS_MAX)
                         .exceptionally(failure -> {
@@ -158,7 +165,12 @@ final class PartitionScheduleService implements ScheduleService {
 
     @Override
     public CompletableFuture<Void> delete(Principal principal, TopicSpec topic, String name) {
-        return leader(topic, NAMES_PARTITION).deliveries().delete(name);
+        return changing(leader(topic, NAMES_PARTITION)).delete(name);
+    }
+
+    private DelayedDispatcher changing(HostedPartition replica) {
+        mode.beforeChange();
+        return replica.deliveries();
     }
 
     private HostedPartition leader(TopicSpec topic, int partition) {

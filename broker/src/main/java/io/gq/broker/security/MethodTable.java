@@ -1,5 +1,6 @@
 package io.gq.broker.security;
 
+import io.gq.core.service.DryRunNames;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -200,12 +201,12 @@ public final class MethodTable {
     private MethodTable() {}
 
     /**
-     * Who may call the method.
+     * Who may call the method, or its dry run.
      *
      * @param fullMethod service and method, e.g. {@code gq.v1.Broker/Produce}
      */
     public static Optional<Access> access(String fullMethod) {
-        return Optional.ofNullable(ACCESS.get(fullMethod));
+        return Optional.ofNullable(ACCESS.get(DryRunNames.real(fullMethod)));
     }
 
     static Set<String> methods() {

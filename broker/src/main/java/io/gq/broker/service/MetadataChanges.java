@@ -30,6 +30,7 @@ public final class MetadataChanges {
     private final LeaderTable leaders;
     private final Scheduler scheduler;
     private final Duration timeout;
+    private final RunMode mode;
 
     /** @param timeout for a change to be recorded */
     public MetadataChanges(
@@ -39,6 +40,18 @@ public final class MetadataChanges {
             LeaderTable leaders,
             Scheduler scheduler,
             Duration timeout) {
+        this(controller, images, latest, leaders, scheduler, timeout, RunMode.REAL);
+    }
+
+    private MetadataChanges(
+            ControllerClient controller,
+            ImageHolder images,
+            Supplier<CompletableFuture<ClusterImage>> latest,
+            LeaderTable leaders,
+            Scheduler scheduler,
+            Duration timeout,
+            RunMode mode) {
+        this.mode = mode;
         this.controller = controller;
         this.images = images;
         this.latest = latest;
@@ -47,10 +60,22 @@ public final class MetadataChanges {
         this.timeout = timeout;
     }
 
+    /** Returns an instance that proposes nothing. It fails with DRY_RUN_PASSED if the controller has a quorum. */
+    public MetadataChanges dryRun() {
+        return new MetadataChanges(controller, images, latest, leaders, scheduler, timeout, RunMode.DRY);
+    }
+
     /** Completes with an image that holds the change. */
     public CompletableFuture<ClusterImage> propose(Proposal proposal) {
+        return propose(proposal, timeout);
+    }
+
+    public CompletableFuture<ClusterImage> propose(Proposal proposal, Duration waitMax) {
+        if (mode == RunMode.DRY) {
+            return latest.get().thenCompose(image -> CompletableFuture.failedFuture(RunMode.passed()));
+        }
         return controller
-                .propose(proposal.command(), timeout)
+                .propose(proposal.command(), waitMax)
                 .thenCompose(reply -> images.await(reply.getImageVersion()));
     }
 

@@ -39,6 +39,7 @@ public final class PartitionProduceService implements ProduceService {
     private final BooleanSupplier stopping;
     private final Delaying delaying;
     private final Scheduler scheduler;
+    private final RunMode mode;
 
     /**
      * What records need that are to wait.
@@ -88,13 +89,15 @@ public final class PartitionProduceService implements ProduceService {
             DiskRoom room,
             BooleanSupplier stopping,
             Delaying delaying,
-            Scheduler scheduler) {
+            Scheduler scheduler,
+            RunMode mode) {
         this.router = router;
         this.tenants = tenants;
         this.room = room;
         this.stopping = stopping;
         this.delaying = delaying;
         this.scheduler = scheduler;
+        this.mode = mode;
     }
 
     @Override
@@ -137,6 +140,8 @@ public final class PartitionProduceService implements ProduceService {
             if (transaction != null) {
                 checkSupportedInTransaction(replica, timed.isPresent());
             }
+            mode.beforeChange();
+
         } catch (BrokerException e) {
             return CompletableFuture.failedFuture(stopping.getAsBoolean() ? stoppingInstead(e) : e);
         }

@@ -1,15 +1,18 @@
 package io.gq.broker.transactions;
 
 import io.gq.broker.groups.ShardedGroupService;
+import io.gq.broker.grpc.DryRunMethods;
 import io.gq.broker.node.BrokerRuntime;
 import io.gq.broker.node.FeatureContext;
 import io.gq.broker.node.NodeState;
 import io.gq.broker.node.Wired;
 import io.gq.broker.service.PartitionProduceService;
 import io.gq.broker.service.ProducerIds;
+import io.gq.broker.service.RunMode;
 import io.gq.coordinator.TransactionCluster;
 import io.gq.core.service.Principal;
 import io.gq.core.service.TransactionService;
+import io.gq.proto.v1.TransactionsGrpc;
 
 /** Assembles a node's transaction services. */
 public final class NodeTransactions {
@@ -46,12 +49,22 @@ public final class NodeTransactions {
     }
 
     public Wired<TransactionService> wire(PartitionProduceService produce) {
-        TransactionService unchecked =
-                new ShardedTransactions(peers, produce, node.state().tenants(), node.proposals()::configInForce);
+        TransactionService unchecked = service(produce, RunMode.REAL);
         TransactionMeters.register(
                 node.runtime().metrics(), node.runtime().clock(), () -> unchecked.list(Principal.ANONYMOUS));
         TransactionService service = new AuthorizedTransactions(node.permissions(), unchecked);
         return Wired.of(
-                service, new TransactionsEndpoint(service), new TransactionPeerEndpoint(peers.images(), peers.local()));
+                service,
+                new TransactionsEndpoint(service),
+                DryRunMethods.of(
+                        new TransactionsEndpoint(
+                                new AuthorizedTransactions(node.permissions(), service(produce, RunMode.DRY))),
+                        TransactionsGrpc.getAbortMethod(),
+                        TransactionsGrpc.getAbortInPartitionMethod()),
+                new TransactionPeerEndpoint(peers.images(), peers.local()));
+    }
+
+    private TransactionService service(PartitionProduceService produce, RunMode mode) {
+        return new ShardedTransactions(peers, produce, node.state().tenants(), node.proposals()::configInForce, mode);
     }
 }

@@ -5,6 +5,7 @@ import io.gq.broker.host.HostedPartition;
 import io.gq.broker.metadata.ImageHolder;
 import io.gq.broker.service.PartitionProduceService;
 import io.gq.broker.service.Router;
+import io.gq.broker.service.RunMode;
 import io.gq.broker.service.TenantStorage;
 import io.gq.controller.image.ClusterImage;
 import io.gq.controller.image.TopicImage;
@@ -51,16 +52,19 @@ final class ShardedTransactions implements TransactionService {
     private final Router router;
     private final ShardedGroupService shards;
     private final Deadline deadline;
+    private final RunMode mode;
 
     ShardedTransactions(
             TransactionRouter peers,
             PartitionProduceService produce,
             TenantStorage tenants,
-            Function<TopicImage, TopicConfig> topicConfig) {
+            Function<TopicImage, TopicConfig> topicConfig,
+            RunMode mode) {
         this.peers = peers;
         this.produce = produce;
         this.tenants = tenants;
         this.topicConfig = topicConfig;
+        this.mode = mode;
         this.images = peers.images();
         this.router = peers.local().router();
         this.shards = peers.local().shards();
@@ -229,6 +233,7 @@ final class ShardedTransactions implements TransactionService {
             TransactionCoordinator coordinator = coordinator(transactionalId);
             return coordinator.describe(transactionalId).thenCompose(record -> {
                 check.accept(TransactionDescriptions.of(record, images.image()));
+                mode.beforeChange();
                 return coordinator.abort(record);
             });
         });
@@ -245,6 +250,8 @@ final class ShardedTransactions implements TransactionService {
                         "Producer " + producerId + " has no open transaction in " + replica.name() + ".");
             }
             check.accept(open.transactionalId());
+            mode.beforeChange();
+
             return OrphanedTransactions.resolve(peers, replica, open, true).thenApply(written -> null);
         }));
     }

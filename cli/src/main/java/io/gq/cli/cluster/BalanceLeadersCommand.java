@@ -44,6 +44,7 @@ public final class BalanceLeadersCommand extends AdminCommand {
     @Override
     protected int run(Admin admin) {
         if (dryRun.requested()) {
+            validateAdmin(Admin::balanceLeaders);
             return plan(admin);
         }
         LeaderBalance balance = admin.balanceLeaders();

@@ -54,6 +54,7 @@ public final class TransferLeaderCommand extends AdminCommand {
             throw new UsageException("--partition: " + partition + ", --to: " + to + " (expected: >= 0)");
         }
         if (dryRun.requested()) {
+            validateAdmin(dry -> dry.transferLeader(new TopicPartition(name, partition), to));
             return planned(plan(admin));
         }
         admin.transferLeader(new TopicPartition(name, partition), to);

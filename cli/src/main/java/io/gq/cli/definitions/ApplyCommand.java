@@ -89,6 +89,7 @@ public final class ApplyCommand extends ClientCommand {
             PlanReport report = new PlanReport(plan);
             plan.warnings().forEach(warning -> common.remark(terminal, "warning: " + warning));
             if (dryRun) {
+                validate(dry -> rehearse(plan, dry, limit));
                 reply(report.json(), report.text());
                 return ExitCodes.OK;
             }
@@ -100,6 +101,20 @@ public final class ApplyCommand extends ClientCommand {
                 throw plan.explain(outcome, error);
             }
             return ExitCodes.OK;
+        }
+    }
+
+    private static void rehearse(Plan plan, GqClient dry, Duration limit) {
+        try (SdkAccess cluster = new SdkAccess(dry, limit, true)) {
+            Plan.Outcome outcome = plan.apply(cluster, change -> {}).join();
+            BrokerException error = outcome.error();
+            if (error != null) {
+                String step = outcome.failed().stream()
+                        .findFirst()
+                        .map(Change::toString)
+                        .orElse("apply the plan");
+                throw new BrokerException(error.code(), "Cannot " + step + ": " + error.getMessage(), error);
+            }
         }
     }
 

@@ -34,12 +34,24 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Reaches a cluster through the SDK, whose calls block, on a thread for each call in flight. */
 final class SdkAccess implements ClusterAccess, AutoCloseable {
+
+    /** In a dry run, any other rejection may be due to an earlier change of the plan, which was not made. */
+    private static final Set<ErrorCode> OBSTACLES = Set.of(
+            ErrorCode.UNAUTHORIZED,
+            ErrorCode.TENANT_LIMIT_EXCEEDED,
+            ErrorCode.DISK_FULL,
+            ErrorCode.NO_QUORUM,
+            ErrorCode.LEADER_NOT_AVAILABLE,
+            ErrorCode.BROKER_UNAVAILABLE,
+            ErrorCode.TIMEOUT);
 
     private final ExecutorService threads = Parallel.threads();
     private final Admin admin;
@@ -47,9 +59,16 @@ final class SdkAccess implements ClusterAccess, AutoCloseable {
     private final Schedules schedules;
     private final Security security;
     private final Duration timeout;
+    private final boolean dryRun;
 
     /** @param timeout of each call */
     SdkAccess(GqClient client, Duration timeout) {
+        this(client, timeout, false);
+    }
+
+    /** @param dryRun whether the client is that of {@link GqClient#dryRun} */
+    SdkAccess(GqClient client, Duration timeout, boolean dryRun) {
+        this.dryRun = dryRun;
         admin = client.admin().within(timeout);
         queues = client.queues().within(timeout);
         schedules = client.schedules().within(timeout);
@@ -59,6 +78,20 @@ final class SdkAccess implements ClusterAccess, AutoCloseable {
 
     private <T> CompletableFuture<T> call(Supplier<T> blocking) {
         return CompletableFuture.supplyAsync(blocking, threads);
+    }
+
+    private CompletableFuture<?> change(Runnable blocking) {
+        return run(() -> attempt(blocking, OBSTACLES::contains));
+    }
+
+    private void attempt(Runnable change, Predicate<ErrorCode> failsDryRun) {
+        try {
+            change.run();
+        } catch (GqException e) {
+            if (!dryRun || failsDryRun.test(e.code())) {
+                throw e;
+            }
+        }
     }
 
     /** For a call that is safe to repeat. The SDK stops after one slow response of a partition's leader, however long the timeout is. */
@@ -185,7 +218,7 @@ final class SdkAccess implements ClusterAccess, AutoCloseable {
 
     @Override
     public CompletableFuture<?> createTopic(TopicEntry topic) {
-        return call(() -> admin.createTopic(newTopic(topic)));
+        return change(() -> admin.createTopic(newTopic(topic)));
     }
 
     private static NewTopic newTopic(TopicEntry topic) {
@@ -194,23 +227,23 @@ final class SdkAccess implements ClusterAccess, AutoCloseable {
 
     @Override
     public CompletableFuture<?> alterTopic(String name, Map<String, String> set, List<String> unset) {
-        return call(() -> admin.alterTopic(name, set, unset));
+        return change(() -> admin.alterTopic(name, set, unset));
     }
 
     @Override
     public CompletableFuture<?> addPartitions(String name, int partitions) {
-        return call(() -> admin.addPartitions(name, partitions));
+        return change(() -> admin.addPartitions(name, partitions));
     }
 
     @Override
     public CompletableFuture<?> deleteTopic(String name) {
-        return run(() -> admin.deleteTopic(name));
+        return change(() -> admin.deleteTopic(name));
     }
 
     @Override
     public CompletableFuture<?> createQueue(QueueEntry queue) {
         QueuePolicy policy = queue.policy();
-        return call(() -> queues.create(new NewQueue(
+        return change(() -> queues.create(new NewQueue(
                 queue.name(),
                 queue.topic(),
                 queue.fromBeginning(),
@@ -230,7 +263,7 @@ final class SdkAccess implements ClusterAccess, AutoCloseable {
     @Override
     public CompletableFuture<?> alterQueue(QueueEntry queue) {
         QueuePolicy policy = queue.policy();
-        return call(() -> queues.alter(
+        return change(() -> queues.alter(
                 queue.name(),
                 new QueueChanges()
                         .lease(policy.lease())
@@ -248,17 +281,17 @@ final class SdkAccess implements ClusterAccess, AutoCloseable {
 
     @Override
     public CompletableFuture<?> pauseQueue(String name, boolean paused) {
-        return call(() -> paused ? queues.pause(name) : queues.resume(name));
+        return change(paused ? () -> queues.pause(name) : () -> queues.resume(name));
     }
 
     @Override
     public CompletableFuture<?> deleteQueue(String name) {
-        return run(() -> queues.delete(name));
+        return change(() -> queues.delete(name));
     }
 
     @Override
     public CompletableFuture<?> createRoute(RouteEntry route) {
-        return call(() ->
+        return change(() ->
                 admin.routes().create(new NewRoute(route.name(), route.source(), rules(route), route.fromBeginning())));
     }
 
@@ -275,17 +308,18 @@ final class SdkAccess implements ClusterAccess, AutoCloseable {
 
     @Override
     public CompletableFuture<?> alterRoute(RouteEntry route) {
-        return call(() -> admin.routes().alter(route.name(), rules(route)));
+        return change(() -> admin.routes().alter(route.name(), rules(route)));
     }
 
     @Override
     public CompletableFuture<?> pauseRoute(String name, boolean paused) {
-        return call(() -> paused ? admin.routes().pause(name) : admin.routes().resume(name));
+        return change(
+                paused ? () -> admin.routes().pause(name) : () -> admin.routes().resume(name));
     }
 
     @Override
     public CompletableFuture<?> deleteRoute(String name) {
-        return run(() -> admin.routes().delete(name));
+        return change(() -> admin.routes().delete(name));
     }
 
     @Override
@@ -299,28 +333,34 @@ final class SdkAccess implements ClusterAccess, AutoCloseable {
                 schedule.value(),
                 schedule.headersWithTiming(),
                 Optional.empty());
-        return repeatable(() -> schedules.put(
-                schedule.name(), record, schedule.skipIfOpen() ? Schedules.Overlap.SKIP : Schedules.Overlap.ALLOW));
+        Schedules.Overlap overlap = schedule.skipIfOpen() ? Schedules.Overlap.SKIP : Schedules.Overlap.ALLOW;
+        return repeatable(() -> {
+            // No other change of the plan affects whether a schedule's timing is valid.
+            attempt(
+                    () -> schedules.put(schedule.name(), record, overlap),
+                    code -> OBSTACLES.contains(code) || code == ErrorCode.INVALID_REQUEST);
+            return schedule;
+        });
     }
 
     @Override
     public CompletableFuture<?> pauseSchedule(String topic, String name, boolean paused) {
-        return call(() -> paused ? schedules.pause(topic, name) : schedules.resume(topic, name));
+        return change(paused ? () -> schedules.pause(topic, name) : () -> schedules.resume(topic, name));
     }
 
     @Override
     public CompletableFuture<?> deleteSchedule(String topic, String name) {
-        return run(() -> schedules.delete(topic, name));
+        return change(() -> schedules.delete(topic, name));
     }
 
     @Override
     public CompletableFuture<?> createAcls(List<Acl> acls) {
-        return run(() -> security.createAcls(acls));
+        return change(() -> security.createAcls(acls));
     }
 
     @Override
     public CompletableFuture<?> deleteAcls(List<Acl> acls) {
-        return call(() -> security.deleteAcls(acls.stream().map(AclFilter::of).toList()));
+        return change(() -> security.deleteAcls(acls.stream().map(AclFilter::of).toList()));
     }
 
     @Override

@@ -47,6 +47,7 @@ public final class DeleteGroupCommand extends ClientCommand {
     protected int run(GqClient client, Duration limit) {
         Groups groups = client.groups().within(limit);
         if (dryRun.requested()) {
+            validate(dry -> dry.groups().within(limit).delete(group));
             return planned(change(groups.describe(group)));
         }
         confirmation.require(terminal, () -> change(groups.describe(group)));

@@ -146,7 +146,9 @@ public final class ResetOffsetsCommand extends ClientCommand {
         Map<TopicPartition, Long> kept = new HashMap<>();
         after.keySet().forEach(tp -> kept.put(tp, before.getOrDefault(tp, NONE)));
         Path undo = null;
-        if (!dryRun) {
+        if (dryRun) {
+            validate(dry -> dry.groups().within(limit).setOffsets(group, after));
+        } else {
             undo = write(kept);
             groups.setOffsets(group, after);
         }

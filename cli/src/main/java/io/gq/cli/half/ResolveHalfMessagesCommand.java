@@ -84,6 +84,7 @@ public final class ResolveHalfMessagesCommand extends ClientCommand {
         List<HalfMessage> named =
                 ids.stream().distinct().map(id -> find(messages, id)).toList();
         if (dryRun.requested()) {
+            validate(dry -> resolveAll(dry.halfMessages().within(limit), named));
             return planned(change(messages, named.size()));
         }
         if (!recheck) {
@@ -91,11 +92,7 @@ public final class ResolveHalfMessagesCommand extends ClientCommand {
         }
         String outcome = commit ? "committed" : rollback ? "rolled back" : "rechecked";
         try {
-            if (dead) {
-                messages.forEach(topic, group, true, message -> resolve(messages, message));
-            } else {
-                named.forEach(message -> resolve(messages, message));
-            }
+            resolveAll(messages, named);
         } catch (GqException e) {
             if (resolved > 0) {
                 terminal.say("half messages " + outcome + " before the failure: " + resolved);
@@ -136,6 +133,14 @@ public final class ResolveHalfMessagesCommand extends ClientCommand {
                         ErrorCode.UNKNOWN_HALF_MESSAGE,
                         "Group '" + group + "' has no undecided half message '" + id + "' in topic '" + topic
                                 + "'; nothing was changed."));
+    }
+
+    private void resolveAll(HalfMessages messages, List<HalfMessage> named) {
+        if (dead) {
+            messages.forEach(topic, group, true, message -> resolve(messages, message));
+        } else {
+            named.forEach(message -> resolve(messages, message));
+        }
     }
 
     private void resolve(HalfMessages messages, HalfMessage message) {

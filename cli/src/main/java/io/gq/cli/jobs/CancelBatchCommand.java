@@ -55,6 +55,8 @@ final class CancelBatchCommand extends ClientCommand {
         }
         long open = before.counts().open();
         if (dryRun.requested()) {
+            validate(dry -> new JobSweep(dry, selection.queue, JobAction.CANCEL, limit)
+                    .changeFirst(JobAction.CANCEL.states(), job -> job.batch().equals(selection.name)));
             return planned(new Change("cancel " + JobText.jobs(open) + " of batch " + batch.name()));
         }
         if (open > 0) {

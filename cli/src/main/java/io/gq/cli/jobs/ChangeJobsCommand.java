@@ -75,9 +75,26 @@ abstract class ChangeJobsCommand extends ClientCommand {
             throw new UsageException(
                     "Select the jobs in one way: by their ids, by a filter (--state, --type, --batch, --text, --key), or with --all.");
         }
+        if (dryRun) {
+            validate(dry -> changeFirst(dry, limit));
+        }
         return ids.isEmpty()
                 ? changeMatching(new JobSweep(client, selection.queue, action, limit))
                 : changeListed(client.jobs(selection.queue).within(limit));
+    }
+
+    private void changeFirst(GqClient dry, Duration limit) {
+        if (ids.isEmpty()) {
+            filter.check();
+            new JobSweep(dry, selection.queue, action, limit).changeFirst(states(), this::matches);
+        } else {
+            JobQueue jobs = dry.jobs(selection.queue).within(limit);
+            ids.forEach(id -> action.apply(jobs, id, selection.key));
+        }
+    }
+
+    private boolean matches(JobStatus job) {
+        return filter.matches(job) && (selection.key == null || selection.key.equals(job.key()));
     }
 
     private int changeListed(JobQueue jobs) {
@@ -105,8 +122,7 @@ abstract class ChangeJobsCommand extends ClientCommand {
     private int changeMatching(JobSweep sweep) {
         filter.check();
         List<JobState> states = states();
-        Predicate<JobStatus> matches =
-                job -> filter.matches(job) && (selection.key == null || selection.key.equals(job.key()));
+        Predicate<JobStatus> matches = this::matches;
         Matches found = new Matches();
         try (ProgressLine progress = new ProgressLine(terminal, !common.json())) {
             states.forEach(state -> sweep.matching(state, matches).forEachRemaining(job -> {

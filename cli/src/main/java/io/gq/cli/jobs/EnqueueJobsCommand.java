@@ -3,6 +3,7 @@ package io.gq.cli.jobs;
 import io.gq.cli.queue.LimitOptions;
 import io.gq.cli.queue.PartitionCount;
 import io.gq.cli.queue.QueuePlans;
+import io.gq.cli.support.BrokerCheck;
 import io.gq.cli.support.Change;
 import io.gq.cli.support.ClientCommand;
 import io.gq.cli.support.CommandHelp;
@@ -16,6 +17,7 @@ import io.gq.cli.support.UsageException;
 import io.gq.client.GqClient;
 import io.gq.client.GqException;
 import io.gq.client.jobs.EnqueueCounts;
+import io.gq.client.jobs.EnqueueResult;
 import io.gq.client.jobs.JobQueue;
 import io.gq.client.jobs.NewJob;
 import io.gq.client.queue.NewQueue;
@@ -28,7 +30,10 @@ import io.gq.core.record.BatchHeaders;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -116,7 +121,10 @@ final class EnqueueJobsCommand extends ClientCommand {
                 PartitionCount.check(client, limit, queue, partitions);
             }
             if (dryRun.requested()) {
-                return planned(plan(client, limit, jobs.count()));
+                Change change = plan(client, limit, jobs.count());
+                List<InputJob> sample = sample(jobs);
+                validate(dry -> rehearse(dry, limit, sample));
+                return planned(change);
             }
             boolean created = client.queues().within(limit).find(queue).isEmpty();
             QueueDescription settings = target.ensure(
@@ -168,6 +176,32 @@ final class EnqueueJobsCommand extends ClientCommand {
         return change;
     }
 
+    private static List<InputJob> sample(JobFile jobs) throws IOException {
+        List<InputJob> sample = new ArrayList<>();
+        AtomicLong bytes = new AtomicLong();
+        jobs.forEach(input -> {
+            sample.add(input);
+            return sample.size() < BrokerCheck.SAMPLE_RECORDS
+                    && bytes.addAndGet(JobFile.size(input.job())) < BrokerCheck.SAMPLE_BYTES;
+        });
+        return sample;
+    }
+
+    /** If the queue is missing, the dry run ends with its creation. */
+    private void rehearse(GqClient dry, Duration limit, List<InputJob> sample) {
+        try (JobQueue target = dry.jobs(queue).within(limit)) {
+            var unused =
+                    target.ensure(partitions == null ? PARTITIONS_DEFAULT : partitions, limits.limits(), warning -> {});
+            BrokerCheck.await(
+                    sample.stream().map(input -> submit(target, input)).toList());
+        }
+    }
+
+    private CompletableFuture<EnqueueResult> submit(JobQueue target, InputJob input) {
+        NewJob job = inBatch(input.job());
+        return replace || input.replace() ? target.replace(job) : target.submit(job);
+    }
+
     private void requireSameLimits(QueueDescription settings) {
         if (!limits.over(settings.limits()).equals(settings.limits())) {
             throw new UsageException("Queue " + queue
@@ -209,15 +243,14 @@ final class EnqueueJobsCommand extends ClientCommand {
                 NewJob job = inBatch(input.job());
                 window.acquireUninterruptibly();
                 progress.advanceTo(bytes.addAndGet(JobFile.size(job)));
-                var unused = (replace || input.replace() ? target.replace(job) : target.submit(job))
-                        .whenComplete((result, reason) -> {
-                            if (reason == null) {
-                                counts.updateAndGet(before -> before.plus(result));
-                            } else {
-                                failure.compareAndSet(null, reason);
-                            }
-                            window.release();
-                        });
+                var unused = submit(target, input).whenComplete((result, reason) -> {
+                    if (reason == null) {
+                        counts.updateAndGet(before -> before.plus(result));
+                    } else {
+                        failure.compareAndSet(null, reason);
+                    }
+                    window.release();
+                });
                 return failure.get() == null;
             });
             window.acquireUninterruptibly(IN_FLIGHT_MAX);

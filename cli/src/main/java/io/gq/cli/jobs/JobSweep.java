@@ -63,6 +63,15 @@ final class JobSweep {
         }
     }
 
+    /** For a dry run, in which one job stands for all. */
+    void changeFirst(List<JobState> states, Predicate<JobStatus> filter) {
+        states.stream()
+                .map(state -> matching(state, filter))
+                .filter(Iterator::hasNext)
+                .findFirst()
+                .ifPresent(found -> change(found.next()));
+    }
+
     /** The number of jobs that all runs have changed, including one that failed. */
     long changed() {
         return changed.get();

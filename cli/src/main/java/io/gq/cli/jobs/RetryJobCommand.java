@@ -54,6 +54,8 @@ final class RetryJobCommand extends ClientCommand {
         List<String> changed = outcome.get(true);
         List<String> skipped = outcome.get(false);
         if (dryRun.requested()) {
+            validate(dry -> changed.forEach(
+                    id -> dry.jobs(selection.queue).within(limit).retry(id, selection.key)));
             int exitCode = planned(new Change("retry " + JobText.jobs(changed.size()) + " in queue " + selection.queue)
                     .withNames("skipped id", skipped));
             return skipped.isEmpty() ? exitCode : ExitCodes.NOT_FOUND;

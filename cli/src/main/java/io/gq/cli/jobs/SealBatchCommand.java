@@ -81,6 +81,10 @@ final class SealBatchCommand extends ClientCommand {
             jobs.validator(false).accept(completion);
             Optional<BatchCounts> counts = countIfPermitted(batch);
             if (dryRun.requested()) {
+                validate(dry -> dry.jobs(selection.queue)
+                        .within(limit)
+                        .batch(selection.name)
+                        .seal(completion));
                 return planned(new Change("seal batch " + batch.name()
                         + counts.map(SealBatchCommand::text).orElse("") + ", unless it is already sealed"));
             }

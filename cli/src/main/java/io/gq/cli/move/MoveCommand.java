@@ -53,6 +53,7 @@ abstract class MoveCommand extends AdminCommand {
     @Override
     protected final int run(Admin admin) {
         if (dryRun.requested()) {
+            validateAdmin(dry -> change(dry.moves()));
             return planned(plan(admin));
         }
         confirm(admin);

@@ -80,6 +80,7 @@ public final class AlterQueueCommand extends ClientCommand {
             throw new UsageException("Specify at least one setting to change, such as --rate or --lease.");
         }
         if (dryRun.requested()) {
+            validate(dry -> dry.queues().within(limit).alter(name, changes));
             return planned(QueuePlans.alteration(client.queues().within(limit).describe(name), this::altered));
         }
         QueueDescription queue = client.queues().within(limit).alter(name, changes);

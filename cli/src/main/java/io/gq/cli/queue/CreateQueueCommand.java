@@ -12,6 +12,7 @@ import io.gq.client.queue.NewQueue;
 import io.gq.client.queue.QueueDescription;
 import io.gq.client.queue.Queues;
 import java.time.Duration;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -113,12 +114,15 @@ public final class CreateQueueCommand extends ClientCommand {
         }
         boolean withTopic = topic == null || partitions != null || jobs;
         int count = partitions == null ? 0 : partitions;
+        Function<Queues, QueueDescription> create =
+                queues -> withTopic ? queues.createWithTopic(settings.build(), count) : queues.create(settings.build());
         if (dryRun.requested()) {
+            validate(dry -> {
+                var unused = create.apply(dry.queues().within(limit));
+            });
             return planned(QueuePlans.creation(client, limit, settings.build(), withTopic ? count : null));
         }
-        Queues queues = client.queues().within(limit);
-        QueueDescription queue =
-                withTopic ? queues.createWithTopic(settings.build(), count) : queues.create(settings.build());
+        QueueDescription queue = create.apply(client.queues().within(limit));
         reply(QueueText.json(queue), QueueText.of(queue));
         return ExitCodes.OK;
     }

@@ -125,7 +125,7 @@ public final class DeadCommand extends ClientCommand {
         switch (action) {
             case LIST -> list(letters, filter);
             case SHOW -> show(letters, filter, name);
-            case REDRIVE, DISCARD -> resolve(letters, filter, name);
+            case REDRIVE, DISCARD -> resolve(letters, filter, name, limit);
         }
         return failures == 0 ? ExitCodes.OK : ExitCodes.ERROR;
     }
@@ -196,7 +196,7 @@ public final class DeadCommand extends ClientCommand {
         requireMatch(shown.get(), name);
     }
 
-    private void resolve(Letters letters, DeadLetterFilter filter, String name) {
+    private void resolve(Letters letters, DeadLetterFilter filter, String name, Duration limit) {
         String verb = action == Action.REDRIVE ? "redriven" : "discarded";
         if (action == Action.DISCARD && !dryRun && confirmation.asks(terminal)) {
             long matching = letters.count(filter);
@@ -209,9 +209,11 @@ public final class DeadCommand extends ClientCommand {
         }
         long count;
         if (dryRun) {
+            validate(dry ->
+                    change(new Letters.InBroker(dry.queues().within(limit).deadLetters(name)), filter));
             count = letters.count(filter);
         } else {
-            count = action == Action.REDRIVE ? letters.redrive(filter, rate) : letters.discard(filter);
+            count = change(letters, filter);
         }
         if (id != null) {
             requireMatch(count, name);
@@ -221,6 +223,10 @@ public final class DeadCommand extends ClientCommand {
                 .with("dead", dryRun ? count : null)
                 .with("failed", failures);
         done(json, (dryRun ? "would be " : "") + verb + ": " + count + (failures == 0 ? "" : "; failed: " + failures));
+    }
+
+    private long change(Letters letters, DeadLetterFilter filter) {
+        return action == Action.REDRIVE ? letters.redrive(filter, rate) : letters.discard(filter);
     }
 
     private void requireMatch(long count, String name) {

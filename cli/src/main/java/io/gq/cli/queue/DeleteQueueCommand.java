@@ -48,6 +48,7 @@ public final class DeleteQueueCommand extends ClientCommand {
     protected int run(GqClient client, Duration limit) {
         Queues queues = client.queues().within(limit);
         if (dryRun.requested()) {
+            validate(dry -> dry.queues().within(limit).delete(queue));
             return planned(change(queues));
         }
         confirmation.require(terminal, () -> change(queues));

@@ -40,6 +40,7 @@ public final class PauseQueueCommand extends ClientCommand {
     @Override
     protected int run(GqClient client, Duration limit) {
         if (dryRun.requested()) {
+            validate(dry -> dry.queues().within(limit).pause(name));
             return planned(new Change("pause queue "
                     + client.queues().within(limit).describe(name).name()));
         }

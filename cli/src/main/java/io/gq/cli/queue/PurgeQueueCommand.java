@@ -49,6 +49,7 @@ public final class PurgeQueueCommand extends ClientCommand {
     protected int run(GqClient client, Duration limit) {
         Queues queues = client.queues().within(limit);
         if (dryRun.requested()) {
+            validate(dry -> dry.queues().within(limit).purge(name));
             return planned(change(queues));
         }
         confirmation.require(terminal, () -> change(queues));

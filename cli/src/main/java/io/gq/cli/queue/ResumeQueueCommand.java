@@ -37,6 +37,7 @@ public final class ResumeQueueCommand extends ClientCommand {
     @Override
     protected int run(GqClient client, Duration limit) {
         if (dryRun.requested()) {
+            validate(dry -> dry.queues().within(limit).resume(name));
             return planned(new Change("resume queue "
                     + client.queues().within(limit).describe(name).name()));
         }

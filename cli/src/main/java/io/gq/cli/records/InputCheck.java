@@ -1,6 +1,7 @@
 package io.gq.cli.records;
 
 import io.gq.cli.support.Amounts;
+import io.gq.cli.support.BrokerCheck;
 import io.gq.cli.support.Change;
 import io.gq.cli.support.Topics;
 import io.gq.cli.support.UsageException;
@@ -14,14 +15,17 @@ import io.gq.core.record.RecordBatch;
 import io.gq.core.record.RecordBatchBuilder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The dry run of {@code gq produce}, which reads the whole input and sends nothing. */
+/** The dry run of {@code gq produce}, which reads the whole input. */
 final class InputCheck {
 
     private final TopicDescription topic;
     private final Compression codec;
     private final long batchBytesMax;
+    private final List<ProducerRecord> sample = new ArrayList<>();
 
     InputCheck(TopicDescription topic, @Nullable Compression requested) {
         this.topic = topic;
@@ -43,6 +47,9 @@ final class InputCheck {
                 ProducerRecord record = parser.record(line);
                 if (record != null) {
                     check(record, number);
+                    if (records < BrokerCheck.SAMPLE_RECORDS && bytes < BrokerCheck.SAMPLE_BYTES) {
+                        sample.add(record);
+                    }
                     records++;
                     bytes += line.remaining();
                 }
@@ -52,6 +59,11 @@ final class InputCheck {
         }
         return new Change("produce " + Amounts.count(records, "record") + " (" + Amounts.size(bytes) + ") to topic "
                 + topic.name());
+    }
+
+    /** The first records that {@link #run} has read. */
+    List<ProducerRecord> sample() {
+        return sample;
     }
 
     private void check(ProducerRecord record, long number) {

@@ -1,6 +1,8 @@
 package io.gq.cli.records;
 
 import io.gq.cli.support.Amounts;
+import io.gq.cli.support.BrokerCheck;
+import io.gq.cli.support.Change;
 import io.gq.cli.support.ClusterCommand;
 import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.CommonOptions;
@@ -228,7 +230,15 @@ public final class ProduceCommand implements ClusterCommand, Callable<Integer> {
                 LateNotice silence = common.explainSilence(client::unreachable, timeout, terminal)) {
             TopicDescription target = Topics.requireOpen(client.admin().within(timeout), topic);
             RecordLines lines = new RecordLines(raw ? in : InputText.of(in, this::remark));
-            return common.planned(terminal, new InputCheck(target, compression).run(lines, parser()));
+            InputCheck check = new InputCheck(target, compression);
+            Change change = check.run(lines, parser());
+            new BrokerCheck(client, timeout, terminal).of(dry -> {
+                try (Producer producer = producer(dry, timeout)) {
+                    BrokerCheck.await(
+                            check.sample().stream().map(producer::send).toList());
+                }
+            });
+            return common.planned(terminal, change);
         }
     }
 

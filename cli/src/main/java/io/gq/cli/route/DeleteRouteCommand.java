@@ -45,6 +45,7 @@ public final class DeleteRouteCommand extends AdminCommand {
     @Override
     protected int run(Admin admin) {
         if (dryRun.requested()) {
+            validateAdmin(dry -> dry.routes().delete(name));
             return planned(change(admin));
         }
         confirmation.require(terminal, () -> change(admin));

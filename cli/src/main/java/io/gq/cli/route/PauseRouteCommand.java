@@ -39,6 +39,7 @@ public final class PauseRouteCommand extends AdminCommand {
     @Override
     protected int run(Admin admin) {
         if (dryRun.requested()) {
+            validateAdmin(dry -> dry.routes().pause(name));
             return planned(new Change(
                     "pause route " + admin.routes().describe(name).route().name()));
         }

@@ -36,6 +36,7 @@ public final class ResumeRouteCommand extends AdminCommand {
     @Override
     protected int run(Admin admin) {
         if (dryRun.requested()) {
+            validateAdmin(dry -> dry.routes().resume(name));
             return planned(new Change(
                     "resume route " + admin.routes().describe(name).route().name()));
         }

@@ -56,6 +56,7 @@ public final class RebalanceCommand extends PlannedCommand {
             throw new UsageException("--cancel cannot be combined with --min-replicas.");
         }
         if (dryRun) {
+            validate(dry -> dry.scaling().within(limit).cancelRebalance());
             return planned(new Change(
                     client.scaling().within(limit).status().rebalancing()
                             ? "cancel the rebalance"

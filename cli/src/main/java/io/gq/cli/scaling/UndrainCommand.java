@@ -52,6 +52,7 @@ public final class UndrainCommand extends ClientCommand {
     protected int run(GqClient client, Duration limit) {
         Scaling scaling = client.scaling().within(limit);
         if (dryRun.requested()) {
+            validate(dry -> dry.scaling().within(limit).undrain(node));
             ScalingStatus.Member broker = scaling.status()
                     .broker(node)
                     .orElseThrow(() ->

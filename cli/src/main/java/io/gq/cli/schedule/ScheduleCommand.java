@@ -170,20 +170,24 @@ public final class ScheduleCommand extends ClientCommand {
             if (dryRun.requested()) {
                 return planned(plan(client, schedules, limit));
             }
-            switch (action) {
-                case LIST -> list(schedules);
-                case CREATE -> create(client, schedules, limit);
-                case DELETE -> delete(schedules);
-                case DELIVER -> deliver(schedules);
-                case SHOW -> show(schedules);
-                case PAUSE -> pause(schedules);
-                case RESUME -> resume(schedules);
-                case FIRE -> fire(schedules);
-            }
+            perform(client, schedules, limit);
         } catch (IllegalArgumentException e) {
             throw new UsageException(String.valueOf(e.getMessage()));
         }
         return ExitCodes.OK;
+    }
+
+    private void perform(GqClient client, Schedules schedules, Duration limit) {
+        switch (action) {
+            case LIST -> list(schedules);
+            case CREATE -> create(client, schedules, checkedRecord(client, limit));
+            case DELETE -> delete(schedules);
+            case DELIVER -> deliver(schedules);
+            case SHOW -> show(schedules);
+            case PAUSE -> pause(schedules);
+            case RESUME -> resume(schedules);
+            case FIRE -> fire(schedules);
+        }
     }
 
     private void rejectOptionsOfOtherActions() {
@@ -211,11 +215,15 @@ public final class ScheduleCommand extends ClientCommand {
     }
 
     private Change plan(GqClient client, Schedules schedules, Duration limit) {
+        if (action != Action.LIST && action != Action.SHOW && action != Action.CREATE) {
+            validate(dry -> perform(dry, dry.schedules().within(limit), limit));
+        }
         SchedulePlans plans = new SchedulePlans(schedules, topic);
         return switch (action) {
             case LIST, SHOW -> throw new UsageException("--dry-run does not apply to " + action.command() + ".");
             case CREATE -> {
                 ProducerRecord record = checkedRecord(client, limit);
+                validate(dry -> create(dry, dry.schedules().within(limit), record));
                 var unused = Topics.requireOpen(client.admin().within(limit), topic);
                 yield plans.creation(name, record);
             }
@@ -256,8 +264,7 @@ public final class ScheduleCommand extends ClientCommand {
         return record;
     }
 
-    private void create(GqClient client, Schedules schedules, Duration limit) {
-        ProducerRecord record = checkedRecord(client, limit);
+    private void create(GqClient client, Schedules schedules, ProducerRecord record) {
         if (name == null) {
             try (Producer producer = client.producer().build()) {
                 RecordMetadata written = producer.sendAndWait(record);
@@ -324,7 +331,9 @@ public final class ScheduleCommand extends ClientCommand {
 
     private void delete(Schedules schedules) {
         requireOneSelector();
-        confirmation.require(terminal, () -> deletion(schedules));
+        if (!dryRun.requested()) {
+            confirmation.require(terminal, () -> deletion(schedules));
+        }
         long deleted = 1;
         if (name != null) {
             schedules.delete(topic, name);

@@ -3,6 +3,7 @@ package io.gq.cli.support;
 import io.gq.client.GqClient;
 import io.gq.client.admin.Admin;
 import java.time.Duration;
+import java.util.function.Consumer;
 
 /** A command about topics or brokers. */
 public abstract class AdminCommand extends ClientCommand {
@@ -21,6 +22,11 @@ public abstract class AdminCommand extends ClientCommand {
         try (Admin admin = client.admin().within(limit)) {
             return run(admin);
         }
+    }
+
+    /** As {@link #validate}, for a change through {@link Admin}. */
+    protected void validateAdmin(Consumer<Admin> change) {
+        validate(dry -> change.accept(dry.admin().within(common.timeout(timeoutDefault()))));
     }
 
     /** Answers the exit code. */

@@ -3,7 +3,10 @@ package io.gq.cli.support;
 import io.gq.client.GqClient;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** What commands that ask a cluster have in common: a connection, a timeout, an answer as table or JSON. */
 public abstract class ClientCommand implements ClusterCommand, Callable<Integer> {
@@ -14,6 +17,7 @@ public abstract class ClientCommand implements ClusterCommand, Callable<Integer>
     private final Duration timeout;
 
     protected CommonOptions common = new CommonOptions();
+    private @Nullable BrokerCheck check;
 
     protected ClientCommand(Terminal terminal) {
         this(terminal, TIMEOUT);
@@ -40,6 +44,7 @@ public abstract class ClientCommand implements ClusterCommand, Callable<Integer>
         Duration limit = common.timeout(timeout);
         try (GqClient client = common.connect();
                 LateNotice silence = common.explainSilence(client::unreachable, limit, terminal)) {
+            check = new BrokerCheck(client, limit, terminal);
             return run(client, limit);
         }
     }
@@ -58,6 +63,11 @@ public abstract class ClientCommand implements ClusterCommand, Callable<Integer>
         } else {
             Reply.text(terminal, text);
         }
+    }
+
+    /** In a dry run, fails as the change would. The change must use the client that it is given. */
+    protected void validate(Consumer<GqClient> change) {
+        Objects.requireNonNull(check).of(change);
     }
 
     /** Reports a dry run that found no obstacle, and returns its exit code. */

@@ -63,6 +63,7 @@ public final class AddPartitionsCommand extends ClientCommand {
     protected int run(GqClient client, Duration limit) {
         Admin admin = client.admin().within(limit);
         if (dryRun.requested()) {
+            validate(dry -> dry.admin().within(limit).addPartitions(name, partitions));
             return planned(plan(admin, client.queues().within(limit)));
         }
         Topics.find(admin, name)

@@ -63,6 +63,9 @@ public final class AlterTopicCommand extends ClientCommand {
             throw new UsageException("specify at least one --config or --unset");
         }
         Admin admin = client.admin().within(limit);
+        if (dryRun.requested()) {
+            validate(dry -> dry.admin().within(limit).alterTopic(name, set, unset));
+        }
         if (dryRun.requested() || confirmation.asks(terminal)) {
             SettingsChange change = SettingsChange.of(admin, name, set, unset);
             if (dryRun.requested()) {

@@ -53,6 +53,7 @@ public final class DeleteTopicCommand extends ClientCommand {
     protected int run(GqClient client, Duration limit) {
         try (Admin admin = client.admin().within(limit)) {
             if (dryRun.requested()) {
+                validate(dry -> dry.admin().within(limit).deleteTopic(name));
                 return planned(TopicDeletion.of(client, limit, name));
             }
             confirmation.require(terminal, () -> TopicDeletion.of(client, limit, name));

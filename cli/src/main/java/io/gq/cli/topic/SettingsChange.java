@@ -79,7 +79,7 @@ record SettingsChange(TopicDescription topic, Map<String, String> after, boolean
         }
         return validated
                 ? change
-                : change.with("The values were not validated, because this login cannot create a topic.");
+                : change.with("The values are shown as typed, because this login cannot preview a topic.");
     }
 
     private boolean changes(String key) {

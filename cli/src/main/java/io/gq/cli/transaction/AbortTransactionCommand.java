@@ -72,6 +72,7 @@ public final class AbortTransactionCommand extends ClientCommand {
         if (id != null && partition.isEmpty() && producerId == null) {
             String name = id;
             if (dryRun.requested()) {
+                validate(dry -> dry.transactions().within(limit).abort(name));
                 return planned(change(transactions, name));
             }
             confirmation.require(terminal, () -> change(transactions, name));
@@ -83,6 +84,8 @@ public final class AbortTransactionCommand extends ClientCommand {
         } else if (id == null && partition.isPresent() && producerId != null) {
             String transaction = "the transaction of producer " + producerId + " in " + partition.get();
             if (dryRun.requested()) {
+                long producer = producerId;
+                validate(dry -> dry.transactions().within(limit).abort(partition.get(), producer));
                 requireOpen(transactions, partition.get(), producerId);
                 return planned(new Change("abort " + transaction));
             }

@@ -4,6 +4,7 @@ import io.gq.client.ClientConfig;
 import io.gq.client.GqException;
 import io.gq.client.RecordInterceptor;
 import io.gq.core.ErrorCode;
+import io.grpc.ClientInterceptor;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -28,6 +29,7 @@ public final class ClientRuntime implements AutoCloseable {
     private final ClientConfig config;
     private final Outside outside;
     private final @Nullable RecordInterceptor interceptor;
+    private final @Nullable ClientLogin login;
     private final LoopThread loop;
     private final Connections connections;
     private final MetadataCache metadata;
@@ -68,6 +70,16 @@ public final class ClientRuntime implements AutoCloseable {
             Outside outside,
             @Nullable RecordInterceptor interceptor,
             @Nullable ClientLogin login) {
+        this(config, outside, interceptor, login, List.of());
+    }
+
+    private ClientRuntime(
+            ClientConfig config,
+            Outside outside,
+            @Nullable RecordInterceptor interceptor,
+            @Nullable ClientLogin login,
+            List<ClientInterceptor> calls) {
+        this.login = login;
         this.interceptor = interceptor;
         this.config = config;
         this.outside = outside;
@@ -78,9 +90,15 @@ public final class ClientRuntime implements AutoCloseable {
                 outside.random(),
                 HostNames.ofSystem(outside.threads().named("gq-client-names"), loop, config.connectTimeout()),
                 login,
-                ColdStart.ofProcess(loop));
+                ColdStart.ofProcess(loop),
+                calls);
         this.metadata = new MetadataCache(config, connections, loop, outside.nanoTime(), outside.random());
         metadata.start();
+    }
+
+    /** Returns a runtime with connections of its own, on which every change is a dry run. The caller closes it. */
+    public ClientRuntime dryRun() {
+        return new ClientRuntime(config, outside, null, login, List.of(new DryRunInterceptor()));
     }
 
     public ClientConfig config() {

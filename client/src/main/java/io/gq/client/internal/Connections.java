@@ -9,6 +9,7 @@ import io.gq.core.service.FetchService;
 import io.gq.proto.v1.BrokerGrpc;
 import io.gq.proto.v1.HelloRequest;
 import io.gq.proto.v1.HelloResponse;
+import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
@@ -48,6 +49,7 @@ public final class Connections implements AutoCloseable {
     private final RandomGenerator random;
     private final HostNames names;
     private final ColdStart coldStart;
+    private final List<ClientInterceptor> interceptors;
     private final @Nullable ClientLogin login;
     private final Optional<SslContext> tls;
     private final Map<BrokerAddress, Slot> slots = new HashMap<>();
@@ -60,7 +62,7 @@ public final class Connections implements AutoCloseable {
 
     /** @throws GqException INVALID_CONFIG where the certificates are of no use */
     Connections(ClientConfig config, LongSupplier nanoTime, RandomGenerator random, HostNames names) {
-        this(config, nanoTime, random, names, null, ColdStart.OVER);
+        this(config, nanoTime, random, names, null, ColdStart.OVER, List.of());
     }
 
     /** @param login null if the client has no password or token */
@@ -70,7 +72,9 @@ public final class Connections implements AutoCloseable {
             RandomGenerator random,
             HostNames names,
             @Nullable ClientLogin login,
-            ColdStart coldStart) {
+            ColdStart coldStart,
+            List<ClientInterceptor> interceptors) {
+        this.interceptors = interceptors;
         this.coldStart = coldStart;
         this.login = login;
         this.names = names;
@@ -162,6 +166,7 @@ public final class Connections implements AutoCloseable {
                 .nameResolverFactory(new FoundAddresses(address, addresses))
                 .directExecutor()
                 .disableRetry()
+                .intercept(interceptors)
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int)
                         Math.max(1, Math.min(config.connectTimeout().toMillis(), Integer.MAX_VALUE)))
                 .keepAliveTime(config.keepAlive().toNanos(), TimeUnit.NANOSECONDS)

@@ -99,16 +99,7 @@ record DelayRequests(PartitionStateMachine machine, DelayProposer proposer, Dela
 
     CompletableFuture<ScheduleService.Saved> put(String name, int partition, ByteBuffer batch, boolean skipIfOpen) {
         return proposer.commit(draft -> {
-                    int bytesMax = machine.config().batchBytesMax();
-                    if (batch.remaining() > bytesMax) {
-                        throw new BrokerException(
-                                ErrorCode.MESSAGE_TOO_LARGE,
-                                "schedule: " + batch.remaining() + " bytes (expected: <= " + bytesMax + ")");
-                    }
-                    if (skipIfOpen) {
-                        checkStatusSupported();
-                    }
-                    ScheduleDefinition definition = ScheduleDefinition.of(name, partition, batch, skipIfOpen, outside);
+                    ScheduleDefinition definition = definition(name, partition, batch, skipIfOpen);
                     DelayEntry replaced = machine.delays().read(index -> index.named(name));
                     DelayEntry entry = definition.entry(
                             replaced,
@@ -125,6 +116,20 @@ record DelayRequests(PartitionStateMachine machine, DelayProposer proposer, Dela
                     return new ScheduleService.Saved(
                             replaced ? entry.id() : committed.offset(), entry.dueMs(), replaced);
                 });
+    }
+
+    /** Reads no table, so any thread may call it. */
+    ScheduleDefinition definition(String name, int partition, ByteBuffer batch, boolean skipIfOpen) {
+        int bytesMax = machine.config().batchBytesMax();
+        if (batch.remaining() > bytesMax) {
+            throw new BrokerException(
+                    ErrorCode.MESSAGE_TOO_LARGE,
+                    "schedule: " + batch.remaining() + " bytes (expected: <= " + bytesMax + ")");
+        }
+        if (skipIfOpen) {
+            checkStatusSupported();
+        }
+        return ScheduleDefinition.of(name, partition, batch, skipIfOpen, outside);
     }
 
     /** Returns the changed entry, or nothing if the schedule does not exist. */

@@ -239,6 +239,11 @@ public final class DelayedDispatcher {
         return requests.put(name, partition, batch, skipIfOpen);
     }
 
+    /** Throws what {@link #put} would reject the schedule with. */
+    public void checkPut(String name, int partition, ByteBuffer batch, boolean skipIfOpen) {
+        var unused = requests.definition(name, partition, batch, skipIfOpen);
+    }
+
     /** As {@link ScheduleService#control}, but does not wait for a firing. Returns the schedule's due time, which for FIRE is that of the firing. */
     public CompletableFuture<Long> control(String name, ScheduleService.Control control) {
         return confirmed(() -> requests.control(name, control))

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gq.broker.EmbeddedBroker;
 import io.gq.cli.Tool;
+import io.gq.client.Credentials;
 import io.gq.client.GqClient;
 import io.gq.client.admin.Admin;
 import io.gq.client.admin.TopicDescription;
@@ -34,7 +35,15 @@ final class LocalBroker implements AutoCloseable {
                 folder.resolve("broker"), List.of("groups.shards=1", "storage.disk_reserve_bytes=16MB"));
         Tool.Run created = anonymous("gq-admin create-user admin --superuser --password-file " + password);
         assertThat(created.exit()).as(created.err()).isZero();
-        client = GqClient.builder().bootstrap(broker.bootstrap()).build();
+        client = GqClient.builder()
+                .bootstrap(broker.bootstrap())
+                .credentials(Credentials.password("admin", "open sesame"))
+                .build();
+    }
+
+    /** Is logged in as the superuser. */
+    GqClient client() {
+        return client;
     }
 
     List<String> connection() {
@@ -50,6 +59,13 @@ final class LocalBroker implements AutoCloseable {
     /** Single quotes group words, and the text after {@code <<<} is the input file. */
     Tool.Run run(String line) {
         return tool(line).run(arguments(line, connection()));
+    }
+
+    /** @param user has the superuser's password */
+    Tool.Run as(String user, String line) {
+        List<String> connection = new ArrayList<>(connection());
+        connection.set(connection.indexOf("admin"), user);
+        return tool(line).run(arguments(line, connection));
     }
 
     Tool.Run anonymous(String line) {
