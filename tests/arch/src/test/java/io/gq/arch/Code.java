@@ -26,7 +26,9 @@ final class Code {
     static final String RATIS_PACKAGE = "org.apache.ratis.server";
 
     /** Every class, in any package, that is compiled from a module's main sources. The module {@code testing} never ships. */
-    static final JavaClasses MAIN = new ClassFileImporter().importLocations(moduleLocations());
+    static final JavaClasses MAIN = new ClassFileImporter()
+            .withImportOption(location -> !location.contains("!/picocli/")) // the CLI's jar has a copy of it
+            .importLocations(moduleLocations());
 
     private Code() {}
 
