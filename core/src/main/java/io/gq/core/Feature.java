@@ -89,7 +89,9 @@ public enum Feature {
     /** The status of a named schedule: whether it is paused, and when it last fired. */
     SCHEDULE_STATUS(4),
     /** Identity providers in the controller's log, and their users' roles in forwarded calls. */
-    ISSUERS(4);
+    ISSUERS(4),
+    /** The calls that check a change without making it. */
+    DRY_RUNS(4);
 
     /** Of the first release, and of every cluster it founded. */
     public static final int LEVEL_FIRST = 1;
