@@ -20,6 +20,8 @@ cluster_name: ""
 node_id: 1
 # Rack or availability zone of this broker. The replicas of a partition are spread across racks. May be empty.
 rack: ""
+# Refuses to start if rack is empty. Set it if the rack comes from a source that can be missing, such as a node's label.
+rack_required: false
 # Directory for all of the broker's data. It is created on the first start and can be used by one process at a time.
 data_dir: data/broker1
 # Directory for broker.log and audit.log. If empty, the broker logs to standard output and keeps audit.log in data_dir.
@@ -61,7 +63,8 @@ listeners:
     # Address to listen on, as HOST:PORT. Host names must not contain underscores. Write IPv6 addresses as [::1]:9092.
     # 0.0.0.0 listens on all interfaces and requires advertised.
     bind: 127.0.0.1:9092
-    # Address that clients and other brokers connect to. If empty, bind is used.
+    # Address that clients and other brokers connect to. If empty, bind is used. In the host and the port, {node_id}
+    # stands for this broker's ID and {node_id+N} for that ID plus N, as in gq-{node_id}.example.com:{node_id+30000}.
     advertised: ""
     # Either plaintext or tls.
     protocol: plaintext

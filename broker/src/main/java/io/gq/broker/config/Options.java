@@ -27,8 +27,8 @@ final class Options {
         return s.section(() -> new BrokerConfig(
                 s.given(),
                 s.text("cluster_name", ""),
-                s.value("node_id", "1", text -> new NodeId(Integer.parseInt(text)), "a positive integer"),
-                s.text("rack", ""),
+                nodeId(s),
+                s.section(() -> rack(s)),
                 s.value("data_dir", "data/broker1", Options::path, "a directory"),
                 s.optionalText("log_dir").map(Path::of),
                 s.list("controllers", "1@127.0.0.1:9092", ControllerAddress::parse, ControllerAddress.EXPECTED),
@@ -155,18 +155,36 @@ final class Options {
                         s.duration("shutdown.timeout", "30s"), s.duration("shutdown.transfer_timeout", "10s")))));
     }
 
+    private static NodeId nodeId(Settings s) {
+        return s.value("node_id", "1", text -> new NodeId(Integer.parseInt(text)), "a positive integer");
+    }
+
+    private static String rack(Settings s) {
+        String rack = s.text("rack", "");
+        boolean required = s.flag("rack_required", false);
+        new Checks("")
+                .that(
+                        !required || !rack.isEmpty(),
+                        "rack",
+                        rack,
+                        "a rack or zone, because rack_required is true; on Kubernetes, check the node's zone label")
+                .done();
+        return rack;
+    }
+
     private static List<Listener> listeners(Settings s) {
         Map<String, String> names = new LinkedHashMap<>(LISTENERS);
         for (String key : s.givenKeys()) {
             ListenerKey.parse(key).ifPresent(k -> names.putIfAbsent(k.listener(), ""));
         }
+        NodeId node = nodeId(s);
         List<Listener> listeners = new ArrayList<>();
         names.forEach(
-                (name, bind) -> listeners.add(s.section(() -> listener(s, "listeners." + name + ".", name, bind))));
+                (name, bind) -> listeners.add(s.section(() -> listener(s, "listeners." + name + ".", name, bind, node))));
         return listeners;
     }
 
-    private static Listener listener(Settings s, String prefix, String name, String byDefault) {
+    private static Listener listener(Settings s, String prefix, String name, String byDefault, NodeId node) {
         // a further listener has no default address: port 0 of loopback stands in where none was given, which is then
         // reported
         HostPort bind = s.value(
@@ -177,8 +195,8 @@ final class Options {
         Optional<HostPort> advertised = s.value(
                 prefix + "advertised",
                 "",
-                t -> t.isEmpty() ? Optional.<HostPort>empty() : Optional.of(HostPort.parse(t)),
-                HostPort.EXPECTED);
+                t -> t.isEmpty() ? Optional.<HostPort>empty() : Optional.of(AdvertisedAddress.parse(t, node)),
+                AdvertisedAddress.EXPECTED);
         Listener.Protocol protocol = s.choice(prefix + "protocol", Listener.Protocol.PLAINTEXT);
         boolean insecure = s.flag(prefix + "insecure", false);
         Optional<Path> cert = file(s, prefix + "tls.cert_file");

@@ -35,6 +35,34 @@ class ConfigLoaderTest {
         assertThat(loaded.settings()).allMatch(s -> s.origin().equals("default"));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"", " "})
+    void shouldRejectAnEmptyRackIfOneIsRequired(String rack) {
+        assertThat(refused(flags(), Map.of("GQ_RACK_REQUIRED", "true", "GQ_RACK", rack)))
+                .hasMessageContainingAll("rack_required is true", "GQ_RACK");
+        assertThat(ConfigLoader.load(flags(), Map.of("GQ_RACK_REQUIRED", "true", "GQ_RACK", "a"))
+                        .config()
+                        .rack())
+                .isEqualTo("a");
+    }
+
+    @Test
+    void shouldPutTheNodeIdIntoAdvertisedAddresses() throws IOException {
+        Path file = file("listeners: {grpc: {advertised: 'gq-{node_id}.z{node_id+1}.example:{node_id+30000}'}}");
+
+        BrokerConfig config = ConfigLoader.load(flags("--config", file.toString()), Map.of("GQ_NODE_ID", "12"))
+                .config();
+
+        assertThat(config.listener("grpc").advertised()).isEqualTo(new HostPort("gq-12.z13.example", 30_012));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"gq-{node}:1", "a:{node_id+65535}", "a:{node_id-1}", "a:{node_id+99999999999999999999}"})
+    void shouldRejectInvalidPlaceholders(String address) {
+        assertThat(refused(flags(), Map.of("GQ_LISTENERS_GRPC_ADVERTISED", address)))
+                .hasMessageContainingAll(address, "{node_id+N}");
+    }
+
     @Test
     void shouldRejectAliasesAndFurtherDocuments() throws IOException {
         assertRefusedFile("rack: &base /srv/gq\ndata_dir: *base\n", "aliases are not supported");
