@@ -100,6 +100,7 @@ final class ClientSurvey {
                         .map(broker -> new Survey.Broker(
                                 broker.node(),
                                 broker.address(),
+                                broker.rack(),
                                 broker.alive(),
                                 broker.version(),
                                 broker.featureLevel()))

@@ -20,8 +20,8 @@ import picocli.CommandLine.Option;
         sortOptions = false,
         description = {
             "Check the cluster and explain how to fix each problem.",
-            "Checks addresses, quorum, replicas, disks, clocks, file limits, versions, settings and security. It changes"
-                    + " nothing, and also works without a quorum. Exits with 10 if it finds an error."
+            "Checks addresses, quorum, replicas, racks, disks, clocks, file limits, versions, settings and security."
+                    + " It changes nothing, and also works without a quorum. Exits with 10 if it finds an error."
         })
 @CommandHelp(
         subject = Subject.RECOVERY,

@@ -114,6 +114,7 @@ final class DoctorResource {
                         .map(broker -> new Survey.Broker(
                                 broker.node().value(),
                                 address(broker),
+                                broker.rack(),
                                 broker.alive(),
                                 broker.version(),
                                 broker.featureLevel()))

@@ -21,6 +21,7 @@ public record DoctorReport(List<Check> checks) {
                 new Check("addresses", AddressCheck.addresses(survey)),
                 new Check("quorum", RedundancyChecks.quorum(survey)),
                 new Check("replicas", RedundancyChecks.replicas(survey)),
+                new Check("racks", RackCheck.racks(survey)),
                 new Check("disks", MachineChecks.disks(survey)),
                 new Check("clocks", MachineChecks.clocks(survey)),
                 new Check("files", MachineChecks.files(survey)),

@@ -43,8 +43,11 @@ public record Survey(
             int offlinePartitions,
             List<Broker> brokers) {}
 
-    /** @param version empty if it is unknown */
-    public record Broker(int node, String address, boolean alive, String version, int featureLevel) {}
+    /**
+     * @param rack empty if it has none
+     * @param version empty if it is unknown
+     */
+    public record Broker(int node, String address, String rack, boolean alive, String version, int featureLevel) {}
 
     /** @param leaderless false while a new partition elects its first leader */
     public record Partition(TopicPartition name, boolean leaderless, List<Integer> replicas) {}

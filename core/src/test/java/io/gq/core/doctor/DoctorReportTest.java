@@ -36,7 +36,7 @@ class DoctorReportTest {
     @Test
     void shouldFindNothingInAHealthyCluster() {
         assertThat(report().checks())
-                .hasSize(9)
+                .hasSize(10)
                 .allMatch(check -> check.findings().isEmpty());
         assertThat(report().status()).isEqualTo(Finding.Severity.OK);
     }
@@ -183,7 +183,7 @@ class DoctorReportTest {
         Map<String, Inspection> reports = new TreeMap<>();
         Map<String, BrokerException> failures = new TreeMap<>();
         for (Node node : nodes) {
-            brokers.add(new Survey.Broker(node.id, node.address, node.alive, node.version, 3));
+            brokers.add(new Survey.Broker(node.id, node.address, "rack" + node.id, node.alive, node.version, 3));
             if (node.failure == null) {
                 reports.put(
                         node.address,

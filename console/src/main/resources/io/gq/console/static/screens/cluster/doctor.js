@@ -18,6 +18,7 @@ const CHECKS = {
   addresses: ['The brokers reach each other at their advertised addresses.', 'Show brokers', ['brokers']],
   quorum: ['All brokers are up, and the controller has a leader.', 'Show brokers', ['brokers']],
   replicas: ['Every partition has a leader and all its replicas.', 'Show partitions', ['partitions']],
+  racks: ['No majority depends on one rack, or no broker has a rack.', 'Show brokers', ['brokers']],
   disks: ['The disks are writable and have free space.', 'Show brokers', ['brokers']],
   clocks: ['The clocks of the brokers agree.', 'Show brokers', ['brokers']],
   files: ['The brokers are well below their limit of open files.', 'Show brokers', ['brokers']],
