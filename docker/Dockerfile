@@ -39,5 +39,5 @@ EXPOSE 9092 8001 8101 8201 8081
 
 # Healthy means that the broker serves requests and knows the controller leader. A new cluster waits for all of GQ_CONTROLLERS.
 HEALTHCHECK --interval=5s --timeout=5s --start-period=60s --retries=3 \
-  CMD ["bash", "-c", ". /opt/gq/scripts/lib.sh && http_get 8081 /health/ready"]
+  CMD ["/opt/gq/docker/healthcheck.sh"]
 ENTRYPOINT ["/opt/gq/docker/entrypoint.sh"]

@@ -38,3 +38,6 @@ kafka_jars() { cached kafka "$GQ_ROOT/bench/compare/kafka-server.xml" from_maven
 
 # Python with the Kafka clients, Ruff, mypy, and the dependencies of integrations/python.
 python_environment() { cached python "$GQ_ROOT/scripts/python-packages.txt" from_conda; }
+
+# Helm, kubectl, yq and a Kubernetes control plane.
+kubernetes_tools() { cached kubernetes "$GQ_ROOT/scripts/kubernetes-packages.txt" from_conda; }

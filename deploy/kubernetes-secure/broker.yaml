@@ -1,24 +1,25 @@
-# The brokers share one certificate, with the common name gq-broker and a wildcard for their hosts.
-peer_identities: [gq-broker]
-security:
-  mode: enforced
-  admin_password_file: /etc/gq/admin/password
+# Generated from deploy/helm/gq by scripts/generate-manifests.sh.
 listeners:
-  grpc:
-    protocol: tls
-    tls: {cert_file: /etc/gq/tls/tls.crt, key_file: /etc/gq/tls/tls.key, ca_file: /etc/gq/tls/ca.crt, client_auth: optional}
-  kafka:
-    protocol: tls
-    tls: {cert_file: /etc/gq/tls/tls.crt, key_file: /etc/gq/tls/tls.key, client_auth: none}
-  http:
-    protocol: tls
-    tls: {cert_file: /etc/gq/tls/tls.crt, key_file: /etc/gq/tls/tls.key, client_auth: none}
-  raft:
-    protocol: tls
-    tls: {cert_file: /etc/gq/tls/tls.crt, key_file: /etc/gq/tls/tls.key, ca_file: /etc/gq/tls/ca.crt}
-  raft_replicated:
-    protocol: tls
-    tls: {cert_file: /etc/gq/tls/tls.crt, key_file: /etc/gq/tls/tls.key, ca_file: /etc/gq/tls/ca.crt}
   controller:
     protocol: tls
-    tls: {cert_file: /etc/gq/tls/tls.crt, key_file: /etc/gq/tls/tls.key, ca_file: /etc/gq/tls/ca.crt}
+    tls: {ca_file: /etc/gq/tls/ca.crt, cert_file: /etc/gq/tls/tls.crt, key_file: /etc/gq/tls/tls.key}
+  grpc:
+    protocol: tls
+    tls: {ca_file: /etc/gq/tls/ca.crt, cert_file: /etc/gq/tls/tls.crt, client_auth: optional, key_file: /etc/gq/tls/tls.key}
+  http:
+    protocol: tls
+    tls: {cert_file: /etc/gq/tls/tls.crt, client_auth: none, key_file: /etc/gq/tls/tls.key}
+  kafka:
+    protocol: tls
+    tls: {cert_file: /etc/gq/tls/tls.crt, client_auth: none, key_file: /etc/gq/tls/tls.key}
+  raft:
+    protocol: tls
+    tls: {ca_file: /etc/gq/tls/ca.crt, cert_file: /etc/gq/tls/tls.crt, key_file: /etc/gq/tls/tls.key}
+  raft_replicated:
+    protocol: tls
+    tls: {ca_file: /etc/gq/tls/ca.crt, cert_file: /etc/gq/tls/tls.crt, key_file: /etc/gq/tls/tls.key}
+peer_identities:
+  - gq-broker
+security:
+  admin_password_file: /etc/gq/admin/password
+  mode: enforced

@@ -1,10 +1,12 @@
-# Gives each broker a DNS name, gq-<n>.gq.<namespace>.svc.cluster.local. Clients can bootstrap from any of them.
-# Names are published before the pods are ready, because a new cluster needs all brokers to find each other.
+# Generated from deploy/helm/gq by scripts/generate-manifests.sh.
+# Gives each broker a DNS name. Names are published before the pods are ready, because a new cluster needs all brokers to find each other.
 apiVersion: v1
 kind: Service
 metadata:
   name: gq
-  labels: {app.kubernetes.io/name: gq}
+  labels:
+    app.kubernetes.io/name: gq
+    app.kubernetes.io/part-of: gq
 spec:
   selector: {app.kubernetes.io/name: gq}
   clusterIP: None

@@ -20,6 +20,25 @@ tests:
       - {series: 'up{job="gq", instance="one:8081"}', values: '1x58 0 0'}
     alert_rule_test: [{alertname: GqBrokerDown, eval_time: 1h, exp_alerts: []}]
 
+  - name: GqNoBrokers fires
+    interval: 1m
+    input_series:
+      - {series: 'up{job="gq", instance="gq-1"}', values: '1x50 stale'}
+    alert_rule_test:
+      - alertname: GqNoBrokers
+        eval_time: 1h
+        exp_alerts:
+          - exp_labels: {severity: critical, job: "gq"}
+            exp_annotations:
+              summary: "Prometheus finds no broker to scrape."
+              runbook: docs/operate/troubleshooting.md#a-broker-is-down
+  - name: GqNoBrokers does not fire
+    interval: 1m
+    input_series:
+      - {series: 'up{job="gq", instance="gq-1"}', values: '1x50 stale'}
+      - {series: 'up{job="gq", instance="gq-2"}', values: '0x60'}
+    alert_rule_test: [{alertname: GqNoBrokers, eval_time: 1h, exp_alerts: []}]
+
   - name: GqPeerUnreachable fires
     interval: 1m
     input_series:

@@ -11,6 +11,15 @@ groups:
           summary: "Prometheus cannot scrape the broker at {{ $labels.instance }}."
           runbook: docs/operate/troubleshooting.md#a-broker-is-down
 
+      # A pod that is gone has no up series, so GqBrokerDown stays silent when all of them are.
+      - alert: GqNoBrokers
+        expr: absent(up{job="gq"})
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "Prometheus finds no broker to scrape."
+          runbook: docs/operate/troubleshooting.md#a-broker-is-down
+
       - alert: GqPeerUnreachable
         expr: max by (job, cluster) (gq_mesh_peers_dead) > 0
         for: 2m

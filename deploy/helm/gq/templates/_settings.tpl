@@ -1,0 +1,44 @@
+{{/* broker.yaml, or nothing if it would be empty. */}}
+{{- define "gq.settings" -}}
+{{- $settings := include "gq.derivedSettings" . | fromYaml }}
+{{- with mergeOverwrite $settings (deepCopy .Values.settings) }}{{ toYaml . }}{{ end }}
+{{- end }}
+
+{{- define "gq.derivedSettings" -}}
+{{- if or .Values.security.enabled .Values.settings .Values.http.hosts }}
+http:
+  allowed_hosts: {{ include "gq.httpHosts" . }}
+{{- end }}
+{{- if .Values.security.enabled }}
+{{- $certificate := "cert_file: /etc/gq/tls/tls.crt, key_file: /etc/gq/tls/tls.key" }}
+{{- $authority := "ca_file: /etc/gq/tls/ca.crt" }}
+peer_identities: [{{ quote .Values.security.peerIdentity }}]
+security:
+  mode: enforced
+  admin_password_file: /etc/gq/admin/password
+listeners:
+  grpc: {protocol: tls, tls: { {{ $certificate }}, {{ $authority }}, client_auth: optional}}
+  {{- range list "kafka" "http" }}
+  {{ . }}: {protocol: tls, tls: { {{ $certificate }}, client_auth: none}}
+  {{- end }}
+  {{- range list "raft" "raft_replicated" "controller" }}
+  {{ . }}: {protocol: tls, tls: { {{ $certificate }}, {{ $authority }}}}
+  {{- end }}
+  {{- $external := .Values.external }}
+  {{- if $external.tlsSecret }}{{ $certificate = replace "/tls/" "/external-tls/" $certificate }}{{ end }}
+  {{- range include "gq.externalListeners" . | fromJsonArray }}
+  external_{{ .api }}:
+    api: {{ .api }}
+    bind: 0.0.0.0:{{ .containerPort }}
+    {{- if eq $external.mode "loadBalancer" }}
+    advertised: "{{ .host }}:{{ .port }}"
+    {{- else if eq $external.mode "gateway" }}
+    advertised: "{{ .host }}:{{ $external.gateway.port }}"
+    {{- else if .host }}
+    advertised: "{{ .host }}:{node_id+{{ .nodePortBase }}}"
+    {{- end }}
+    protocol: tls
+    tls: { {{ $certificate }}, {{ if eq .api "grpc" }}{{ $authority }}, client_auth: optional{{ else }}client_auth: none{{ end }}}
+  {{- end }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,15 @@
+# Gives each broker a DNS name. Names are published before the pods are ready, because a new cluster needs all brokers to find each other.
+apiVersion: v1
+kind: Service
+metadata: {{- include "gq.metadata" (list . "") | nindent 2 }}
+spec:
+  selector: {app.kubernetes.io/name: {{ include "gq.name" . }}}
+  clusterIP: None
+  publishNotReadyAddresses: true
+  ports:
+    - {name: grpc, port: 9092}
+    - {name: kafka, port: 19092}
+    - {name: raft, port: 8001}
+    - {name: replicated, port: 8201}
+    - {name: controller, port: 8101}
+    - {name: http, port: 8081}

@@ -1,0 +1,79 @@
+#!/usr/bin/env bash
+# Tests the Helm chart and the manifests against a Kubernetes control plane on loopback.
+set -euo pipefail
+. "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
+. "$(dirname "${BASH_SOURCE[0]}")/tool-cache.sh"
+
+usage() {
+  cat <<'U'
+usage: kubernetes-check.sh [--short] [--port-offset N] [PART...]
+
+Installs, upgrades and scales gq against a real etcd, API server, controller manager and scheduler, with a kubeconfig of its own.
+No kubelet and no container runs: a stand-in starts the pods' commands as processes. Needs Linux, jq, curl, OpenSSL and Python 3.10.
+The first run installs the other tools with micromamba. Logs are kept in target/kubernetes-check.
+
+Parts (default: all, or with --short the first three):
+  manifests      The faults of the 0.3.0 manifests, and the upgrade to today's.
+  chart          Every mode of the chart, with simulated brokers.
+  gateway        Real brokers behind a gateway: restart, scaling and rollback under load, and a backup.
+  loadBalancer   Real brokers behind load balancers: a restart under load, with the chart's default waits.
+  nodePort       Real brokers behind node ports: a restart under load.
+  growth         A single real broker grows to three.
+
+  --short           Leave out the slower steps.
+  --port-offset N   Add this to the brokers' ports (default: 8300).
+U
+}
+
+SHORT=false OFFSET=8300 parts=()
+while [ $# -gt 0 ]; do
+  case $1 in
+    --short) SHORT=true; shift ;;
+    --port-offset) [ $# -ge 2 ] || usage_error "$1 needs a value"; OFFSET=$2; shift 2 ;;
+    manifests | chart | gateway | loadBalancer | nodePort | growth) parts+=("$1"); shift ;;
+    -h | --help) usage; exit 0 ;;
+    *) usage_error "$1: unknown option or part" ;;
+  esac
+done
+whole_number --port-offset "$OFFSET" 600 10000
+if [ ${#parts[@]} -eq 0 ]; then
+  parts=(manifests chart gateway)
+  $SHORT || parts+=(loadBalancer nodePort growth)
+fi
+
+# shellcheck source=../bin/java-home.sh
+. "$GQ_ROOT/bin/java-home.sh"
+# shellcheck source=../tests/kubernetes/helpers.sh
+. "$GQ_ROOT/tests/kubernetes/helpers.sh"
+# shellcheck source=../tests/kubernetes/control-plane.sh
+. "$GQ_ROOT/tests/kubernetes/control-plane.sh"
+# shellcheck source=../tests/kubernetes/manifests.sh
+. "$GQ_ROOT/tests/kubernetes/manifests.sh"
+# shellcheck source=../tests/kubernetes/chart.sh
+. "$GQ_ROOT/tests/kubernetes/chart.sh"
+# shellcheck source=../tests/kubernetes/brokers.sh
+. "$GQ_ROOT/tests/kubernetes/brokers.sh"
+
+for tool in curl jq openssl python3; do require "$tool"; done
+gq_find_java
+build_missing
+PATH=$(kubernetes_tools)/bin:$PATH
+export no_proxy='*' NO_PROXY='*'
+
+WORK=$(mktemp -d)
+mkdir "$WORK/unready" "$WORK/pods"
+rm -rf "$GQ_ROOT/target/kubernetes-check"
+ln -s "$(absolute "$GQ_ROOT/target/kubernetes-check")" "$WORK/logs"
+trap 'touch "$WORK/stop"; stop_control_plane; rm -rf "$WORK"' EXIT
+trap 'exit 1' INT TERM HUP
+forget_stops
+start_control_plane
+
+for part in "${parts[@]}"; do
+  case $part in
+    loadBalancer) check_external loadBalancer ;;
+    nodePort) check_external nodePort -f "$VALUES/quick.yaml" ;;
+    *) "check_$part" ;;
+  esac
+done
+say "All checks passed in $SECONDS s."

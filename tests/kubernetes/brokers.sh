@@ -1,0 +1,158 @@
+# shellcheck shell=bash
+# Real brokers with the chart's environment and settings, and clients that can reach them only through the external addresses.
+
+# install_real <name of a values file> <option of helm>...: the certificate has the names that cert-manager would put into it.
+install_real() {
+  local values=(-f "$VALUES/$1.yaml" "${@:2}")
+  enter "real-${1,,}" "$(render "${values[@]}" --namespace "real-${1,,}" --set replicas=5 |
+    yq 'select(.kind == "Certificate") | .spec | .dnsNames + (.ipAddresses // []) | join(",")')"
+  quietly helm install gq "$CHART" "${values[@]}"
+  await "three brokers" settled 3
+  case $1 in
+    gateway) GRPC=grpc.gq.test:$((443 + OFFSET)) KAFKA=kafka.gq.test:$((443 + OFFSET)) ;;
+    loadBalancer) GRPC=bootstrap.gq.test:$((9094 + OFFSET)) KAFKA=bootstrap.gq.test:$((19094 + OFFSET)) ;;
+    nodePort) GRPC=$(field pod/gq-1 .status.hostIP):30100 KAFKA=$(field pod/gq-1 .status.hostIP):30200 ;;
+  esac
+}
+
+# outside <gq or gq-admin> <argument>...
+outside() {
+  GQ_JAVA_OPTS=-Djdk.net.hosts.file=$WORK/hosts.outside GQ_BOOTSTRAP=$GRPC GQ_TLS_CA=$WORK/keys/ca.crt GQ_USER=admin \
+    GQ_PASSWORD_FILE=$WORK/keys/admin.password "$GQ_ROOT/bin/$1" "${@:2}"
+}
+
+numbers() {
+  local next=0
+  until [ -e "$WORK/stop" ]; do
+    seq "$next" $((next + 19))
+    next=$((next + 20))
+    sleep 0.1
+  done
+}
+
+start_load() {
+  rm -f "$WORK/stop" "$WORK/kafka-started"
+  await "the first login" outside gq-admin create-topic grpc --partitions 3 --replicas 3
+  quietly outside gq-admin create-topic kafka --partitions 3 --replicas 3
+  numbers | tee "$WORK/produced" | outside gq produce grpc > "$WORK/logs/grpc-load.log" 2>&1 &
+  GRPC_LOAD=$!
+  "$JAVA" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC "-Djdk.net.hosts.file=$WORK/hosts.outside" -cp "$(programs cli)/lib/*" \
+    "$GQ_ROOT/tests/kubernetes/KafkaLoad.java" "$KAFKA" "$WORK" > "$WORK/logs/kafka-load.log" 2>&1 &
+  KAFKA_LOAD=$!
+  await "Kafka's producer" test -e "$WORK/kafka-started"
+}
+
+verify_load() {
+  touch "$WORK/stop"
+  wait "$GRPC_LOAD" || fail "gq produce failed: $(tail "$WORK/logs/grpc-load.log")"
+  outside gq consume grpc --from-beginning --exit-at-end | sort -n | cmp - "$WORK/produced" || fail "gRPC records were lost or repeated"
+  wait "$KAFKA_LOAD" || fail "Kafka's client failed: $(tail "$WORK/logs/kafka-load.log")"
+  passed "each record arrived once: $(wc -l < "$WORK/produced") over gRPC, and $(tail -n 1 "$WORK/logs/kafka-load.log") over Kafka's protocol"
+}
+
+racks() { in_pod gq-admin describe-cluster -o json | jq -r '[.brokers[].rack] | unique | join(" ")'; }
+
+check_restart() {
+  prints "zone-a zone-b zone-c" racks
+  quietly change --set settings.cluster_name=restarted
+  await "the rolling restart" settled 3
+  prints "gq-3:2 gq-2:2 gq-1:2" stops
+  passed "$1: a rolling restart under load"
+}
+
+# Scrapes a pod's address with the CA and the server name of the PodMonitor.
+check_scrape() {
+  local name address
+  name=$(field podmonitor/gq '.spec.podMetricsEndpoints[0].tlsConfig.serverName') address=$(field pod/gq-2 .status.podIP)
+  quietly curl --silent --show-error --fail --noproxy '*' --cacert "$WORK/keys/ca.crt" \
+    --connect-to "::127${address#10}:$((8081 + OFFSET))" "https://$name/metrics"
+  grep -q '^gq_partitions_led.*node="2"' "$WORK/output" || fail "the metrics of gq-2 lack gq_partitions_led"
+  passed "the PodMonitor's TLS settings reach the metrics"
+}
+
+holds_replicas() { in_pod gq-admin list-brokers -o json | jq -e --argjson node "$1" '.brokers[] | select(.node == $node) | .replicas > 0'; }
+
+# Follows the manual's steps for scaling.
+check_scaling() {
+  local three
+  three=$(helm status gq -o json | jq .version)
+  forget_stops
+  quietly change --set replicas=4
+  await "four brokers" settled 4
+  await "replicas on the new broker" holds_replicas 4
+  rejected "gq-admin drain 4 --yes" helm rollback gq "$three"
+  if ! $SHORT; then
+    rejected "gq-admin drain 4 --yes" change --set replicas=3
+    rejected "gq-4 is not drained (state: active)" helm rollback gq "$three" --no-hooks
+    rejected "gq-4 is not drained (state: active)" kubectl scale statefulset gq --replicas=3
+  fi
+  prints "" stops
+  quietly in_pod gq-admin drain 4 --yes
+  quietly change --set replicas=3
+  await "three brokers" settled 3
+  quietly in_pod gq-admin remove-broker 4 --yes
+  quietly kubectl delete persistentvolumeclaim data-gq-4
+  prints "gq-4:3" stops
+  passed "a rollback cannot undo a scale-up, and a drained broker can leave"
+}
+
+check_backup() {
+  quietly kubectl create -f - <<< '{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: backups},
+    spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}'
+  quietly change --set backup.enabled=true,backup.claim=backups,backup.to=/backup/gq
+  await "a restore point" "$GQ_ROOT/bin/gq-admin" verify-backup --from "$WORK/volumes/$(field persistentvolumeclaim/backups .metadata.uid)/gq"
+  passed "the backup writes a restore point"
+}
+
+crashes() { prints CrashLoopBackOff field "pod/$1" '.status.containerStatuses[0].state.waiting.reason'; }
+
+check_invalid_setting() {
+  forget_stops
+  quietly change --set settings.logging.levle=debug
+  await "gq-3 to crash" crashes gq-3
+  await "the guard to wait" guard_says "gq-2 restarts when these pods are ready: gq-3."
+  quietly helm rollback gq
+  await "the rollback" settled 3
+  prints "gq-3:2 gq-3:2" stops
+  passed "an invalid setting stops one broker, and a rollback repairs it"
+}
+
+voters() { in_pod gq-admin list-brokers -o json | jq '[.brokers[] | select(.voter)] | length'; }
+
+check_growth() {
+  enter real-single
+  quietly helm install gq "$CHART" -f "$VALUES/quick.yaml" --set replicas=1
+  await "one broker" settled 1
+  quietly in_pod gq-admin create-topic kept
+  quietly in_pod gq produce kept <<< record
+  quietly change --set replicas=3
+  await "three brokers" settled 3
+  await "three voters" prints 3 voters
+  quietly in_pod gq-admin rebalance --min-replicas 3 --yes
+  prints record in_pod gq consume kept --from-beginning --exit-at-end
+  quietly helm uninstall gq
+  passed "a single broker grows to three"
+}
+
+check_gateway() {
+  install_real gateway -f "$VALUES/quick.yaml"
+  start_load
+  check_restart gateway
+  check_scrape
+  check_scaling
+  if ! $SHORT; then
+    check_invalid_setting
+    check_backup
+  fi
+  verify_load
+  quietly helm uninstall gq
+}
+
+# check_external <mode> <option of helm>...
+check_external() {
+  install_real "$@"
+  start_load
+  check_restart "$1"
+  verify_load
+  quietly helm uninstall gq
+}

@@ -1,0 +1,116 @@
+"""Runs a pod's container as a process of this machine, with its rendered command, environment and volumes."""
+
+import base64
+import os
+import re
+import shlex
+import subprocess
+from pathlib import Path
+
+from kube_api import Api, Object
+from kube_network import loopback, shift_ports
+
+GQ_ROOT = Path(__file__).resolve().parents[2]
+ENTRYPOINT = "/opt/gq/docker/entrypoint.sh"
+
+
+class Container:
+    def __init__(self, api: Api, work: Path, pod: Object, spec: Object) -> None:
+        self._api, self._work, self._pod, self._spec = api, work, pod, spec
+        self._namespace = pod["metadata"]["namespace"]
+        self._objects = f"/api/v1/namespaces/{self._namespace}"
+        self._root = work / "pods" / pod["metadata"]["uid"]
+        self._name = f"{self._namespace}.{pod['metadata']['name']}"
+
+    def start(self) -> "subprocess.Popen[bytes]":
+        volumes = {volume["name"]: volume for volume in self._pod["spec"]["volumes"]}
+        for mount in self._spec["volumeMounts"]:
+            self._mount(volumes[mount["name"]], self._root / mount["mountPath"].lstrip("/"))
+        env = self._environment()
+        command = [
+            self._localize(expand(word, env)) for word in self._spec.get("command", [ENTRYPOINT]) + self._spec.get("args", [])
+        ]
+        # The scripts source this file in place of kubectl exec.
+        (self._work / "pods" / f"{self._name}.env").write_text(
+            "".join(f"export {name}={shlex.quote(value)}\n" for name, value in env.items())
+        )
+        if self._spec["name"] == "broker":
+            env |= self._broker_overrides(env)
+        with (self._work / "logs" / f"{self._name}.log").open("ab") as log:
+            return subprocess.Popen(command, env=env, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+
+    def _localize(self, text: str) -> str:
+        text = re.sub(r"/(etc/gq|var/lib/gq|run/gq|backup)\b", lambda path: f"{self._root}{path[0]}", text)
+        return text.replace("/opt/gq/", f"{GQ_ROOT}/")
+
+    def _environment(self) -> dict[str, str]:
+        env: dict[str, str] = {}
+        for item in self._spec["env"]:
+            if "valueFrom" in item:
+                env[item["name"]] = self._field(item["valueFrom"]["fieldRef"]["fieldPath"])
+            else:
+                env[item["name"]] = self._localize(expand(item["value"], env))
+        env["GQ_BOOTSTRAP"] = shift_ports(env.get("GQ_BOOTSTRAP", ""))
+        # With a hosts file, the JVM never asks this machine's DNS.
+        env["GQ_JAVA_OPTS"] = f"{env.get('GQ_JAVA_OPTS', '')} -Djdk.net.hosts.file={self._work}/hosts.inside"
+        env |= {"KUBERNETES_SERVICE_HOST": "127.0.0.1", "KUBERNETES_SERVICE_PORT": str(self._api.port)}
+        return env | {name: os.environ[name] for name in ("PATH", "JAVA_HOME") if name in os.environ}
+
+    def _field(self, path: str) -> str:
+        if label := re.fullmatch(r"metadata\.labels\['(.*)'\]", path):
+            return str(self._pod["metadata"]["labels"].get(label[1], ""))
+        section, name = path.split(".")
+        return str(self._pod[section][name])
+
+    def _broker_overrides(self, env: dict[str, str]) -> dict[str, str]:
+        """Moves the broker's effective addresses from a network of its own to the pod's loopback address."""
+        spec = self._pod["spec"]
+        overrides = {
+            "GQ_CONTAINER_HOST": f"{spec['hostname']}.{spec['subdomain']}.{self._namespace}.svc.cluster.local",
+            "GQ_DATA_DIR": self._localize("/var/lib/gq"),
+            "GQ_HEAP": "256m",
+            "GQ_JIT": "quick",
+        }
+        printed = subprocess.run(
+            [self._localize(ENTRYPOINT), "--print-config", "--set", "rack_required=false"],
+            env=env | overrides,
+            capture_output=True,
+            text=True,
+        )
+        for key, value in re.findall(r"(?m)^(controllers|listeners\.\w+\.(?:bind|advertised)) +(\S+)", printed.stdout):
+            address = shift_ports(value).replace("0.0.0.0", loopback(self._pod["status"]["podIP"]))
+            overrides["GQ_" + key.upper().replace(".", "_")] = address
+        return overrides
+
+    def _mount(self, volume: Object, path: Path) -> None:
+        path.parent.mkdir(parents=True, exist_ok=True)
+        if "persistentVolumeClaim" in volume:
+            claim = self._api.call("GET", f"{self._objects}/persistentvolumeclaims/{volume['persistentVolumeClaim']['claimName']}")
+            target = self._work / "volumes" / claim["metadata"]["uid"]
+            target.mkdir(parents=True, exist_ok=True)
+            path.unlink(missing_ok=True)
+            path.symlink_to(target)
+            return
+        path.mkdir(exist_ok=True)
+        for source in volume.get("projected", {}).get("sources", [volume]):
+            for name, content in self._files(source).items():
+                (path / name).write_text(content)
+
+    def _files(self, source: Object) -> dict[str, str]:
+        if "configMap" in source:
+            data = self._api.call("GET", f"{self._objects}/configmaps/{source['configMap']['name']}")["data"]
+            return {name: self._localize(text) for name, text in data.items()}
+        if "secret" in source:
+            secret = self._api.call("GET", f"{self._objects}/secrets/{source['secret']['secretName']}")
+            data = secret.get("data", {}) if source["secret"].get("optional") else secret["data"]
+            return {name: base64.b64decode(text).decode() for name, text in data.items()}
+        if "serviceAccountToken" in source:
+            account = self._pod["spec"]["serviceAccountName"]
+            token = self._api.call("POST", f"{self._objects}/serviceaccounts/{account}/token", {"spec": {}})
+            return {source["serviceAccountToken"]["path"]: token["status"]["token"]}
+        fields = source.get("downwardAPI", {}).get("items", [])
+        return {item["path"]: self._field(item["fieldRef"]["fieldPath"]) for item in fields}
+
+
+def expand(text: str, env: dict[str, str]) -> str:
+    return re.sub(r"\$\((\w+)\)", lambda found: env.get(found[1], found[0]), text)

@@ -1,0 +1,102 @@
+# shellcheck shell=bash
+# The two faults of the 0.3.0 manifests, and their absence from today's. The brokers are simulated, and the guard is real.
+
+FAULTY_RELEASE=2bf32aeab3e3760c5dfd559b7f681da87f19860d
+
+# Unpacks the old manifests, and overlays today's with a short minReadySeconds.
+prepare_manifests() {
+  mkdir -p "$WORK/old" "$WORK/new"
+  git -C "$GQ_ROOT" cat-file -e "$FAULTY_RELEASE" 2> /dev/null || quietly git -C "$GQ_ROOT" fetch --depth 1 origin "$FAULTY_RELEASE"
+  git -C "$GQ_ROOT" archive "$FAULTY_RELEASE:deploy" | tar -x -C "$WORK/old"
+  cp -R "$GQ_ROOT"/deploy/kubernetes* "$WORK/new"
+  yq -i '.spec.minReadySeconds = 1' "$WORK/new/kubernetes/brokers.yaml"
+}
+
+set_count() { yq -i ".replicas[0].count = $1" "$WORK/new/kubernetes/kustomization.yaml"; }
+
+make_unready() {
+  touch "$WORK/unready/$NAMESPACE.$1"
+  quietly kubectl wait "pod/$1" --for=condition=Ready=false
+}
+
+make_ready() { rm "$WORK/unready/$NAMESPACE.$1"; }
+
+has_stopped() { stops | grep -qw -- "$1"; }
+
+policy_is_active() { ! kubectl scale statefulset gq --replicas=1 --dry-run=server; }
+
+show_old_faults() {
+  quietly kubectl scale statefulset gq --replicas=5
+  await "five brokers" settled 5
+  quietly kubectl apply -k "$WORK/old/$1"
+  await "the loss of two brokers" settled 3
+  has_stopped gq-4 || fail "stopped brokers: $(stops) (expected: gq-4 and gq-5)"
+  passed "0.3.0: kubectl apply stops two brokers that are not drained"
+
+  make_unready gq-1
+  forget_stops
+  quietly kubectl rollout restart statefulset gq
+  await "gq-3 to stop beside a single ready broker" has_stopped gq-3:1
+  make_ready gq-1
+  await "the old rolling update" settled 3
+  passed "0.3.0: a rolling update stops gq-3 while gq-1 is unready"
+}
+
+# Follows docs/operate/upgrade.md on an installation that was scaled with kubectl.
+upgrade_manifests() {
+  quietly kubectl scale statefulset gq --replicas=5
+  await "five brokers" settled 5
+  forget_stops
+  quietly kubectl apply -f "$WORK/new/kubernetes/scale-policy.yaml"
+  await "the admission policy" policy_is_active
+  set_count 3
+  rejected "is not drained" kubectl apply -k "$WORK/new/$1"
+  set_count 5
+  quietly kubectl apply -k "$WORK/new/$1"
+  await "the upgrade" settled 5
+  prints "gq-5:4 gq-4:4 gq-3:4 gq-2:4 gq-1:4" stops
+  passed "$1 applies over 0.3.0, and restarts one broker at a time"
+}
+
+check_scale_policy() {
+  forget_stops
+  set_count 3
+  rejected "is not drained" kubectl apply -k "$WORK/new/$1"
+  rejected "is not drained" kubectl scale statefulset gq --replicas=4
+  quietly kubectl annotate pod gq-5 gq/force-removal=true
+  rejected "gq-4 is not drained" kubectl apply -k "$WORK/new/$1"
+  prints "" stops
+  quietly kubectl annotate pod gq-4 gq/force-removal=true
+  await "the forced scale-down" kubectl apply -k "$WORK/new/$1"
+  await "three brokers" settled 3
+  passed "neither kubectl apply nor kubectl scale stops a broker that is not drained"
+}
+
+check_rollout() {
+  make_unready gq-1
+  forget_stops
+  quietly kubectl rollout restart statefulset gq
+  await "the guard to wait" guard_says "gq-3 restarts when these pods are ready: gq-1."
+  prints "gq-1:2" stops
+  make_ready gq-1
+  await "the rolling update" settled 3
+  prints "gq-1:2 gq-3:2 gq-2:2" stops
+  passed "a rolling update replaces the unready gq-1 first, and then waits for it"
+}
+
+check_manifests() {
+  local folder folders=(kubernetes-secure)
+  $SHORT || folders+=(kubernetes)
+  "$GQ_ROOT/scripts/generate-manifests.sh" --check
+  prepare_manifests
+  for folder in "${folders[@]}"; do
+    enter "$folder"
+    quietly kubectl apply -k "$WORK/old/$folder"
+    await "three brokers" settled 3
+    show_old_faults "$folder"
+    upgrade_manifests "$folder"
+    check_scale_policy "$folder"
+    check_rollout
+    quietly kubectl delete -k "$WORK/new/$folder" --wait=false
+  done
+}

@@ -1,0 +1,3 @@
+security: {enabled: false}
+hostSpread: preferred
+networkPolicy: {enabled: false}

@@ -1,0 +1,2 @@
+minReadySeconds: 2
+settings: {balance: {delay: 1s}}
