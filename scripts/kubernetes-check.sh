@@ -19,6 +19,8 @@ Parts (default: all, or with --short the first three):
   loadBalancer   Real brokers behind load balancers: a restart under load, with the chart's default waits.
   nodePort       Real brokers behind node ports: a restart under load.
   growth         A single real broker grows to three.
+  overlay        Real brokers from deploy/kubernetes-secure, scaled with kubectl.
+  health         The image's health check, with TLS.
 
   --short           Leave out the slower steps.
   --port-offset N   Add this to the brokers' ports (default: 8300).
@@ -30,7 +32,7 @@ while [ $# -gt 0 ]; do
   case $1 in
     --short) SHORT=true; shift ;;
     --port-offset) [ $# -ge 2 ] || usage_error "$1 needs a value"; OFFSET=$2; shift 2 ;;
-    manifests | chart | gateway | loadBalancer | nodePort | growth) parts+=("$1"); shift ;;
+    manifests | chart | gateway | loadBalancer | nodePort | growth | overlay | health) parts+=("$1"); shift ;;
     -h | --help) usage; exit 0 ;;
     *) usage_error "$1: unknown option or part" ;;
   esac
@@ -38,7 +40,7 @@ done
 whole_number --port-offset "$OFFSET" 600 10000
 if [ ${#parts[@]} -eq 0 ]; then
   parts=(manifests chart gateway)
-  $SHORT || parts+=(loadBalancer nodePort growth)
+  $SHORT || parts+=(loadBalancer nodePort growth overlay health)
 fi
 
 # shellcheck source=../bin/java-home.sh
@@ -53,10 +55,13 @@ fi
 . "$GQ_ROOT/tests/kubernetes/chart.sh"
 # shellcheck source=../tests/kubernetes/brokers.sh
 . "$GQ_ROOT/tests/kubernetes/brokers.sh"
+# shellcheck source=../tests/kubernetes/health.sh
+. "$GQ_ROOT/tests/kubernetes/health.sh"
 
 for tool in curl jq openssl python3; do require "$tool"; done
 gq_find_java
 build_missing
+ARCHIVING_OFFSET=$((OFFSET + 90)) archive_broker
 PATH=$(kubernetes_tools)/bin:$PATH
 export no_proxy='*' NO_PROXY='*'
 

@@ -36,7 +36,7 @@ start_load() {
   quietly outside gq-admin create-topic kafka --partitions 3 --replicas 3
   numbers | tee "$WORK/produced" | outside gq produce grpc > "$WORK/logs/grpc-load.log" 2>&1 &
   GRPC_LOAD=$!
-  "$JAVA" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC "-Djdk.net.hosts.file=$WORK/hosts.outside" -cp "$(programs cli)/lib/*" \
+  "$JAVA" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC "-Djdk.net.hosts.file=$WORK/hosts.outside" -cp "$(printf '%s:' "$(programs cli)"/lib/{kafka-clients,slf4j-api}-*.jar)" \
     "$GQ_ROOT/tests/kubernetes/KafkaLoad.java" "$KAFKA" "$WORK" > "$WORK/logs/kafka-load.log" 2>&1 &
   KAFKA_LOAD=$!
   await "Kafka's producer" test -e "$WORK/kafka-started"
@@ -121,7 +121,7 @@ voters() { in_pod gq-admin list-brokers -o json | jq '[.brokers[] | select(.vote
 
 check_growth() {
   enter real-single
-  quietly helm install gq "$CHART" -f "$VALUES/quick.yaml" --set replicas=1
+  quietly helm install gq "$CHART" -f "$VALUES/quick.yaml" -f "$VALUES/insecure.yaml" --set replicas=1
   await "one broker" settled 1
   quietly in_pod gq-admin create-topic kept
   quietly in_pod gq produce kept <<< record
@@ -132,6 +132,23 @@ check_growth() {
   prints record in_pod gq consume kept --from-beginning --exit-at-end
   quietly helm uninstall gq
   passed "a single broker grows to three"
+}
+
+# Scales as the manual of 0.3.0 did, which relies on the guard's labels alone.
+check_overlay() {
+  enter real-overlay
+  quietly kubectl apply -k "$GQ_ROOT/deploy/kubernetes-secure"
+  quietly kubectl scale statefulset gq --replicas=4
+  await "four brokers" settled 4
+  await "the guard's label" prints active field pod/gq-4 '.metadata.labels.gq/state'
+  rejected "gq-4 is not drained (state: active)" kubectl apply -k "$GQ_ROOT/deploy/kubernetes-secure"
+  quietly in_pod gq-admin drain 4 --yes
+  await "the scale-down" kubectl scale statefulset gq --replicas=3
+  await "three brokers" settled 3
+  quietly in_pod gq-admin remove-broker 4 --yes
+  quietly in_pod gq-admin doctor
+  quietly kubectl delete -k "$GQ_ROOT/deploy/kubernetes-secure"
+  passed "the secure manifests run, and scale down after a drain"
 }
 
 check_gateway() {

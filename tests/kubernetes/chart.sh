@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Every mode of the chart against the API server. The brokers are simulated, and the guard and the hook are real.
+# Every mode of the chart against the API server. The brokers are simulated, and with --short so are the guard and the hook.
 
 check_values() {
   quietly helm lint --strict "$CHART"
@@ -25,7 +25,7 @@ founders_zones() {
 
 # check_mode <name of a values file>
 check_mode() {
-  enter "chart-${1,,}"
+  if $SHORT; then enter "dry-${1,,}"; else enter "chart-${1,,}"; fi
   quietly helm install gq "$CHART" -f "$VALUES/$1.yaml" -f "$VALUES/quick.yaml" --set backup.enabled=true,backup.to=s3://backups/gq
   await "three brokers" settled 3
   if grep -q zones "$VALUES/$1.yaml"; then prints "zone-a zone-b zone-c" founders_zones; fi

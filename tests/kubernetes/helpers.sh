@@ -2,6 +2,7 @@
 # What the parts of kubernetes-check.sh share. They work in one namespace at a time, $NAMESPACE.
 
 CHART=$GQ_ROOT/deploy/helm/gq
+# shellcheck disable=SC2034  # used by the parts
 VALUES=$GQ_ROOT/tests/kubernetes/values
 
 passed() { say "ok ($SECONDS s): $*"; }

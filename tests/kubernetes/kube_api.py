@@ -1,9 +1,9 @@
 """The administrator's connection to the API server of control-plane.sh."""
 
+import http.client
 import json
 import ssl
-import urllib.error
-import urllib.request
+import threading
 from pathlib import Path
 from typing import Any
 
@@ -15,29 +15,24 @@ class Api:
         self.port = port
         self._token = (work / "control/token").read_text().strip()
         tls = ssl.create_default_context(cafile=work / "control/ca.crt")
-        self._opener = urllib.request.build_opener(
-            urllib.request.ProxyHandler({}), urllib.request.HTTPSHandler(context=tls)
-        )
+        self._connection = http.client.HTTPSConnection("127.0.0.1", port, timeout=60, context=tls)
+        self._lock = threading.Lock()
 
     def call(self, method: str, path: str, body: Object | None = None) -> Object:
-        """Returns an empty object if the target does not exist, or has changed in the meantime."""
-        request = urllib.request.Request(
-            f"https://127.0.0.1:{self.port}{path}",
-            data=None if body is None else json.dumps(body).encode(),
-            method=method,
-            headers={
-                "Authorization": f"Bearer {self._token}",
-                "Content-Type": "application/merge-patch+json" if method == "PATCH" else "application/json",
-            },
-        )
-        try:
-            with self._opener.open(request, timeout=60) as response:
-                result: Object = json.load(response)
-                return result
-        except urllib.error.HTTPError as error:
-            if error.code in (404, 409) or (error.code == 422 and b"metadata.uid" in error.read()):
-                return {}
-            raise
+        """Returns an empty object if the target does not exist, or has been replaced in the meantime."""
+        headers = {
+            "Authorization": f"Bearer {self._token}",
+            "Content-Type": "application/merge-patch+json" if method == "PATCH" else "application/json",
+        }
+        with self._lock:
+            self._connection.request(method, path, None if body is None else json.dumps(body), headers)
+            response = self._connection.getresponse()
+            text = response.read().decode()
+        if response.status in (404, 409) or (response.status == 422 and "metadata.uid" in text):
+            return {}
+        if response.status >= 300:
+            raise OSError(f"{method} {path}: {text}")
+        return dict(json.loads(text))
 
     def items(self, path: str) -> list[Object]:
         return list(self.call("GET", path).get("items", []))

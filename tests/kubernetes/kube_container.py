@@ -5,6 +5,7 @@ import os
 import re
 import shlex
 import subprocess
+import threading
 from pathlib import Path
 
 from kube_api import Api, Object
@@ -12,6 +13,10 @@ from kube_network import loopback, shift_ports
 
 GQ_ROOT = Path(__file__).resolve().parents[2]
 ENTRYPOINT = "/opt/gq/docker/entrypoint.sh"
+ADDRESS = re.compile(r"(?m)^(controllers|listeners\.\w+\.(?:bind|advertised)) +(\S+)")
+# The effective settings of each pod template.
+PRINTED: dict[tuple[str, str, str | None], str] = {}
+PRINTING = threading.Lock()
 
 
 class Container:
@@ -28,7 +33,8 @@ class Container:
             self._mount(volumes[mount["name"]], self._root / mount["mountPath"].lstrip("/"))
         env = self._environment()
         command = [
-            self._localize(expand(word, env)) for word in self._spec.get("command", [ENTRYPOINT]) + self._spec.get("args", [])
+            self._localize(expand(word, env))
+            for word in self._spec.get("command", [ENTRYPOINT]) + self._spec.get("args", [])
         ]
         # The scripts source this file in place of kubectl exec.
         (self._work / "pods" / f"{self._name}.env").write_text(
@@ -64,20 +70,19 @@ class Container:
 
     def _broker_overrides(self, env: dict[str, str]) -> dict[str, str]:
         """Moves the broker's effective addresses from a network of its own to the pod's loopback address."""
-        spec = self._pod["spec"]
+        name = self._pod["spec"]["subdomain"]
         overrides = {
-            "GQ_CONTAINER_HOST": f"{spec['hostname']}.{spec['subdomain']}.{self._namespace}.svc.cluster.local",
+            "GQ_CONTAINER_HOST": f"{name}-{{node_id}}.{name}.{self._namespace}.svc.cluster.local",
             "GQ_DATA_DIR": self._localize("/var/lib/gq"),
             "GQ_HEAP": "256m",
             "GQ_JIT": "quick",
         }
-        printed = subprocess.run(
-            [self._localize(ENTRYPOINT), "--print-config", "--set", "rack_required=false"],
-            env=env | overrides,
-            capture_output=True,
-            text=True,
-        )
-        for key, value in re.findall(r"(?m)^(controllers|listeners\.\w+\.(?:bind|advertised)) +(\S+)", printed.stdout):
+        template = (self._namespace, self._pod["metadata"]["labels"]["controller-revision-hash"], env.get("HOST_IP"))
+        with PRINTING:
+            if template not in PRINTED:
+                command = [self._localize(ENTRYPOINT), "--print-config", "--set", "rack_required=false"]
+                PRINTED[template] = subprocess.run(command, env={**env, **overrides}, capture_output=True, text=True).stdout
+        for key, value in ADDRESS.findall(PRINTED[template]):
             address = shift_ports(value).replace("0.0.0.0", loopback(self._pod["status"]["podIP"]))
             overrides["GQ_" + key.upper().replace(".", "_")] = address
         return overrides
@@ -85,7 +90,9 @@ class Container:
     def _mount(self, volume: Object, path: Path) -> None:
         path.parent.mkdir(parents=True, exist_ok=True)
         if "persistentVolumeClaim" in volume:
-            claim = self._api.call("GET", f"{self._objects}/persistentvolumeclaims/{volume['persistentVolumeClaim']['claimName']}")
+            claim = self._api.call(
+                "GET", f"{self._objects}/persistentvolumeclaims/{volume['persistentVolumeClaim']['claimName']}"
+            )
             target = self._work / "volumes" / claim["metadata"]["uid"]
             target.mkdir(parents=True, exist_ok=True)
             path.unlink(missing_ok=True)

@@ -45,7 +45,9 @@ class Network:
                         self._inside[f"{endpoint['hostname']}.{name}.{namespace}.svc.cluster.local"] = target[0]
                     elif spec["type"] == "LoadBalancer":
                         address = self._balancers.setdefault(name, f"127.83.254.{len(self._balancers) + 1}")
-                        self._outside[service["metadata"]["annotations"]["external-dns.alpha.kubernetes.io/hostname"]] = address
+                        self._outside[
+                            service["metadata"]["annotations"]["external-dns.alpha.kubernetes.io/hostname"]
+                        ] = address
                         fronts.append(((address, port["port"] + OFFSET), ""))
                     elif spec["type"] == "NodePort":  # only on the pod's node, as with externalTrafficPolicy: Local
                         fronts.append(((f"127.83.0.{endpoint['nodeName'].removeprefix('node')}", port["nodePort"]), ""))

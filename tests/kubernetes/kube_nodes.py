@@ -2,7 +2,7 @@
 
 usage: OFFSET=N kube_nodes.py WORK API_PORT LOG_PORT
 
-For every broker that is told to stop, it adds "NAMESPACE POD OTHERS" to WORK/stops, with the number of other ready brokers.
+When a broker is stopped, it adds "NAMESPACE POD OTHERS" to WORK/stops, with the number of other ready brokers.
 """
 
 import http.server

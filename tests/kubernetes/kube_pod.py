@@ -13,7 +13,8 @@ from kube_network import OFFSET, loopback
 
 
 class Pod(threading.Thread):
-    """In a namespace whose name starts with "real", every container runs. Elsewhere only the guard and the hook do.
+    """In a namespace whose name starts with "real", every container runs. With "dry", none does.
+    Elsewhere only the guard and the hook do.
 
     A simulated pod is ready unless the file unready/NAMESPACE.POD exists.
     """
@@ -28,7 +29,8 @@ class Pod(threading.Thread):
         namespace, name = pod["metadata"]["namespace"], pod["metadata"]["name"]
         self._path = f"/api/v1/namespaces/{namespace}/pods/{name}"
         self._unready = work / "unready" / f"{namespace}.{name}"
-        self._real = namespace.startswith("real") or self._container["name"] in ("guard", "check-scale")
+        tool = self._container["name"] in ("guard", "check-scale")
+        self._real = namespace.startswith("real") or (tool and not namespace.startswith("dry"))
         node = api.call("GET", f"/api/v1/nodes/{pod['spec']['nodeName']}")
         pod["status"] = {"podIP": address, "hostIP": node["status"]["addresses"][0]["address"]}
 
@@ -44,7 +46,9 @@ class Pod(threading.Thread):
                     self.stopping.wait(10)
         finally:
             self._stop_process()
-        self._api.call("DELETE", self._path, {"gracePeriodSeconds": 0, "preconditions": {"uid": self._pod["metadata"]["uid"]}})
+        self._api.call(
+            "DELETE", self._path, {"gracePeriodSeconds": 0, "preconditions": {"uid": self._pod["metadata"]["uid"]}}
+        )
 
     def kill(self) -> None:
         self.stopping.set()
@@ -52,7 +56,7 @@ class Pod(threading.Thread):
             self._process.kill()
 
     def _simulate(self) -> int:
-        while not self.stopping.wait(0.1):
+        while self._pod["spec"]["restartPolicy"] != "Never" and not self.stopping.wait(0.1):
             self._report("Running", {"running": {}}, not self._unready.exists())
         return 0
 
@@ -61,6 +65,8 @@ class Pod(threading.Thread):
         for spec in self._pod["spec"].get("initContainers", []):
             if code := Container(self._api, self._work, self._pod, spec).start().wait():
                 return code
+        if "command" in self._container and self._container["image"].endswith(":0.3.0"):
+            return 127  # that image has no kubernetes.sh
         self._process = Container(self._api, self._work, self._pod, self._container).start()
         probe = self._container.get("readinessProbe", {"failureThreshold": 1})
         failures = probe["failureThreshold"]
@@ -105,4 +111,6 @@ class Pod(threading.Thread):
             "conditions": [{"type": "Ready", "status": str(ready), "lastTransitionTime": now}],
             "containerStatuses": [container | {"restartCount": 0, "image": self._container["image"], "imageID": ""}],
         }
-        self._api.call("PATCH", f"{self._path}/status", {"metadata": {"uid": self._pod["metadata"]["uid"]}, "status": status})
+        self._api.call(
+            "PATCH", f"{self._path}/status", {"metadata": {"uid": self._pod["metadata"]["uid"]}, "status": status}
+        )

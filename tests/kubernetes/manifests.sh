@@ -84,6 +84,33 @@ check_rollout() {
   passed "a rolling update replaces the unready gq-1 first, and then waits for it"
 }
 
+# The stand-in cannot run the guard from the old image, as a real node could not.
+check_image_rollback() {
+  forget_stops
+  yq -i '.images[0].newTag = "0.3.0"' "$WORK/new/kubernetes/kustomization.yaml"
+  quietly kubectl apply -k "$WORK/new/$1"
+  await "the rollback" settled 3
+  prints "gq-3:2 gq-2:2 gq-1:2" stops
+  cp "$GQ_ROOT/deploy/kubernetes/kustomization.yaml" "$WORK/new/kubernetes"
+  quietly kubectl apply -k "$WORK/new/$1"
+  await "the second upgrade" settled 3
+  passed "the previous guard restarts the brokers on the 0.3.0 image"
+}
+
+check_adoption() {
+  local set values=(-f "$VALUES/quick.yaml")
+  [ "$1" != kubernetes ] || values+=(-f "$VALUES/insecure.yaml")
+  set=$(field statefulset/gq .metadata.uid)
+  forget_stops
+  quietly helm install gq "$CHART" "${values[@]}" --take-ownership --server-side=false
+  await "the restart by the chart" settled 3
+  prints "gq-3:2 gq-2:2 gq-1:2" stops
+  quietly change --set replicas=4
+  await "four brokers" settled 4
+  prints "$set" field statefulset/gq .metadata.uid
+  passed "the chart takes over $1"
+}
+
 check_manifests() {
   local folder folders=(kubernetes-secure)
   $SHORT || folders+=(kubernetes)
@@ -97,6 +124,10 @@ check_manifests() {
     upgrade_manifests "$folder"
     check_scale_policy "$folder"
     check_rollout
+    if ! $SHORT; then
+      check_image_rollback "$folder"
+      check_adoption "$folder"
+    fi
     quietly kubectl delete -k "$WORK/new/$folder" --wait=false
   done
 }

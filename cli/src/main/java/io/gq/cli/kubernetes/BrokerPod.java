@@ -14,6 +14,7 @@ record BrokerPod(String name, String uid, int node, String revision, Phase phase
     /** The chart's admission policy reads this label. */
     static final String STATE_LABEL = "gq/state";
 
+    /** In the order in which outdated pods are replaced. */
     enum Phase {
         /** The broker's process is not running: the pod is pending, or waits for a restart after a crash. */
         STOPPED,

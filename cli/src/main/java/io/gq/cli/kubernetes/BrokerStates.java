@@ -2,8 +2,8 @@ package io.gq.cli.kubernetes;
 
 import io.gq.client.ClientTls;
 import io.gq.client.GqClient;
-import io.gq.client.GqException;
 import io.gq.client.admin.ScalingStatus;
+import io.gq.core.BrokerException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -30,7 +30,7 @@ final class BrokerStates {
         ScalingStatus status;
         try {
             status = connected().scaling().within(TIMEOUT).status();
-        } catch (GqException | IllegalArgumentException e) {
+        } catch (BrokerException | IllegalArgumentException e) {
             disconnect();
             for (BrokerPod pod : set.pods()) {
                 label(pod, ScaleDown.UNKNOWN);

@@ -24,6 +24,8 @@ class DeploymentTest {
                         .at("/images/0/newTag")
                         .asText())
                 .isEqualTo(Version.NUMBER);
+        assertThat(read("deploy/helm/gq/Chart.yaml").path("appVersion").asText())
+                .isEqualTo(Version.NUMBER);
     }
 
     @Test
