@@ -10,7 +10,7 @@ usage: kubernetes-check.sh [--short] [--port-offset N] [PART...]
 
 Installs, upgrades and scales gq against a real etcd, API server, controller manager and scheduler, with a kubeconfig of its own.
 No kubelet and no container runs: a stand-in starts the pods' commands as processes. Needs Linux, jq, curl, OpenSSL and Python 3.10.
-The first run installs the other tools with micromamba. Logs are kept in target/kubernetes-check.
+The first run installs the other tools with micromamba.
 
 Parts (default: all, or with --short the first three):
   manifests      The faults of the 0.3.0 manifests, and the upgrade to today's.
@@ -67,8 +67,9 @@ export no_proxy='*' NO_PROXY='*'
 
 WORK=$(mktemp -d)
 mkdir "$WORK/unready" "$WORK/pods"
-rm -rf "$GQ_ROOT/target/kubernetes-check"
-ln -s "$(absolute "$GQ_ROOT/target/kubernetes-check")" "$WORK/logs"
+logs=$(mktemp -d "$(absolute "$GQ_ROOT/target/kubernetes-check")/run.XXXX")
+say "The logs are in $logs."
+ln -s "$logs" "$WORK/logs"
 trap 'touch "$WORK/stop"; stop_control_plane; rm -rf "$WORK"' EXIT
 trap 'exit 1' INT TERM HUP
 forget_stops

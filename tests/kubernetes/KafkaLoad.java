@@ -30,7 +30,8 @@ final class KafkaLoad {
         try (var producer = new KafkaProducer<>(settings, new IntegerSerializer(), new IntegerSerializer())) {
             for (; !Files.exists(work.resolve("stop")); rounds++) {
                 for (int partition = 0; partition < PARTITIONS; partition++) {
-                    producer.send(new ProducerRecord<>("kafka", partition, null, rounds)).get();
+                    producer.send(new ProducerRecord<>("kafka", partition, null, rounds))
+                            .get();
                 }
                 Files.writeString(work.resolve("kafka-started"), "");
                 Thread.sleep(100);

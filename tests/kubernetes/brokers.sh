@@ -81,6 +81,7 @@ check_scaling() {
   await "four brokers" settled 4
   await "replicas on the new broker" holds_replicas 4
   rejected "gq-admin drain 4 --yes" helm rollback gq "$three"
+  quietly helm rollback gq "$(helm history gq -o json | jq '.[] | select(.status == "deployed") | .revision')"
   if ! $SHORT; then
     rejected "gq-admin drain 4 --yes" change --set replicas=3
     rejected "gq-4 is not drained (state: active)" helm rollback gq "$three" --no-hooks

@@ -179,8 +179,8 @@ final class Options {
         }
         NodeId node = nodeId(s);
         List<Listener> listeners = new ArrayList<>();
-        names.forEach(
-                (name, bind) -> listeners.add(s.section(() -> listener(s, "listeners." + name + ".", name, bind, node))));
+        names.forEach((name, bind) ->
+                listeners.add(s.section(() -> listener(s, "listeners." + name + ".", name, bind, node))));
         return listeners;
     }
 

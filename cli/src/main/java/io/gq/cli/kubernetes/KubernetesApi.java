@@ -68,10 +68,14 @@ final class KubernetesApi {
                 "POST",
                 pod.name() + "/eviction",
                 Map.of(
-                        "apiVersion", "policy/v1",
-                        "kind", "Eviction",
-                        "metadata", Map.of("name", pod.name()),
-                        "deleteOptions", only(pod)));
+                        "apiVersion",
+                        "policy/v1",
+                        "kind",
+                        "Eviction",
+                        "metadata",
+                        Map.of("name", pod.name()),
+                        "deleteOptions",
+                        only(pod)));
     }
 
     void delete(BrokerPod pod) throws IOException, InterruptedException {
@@ -125,7 +129,9 @@ final class KubernetesApi {
             String text = response.body().strip();
             throw new IOException("Kubernetes rejected " + response.request().method() + " "
                     + response.uri().getPath() + " with status " + response.statusCode() + ": "
-                    + (text.startsWith("{") ? JSON.readTree(text).path("message").asText() : text));
+                    + (text.startsWith("{")
+                            ? JSON.readTree(text).path("message").asText()
+                            : text));
         }
     }
 

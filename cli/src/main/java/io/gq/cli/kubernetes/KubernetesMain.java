@@ -13,8 +13,10 @@ import java.util.Optional;
 public final class KubernetesMain {
 
     private static final String ZONE_LABEL = "topology.kubernetes.io/zone";
-    private static final String USAGE =
-            """
+    private static final String PENDING_ROLLBACK =
+            "\nIf this was a rollback, Helm now shows the release as pending. To clear that, roll back to the revision"
+                    + " that helm history shows as deployed.";
+    private static final String USAGE = """
             Usage: kubernetes.sh COMMAND
 
             The Helm chart runs these commands in its pods; see docs/operate/kubernetes.md.
@@ -63,8 +65,9 @@ public final class KubernetesMain {
             System.out.println("No broker is being removed.");
             return 0;
         }
-        Optional<String> obstacle = ScaleDown.obstacle(set, replicas, states(api).publish(set), api.namespace());
-        System.out.println(obstacle.orElse("The surplus brokers are drained."));
+        Optional<String> obstacle =
+                ScaleDown.obstacle(set, replicas, states(api).publish(set), api.namespace());
+        System.out.println(obstacle.map(text -> text + PENDING_ROLLBACK).orElse("The surplus brokers are drained."));
         return obstacle.isPresent() ? 1 : 0;
     }
 

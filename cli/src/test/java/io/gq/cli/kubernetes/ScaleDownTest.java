@@ -23,7 +23,10 @@ class ScaleDownTest {
 
     @Test
     void shouldPrintADrainForEveryOtherSurplusBroker() {
-        assertThat(ScaleDown.obstacle(SEVEN, 3, STATUS, "shop").orElseThrow().lines().skip(1))
+        assertThat(ScaleDown.obstacle(SEVEN, 3, STATUS, "shop")
+                        .orElseThrow()
+                        .lines()
+                        .skip(1))
                 .containsExactly(
                         "  kubectl exec -n shop gq-1 -c broker -- gq-admin drain 4 --yes",
                         "  kubectl exec -n shop gq-1 -c broker -- gq-admin drain 5 --yes");

@@ -17,8 +17,10 @@ class RackCheckTest {
     @Test
     void shouldAcceptSpreadReplicasAndClustersWithoutRacks() {
         assertThat(check(THREE_RACKS, List.of(1, 2, 3), List.of(3, 4, 5))).isEmpty();
-        assertThat(check(THREE_RACKS, List.of(1, 2, 3, 4, 5), List.of(1, 2, 3, 4, 5))).isEmpty();
-        assertThat(check(List.of("", "", ""), List.of(1, 2, 3), List.of(1, 2, 3))).isEmpty();
+        assertThat(check(THREE_RACKS, List.of(1, 2, 3, 4, 5), List.of(1, 2, 3, 4, 5)))
+                .isEmpty();
+        assertThat(check(List.of("", "", ""), List.of(1, 2, 3), List.of(1, 2, 3)))
+                .isEmpty();
     }
 
     @Test
