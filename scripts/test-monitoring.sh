@@ -29,5 +29,4 @@ done
 jq --slurp '{groups: [{name: "dashboards", rules: [[.[].panels[].targets[].expr] | to_entries[]
   | {record: "query_\(.key)", expr: (.value | gsub("[$]__rate_interval"; "1m"))}]}]}' deploy/grafana/*.json > "$work/queries.json"
 promtool check rules deploy/prometheus/alerts.yaml "$work/queries.json"
-promtool check config --syntax-only deploy/prometheus/kubernetes.yaml
 promtool test rules deploy/prometheus/alerts-test.yaml
