@@ -160,6 +160,12 @@ public interface GroupReplica extends ReplicatedGroup {
     /** Purges the log up to the last checkpoint, as far as the other members allow by now. Does not wait. */
     void purgeLog();
 
+    /**
+     * For the given period, readers wait for commits on another node's replica. As the leader, this replica then notifies that one of each
+     * commit immediately, instead of waiting for an append to carry it. Cheap, for any thread.
+     */
+    void expectReaders(NodeId node, Duration period);
+
     /** How the group stands, as far as this replica knows. Not for every request: it walks over the members. */
     GroupStatus status();
 }

@@ -6,6 +6,7 @@ import io.gq.core.GroupId;
 import io.gq.core.replication.StateMachine;
 import io.gq.core.time.Scheduler;
 import io.gq.raft.leader.Admission;
+import io.gq.raft.leader.FollowerReaders;
 import io.gq.raft.leader.ReadRounds;
 import io.gq.raft.log.RecoveredLog;
 import java.io.IOException;
@@ -36,6 +37,7 @@ final class HostedGroup implements AppendGate.Log {
     private final Proposals proposals;
     private final AtomicReference<@Nullable String> condemned = new AtomicReference<>();
     private final ReadRounds readRounds = new ReadRounds();
+    private final FollowerReaders readers;
     private final ReentrantLock notices = new ReentrantLock();
     private volatile AppendGate gate;
     private volatile @Nullable Admission admission;
@@ -55,6 +57,7 @@ final class HostedGroup implements AppendGate.Log {
         this.server = server;
         this.directory = directory;
         this.proposals = new Proposals(id, config);
+        this.readers = new FollowerReaders(environment.nanoClock());
         this.machine = new RatisStateMachine(id, machine, log, proposals, config, environment, owner);
         this.gate = new AppendGate(id.toString(), this, environment.scheduler());
         this.machine.gatedBy(gate);
@@ -74,6 +77,10 @@ final class HostedGroup implements AppendGate.Log {
 
     ReadRounds readRounds() {
         return readRounds;
+    }
+
+    FollowerReaders readers() {
+        return readers;
     }
 
     /** The admission that this replica is running as the leader. */

@@ -61,7 +61,14 @@ public final class PeerRpcType implements RpcType {
             PeerTransport transport = (PeerTransport) division.getRaftServer().getServerRpc();
             IoThreads threads = wiring.setup().threads();
             return new GroupAppender(
-                    division, state, follower, hosted.readRounds(), admission, transport, threads.catchUp());
+                    division,
+                    state,
+                    follower,
+                    hosted.readRounds(),
+                    hosted.readers(),
+                    admission,
+                    transport,
+                    threads.catchUp());
         }
 
         @Override

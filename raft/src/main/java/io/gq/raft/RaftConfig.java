@@ -1,6 +1,7 @@
 package io.gq.raft;
 
 import io.gq.core.record.BatchLimit;
+import io.gq.raft.leader.GroupAppender;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -34,6 +35,7 @@ import org.apache.ratis.util.TimeDuration;
  * @param syncedLog entries are acknowledged when they are synced; else when they are written, and the sync follows. Term and vote are
  *     synced in any case
  * @param headerBytesMax the largest command: an entry without the payload that lies beside the log.
+ * @param commitDelay how long a leader waits for an append to carry a commit before it notifies a follower that has no readers
  */
 public record RaftConfig(
         Duration electionTimeoutMin,
@@ -51,7 +53,8 @@ public record RaftConfig(
         int stagingGapEntries,
         boolean commitEntries,
         boolean syncedLog,
-        int headerBytesMax) {
+        int headerBytesMax,
+        Duration commitDelay) {
 
     private static final int ENTRY_MARGIN_BYTES = 64 << 10;
     private static final int STANDARD_ENTRY_BYTES = BatchLimit.STANDARD.entryBytesMax();
@@ -74,6 +77,7 @@ public record RaftConfig(
         atLeast("stagingTimeoutMs", stagingTimeout.toMillis(), 1);
         atLeast("stagingGapEntries", stagingGapEntries, 1);
         atLeast("headerBytesMax", headerBytesMax, 1024);
+        atLeast("commitDelayMs", commitDelay.toMillis(), 1);
     }
 
     /** Defaults for the server of the partitions. */
@@ -94,7 +98,8 @@ public record RaftConfig(
                 1000,
                 false,
                 true,
-                256 << 10);
+                256 << 10,
+                Duration.ofMillis(100));
     }
 
     /** Defaults for the server of the controller group. */
@@ -156,6 +161,10 @@ public record RaftConfig(
         });
     }
 
+    RaftConfig withCommitDelay(Duration delay) {
+        return copy(draft -> draft.commitDelay = delay);
+    }
+
     /** A stored entry that claims to be larger is corrupt. Large payloads are stored outside the log. */
     int storedEntryBytesMax() {
         return Math.min(entryBytesMax, STANDARD_ENTRY_BYTES) * 2;
@@ -193,6 +202,7 @@ public record RaftConfig(
         SizeInBytes appendBytes = SizeInBytes.valueOf(entryBytesMax + ENTRY_MARGIN_BYTES);
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(p, appendBytes);
         RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(p, false);
+        p.setLong(GroupAppender.COMMIT_DELAY_MS_KEY, commitDelay.toMillis());
         RaftServerConfigKeys.Log.setLogMetadataEnabled(p, commitEntries);
         // Safe behind AppendGate only; see docs/internals/design/ratis.md.
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(p, false);
@@ -240,7 +250,8 @@ public record RaftConfig(
                 stagingGapEntries,
                 draft.commitEntries,
                 draft.syncedLog,
-                draft.headerBytesMax);
+                draft.headerBytesMax,
+                draft.commitDelay);
     }
 
     /** The components of a copy, which start with the values of the original. */
@@ -260,5 +271,6 @@ public record RaftConfig(
         boolean commitEntries = commitEntries();
         boolean syncedLog = syncedLog();
         int headerBytesMax = headerBytesMax();
+        Duration commitDelay = commitDelay();
     }
 }

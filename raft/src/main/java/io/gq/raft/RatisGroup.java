@@ -381,6 +381,11 @@ public final class RatisGroup implements GroupReplica {
     }
 
     @Override
+    public void expectReaders(NodeId node, Duration period) {
+        hosted.readers().expect(node, period);
+    }
+
+    @Override
     public GroupStatus status() {
         return view.status();
     }

@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.gq.core.GroupId;
+import io.gq.core.NodeId;
 import io.gq.core.PeerId;
 import io.gq.raft.transport.CommitNotice;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -77,8 +80,7 @@ final class FollowerCommitsTest {
     /** Nothing carries the last commit, and heartbeats are far apart. */
     @Test
     void shouldHearOfTheLastCommitWithoutAHeartbeat() throws Exception {
-        RaftConfig rare = TestCluster.quickConfig()
-                .withElectionTimeout(java.time.Duration.ofMinutes(5), java.time.Duration.ofMinutes(6));
+        RaftConfig rare = TestCluster.quickConfig().withElectionTimeout(Duration.ofMinutes(5), Duration.ofMinutes(6));
         try (TestCluster cluster = new TestCluster(directory, rare, 3)) {
             GroupId group = cluster.create();
             cluster.lead(group, 1); // where its first election fails, the next is minutes away
@@ -88,6 +90,36 @@ final class FollowerCommitsTest {
             cluster.write(group, "b");
 
             cluster.awaitWords(group, List.of("a", "b"));
+        }
+    }
+
+    /** Heartbeats and the commit delay outlast the test, so only an immediate notice can deliver the last commit. */
+    @Test
+    void shouldNotifyOnlyAFollowerWithReadersImmediately() throws Exception {
+        RaftConfig rare = TestCluster.quickConfig()
+                .withElectionTimeout(Duration.ofMinutes(30), Duration.ofMinutes(31))
+                .withCommitDelay(Duration.ofHours(1));
+        try (TestCluster cluster = new TestCluster(directory, rare, 3)) {
+            GroupId group = cluster.create();
+            RatisGroup leader = cluster.lead(group, 1).group(group);
+            leader.expectReaders(new NodeId(2), Duration.ofHours(1));
+            leader.expectReaders(new NodeId(3), Duration.ZERO);
+            List<String> words = new ArrayList<>();
+
+            for (String word : TestCluster.words("w", 20)) {
+                cluster.write(group, word);
+                words.add(word);
+                cluster.host(2).awaitWords(group, words);
+            }
+
+            // An append that is sent late can carry its own commit, so one write may not show the difference.
+            await().atMost(TestCluster.LONG).until(() -> {
+                cluster.write(group, "more");
+                long commit = leader.status().commitIndex();
+                await().atMost(TestCluster.LONG)
+                        .until(() -> cluster.host(2).group(group).status().commitIndex() == commit);
+                return cluster.host(3).group(group).status().commitIndex() < commit;
+            });
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.gq.raft.leader;
 
+import io.gq.core.NodeId;
+import io.gq.core.PeerId;
 import io.gq.raft.leader.AppendWindow.Sent;
 import io.gq.raft.transport.CommitNotice;
 import io.gq.raft.transport.PeerLink;
@@ -38,17 +40,19 @@ import org.slf4j.LoggerFactory;
  * <p>As Ratis' own appenders do, it keeps several appends on their way but only one until the follower has answered the first; what was
  * not acknowledged when an append failed is sent again. Besides, it tells the follower of a commit soon and not with the next heartbeat,
  * so that followers can be read from: where entries follow each other the next one carries the commit of the last, so a commit is told
- * only when nothing has carried it for {@value #COMMIT_DELAY_MS} ms. It is told by a {@link CommitNotice}, once, and where the follower does
- * not take these by an empty append; a notice that is lost leaves the follower to the next append or heartbeat.
+ * only when nothing has carried it for the commit delay. It is told by a {@link CommitNotice}, once, and where the follower does
+ * not take these by an empty append; a notice that is lost leaves the follower to the next append or heartbeat. A follower with
+ * {@link FollowerReaders readers} gets the notice immediately.
  */
 public final class GroupAppender extends LogAppenderBase implements PeerLink.User {
+
+    public static final String COMMIT_DELAY_MS_KEY = "gq.raft.commit.delay.ms";
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupAppender.class);
 
     /** The files of the log that are kept in memory hold some 150 entries of the largest kind. */
     private static final long UNCACHED_ENTRIES = 128;
 
-    private static final long COMMIT_DELAY_MS = 100;
     private static final long IDLE_CHECK_MS = 50;
     /** Where followers are quicker to stand than this a heartbeat is urgent. */
     private static final long TOGETHER_TIMEOUT_MIN_MS = 1_000;
@@ -61,9 +65,12 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
     private record Answer(Sent sent, AppendEntriesReplyProto reply) {}
 
     private final ReadRounds rounds;
+    private final FollowerReaders readers;
+    private final NodeId node;
     private final @Nullable Admission admission;
     private final PeerLink link;
     private final boolean together;
+    private final long commitDelayMs;
     private final Turns turns;
     private final TurnTimer timer;
 
@@ -75,7 +82,7 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
     private final EntryReader entries;
     private final SnapshotRequest snapshot;
     private final IdleFollower idle;
-    private final UntoldCommit untold = new UntoldCommit(COMMIT_DELAY_MS);
+    private final UntoldCommit untold;
     private @Nullable PartingSearch search;
     private boolean asked;
     private boolean holdingBack;
@@ -85,11 +92,14 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
             LeaderState leaderState,
             FollowerInfo follower,
             ReadRounds rounds,
+            FollowerReaders readers,
             @Nullable Admission admission,
             PeerTransport transport,
             Executor catchUp) {
         super(division, leaderState, follower);
         this.rounds = rounds;
+        this.readers = readers;
+        this.node = PeerId.parse(follower.getId().toString()).node();
         this.admission = admission;
         this.link = transport.link(follower.getId(), division.getMemberId().getGroupId());
         this.idle = new IdleFollower(this, link);
@@ -102,6 +112,8 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
                 this::backOff,
                 ms -> window.delay(link.nanoTime(), ms));
         RaftProperties properties = division.getRaftServer().getProperties();
+        this.commitDelayMs = properties.getLong(COMMIT_DELAY_MS_KEY, 0L);
+        this.untold = new UntoldCommit(commitDelayMs);
         this.entries = new EntryReader(
                 division,
                 RaftServerConfigKeys.Log.Appender.bufferByteLimit(properties).getSize(),
@@ -265,7 +277,11 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
                     && admission.mustWait(getFollower().getNextIndex());
             boolean onlyHeartbeat = holdingBack || snapshot.isOpen() || !window.hasRoom() || !link.hasRoom();
             boolean heartbeatDue = getHeartbeatWaitTimeMs() <= 0;
-            boolean tell = !more && !window.isProbing() && isToTell();
+            boolean quiet = !more && !window.isProbing();
+            if (quiet && readers.waitOn(node)) {
+                notifyReaders();
+            }
+            boolean tell = quiet && isToTell();
             if (tell && tellByNotice()) {
                 tell = false;
             }
@@ -530,6 +546,15 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
         getFollower().getErrorState().updateErrorCount(true);
     }
 
+    /** A follower commits only what it has flushed, so the notice waits for its responses. Without a notice, the usual delay applies. */
+    private void notifyReaders() {
+        if (!hasPendingDataRequests()
+                && untold.isUnknown(
+                        getRaftLog().getLastCommittedIndex(), getFollower().getCommitIndex())) {
+            tellByNotice();
+        }
+    }
+
     /** While entries are on their way an empty append may not name a commit, and the next one with entries will. */
     private boolean isToTell() {
         if (hasPendingDataRequests()) {
@@ -564,7 +589,7 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
             return Admission.THROTTLE_POLL.toMillis();
         }
         long wait = Math.max(1, getHeartbeatWaitTimeMs());
-        return untold.waits() ? Math.min(wait, COMMIT_DELAY_MS) : wait;
+        return untold.waits() ? Math.min(wait, commitDelayMs) : wait;
     }
 
     private void arm(long ms) {

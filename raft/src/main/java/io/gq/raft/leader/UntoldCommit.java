@@ -19,7 +19,7 @@ final class UntoldCommit {
      * @param known what the follower has said that it knows
      */
     boolean isDue(long commit, long known) {
-        if (commit <= Math.max(known, told)) {
+        if (!isUnknown(commit, known)) {
             since = null;
             return false;
         }
@@ -27,6 +27,11 @@ final class UntoldCommit {
             since = Timestamp.currentTime();
         }
         return since.elapsedTimeMs() >= delayMs;
+    }
+
+    /** Whether the follower neither knows of the commit nor was notified of it. */
+    boolean isUnknown(long commit, long known) {
+        return commit > Math.max(known, told);
     }
 
     boolean waits() {

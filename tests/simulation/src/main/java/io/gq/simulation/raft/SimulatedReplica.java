@@ -277,6 +277,10 @@ final class SimulatedReplica implements GroupReplica {
         }
     }
 
+    /** The simulation does not model when commit notices are sent. */
+    @Override
+    public void expectReaders(NodeId node, Duration period) {}
+
     /** Copies are neither throttled nor metered. */
     @Override
     public long moveSentBytes() {
