@@ -164,8 +164,10 @@ fetch:
   connection_bytes_max: 32MB
   # Maximum bytes of responses waiting to be sent, for the whole broker. Above it, fetches fail with THROTTLED.
   process_bytes_max: 128MB
-  # Allows followers to serve reads at the committed level. If false, only leaders do.
+  # Allows followers to serve reads at the committed level, and the Kafka consumers of their rack. If false, only leaders do.
   follower_reads: true
+  # How long a replica on this broker must have been in sync before leaders redirect Kafka consumers to it.
+  follower_warmup: 30s
 
 # How a partition leader combines record batches into Raft entries.
 append:

@@ -49,7 +49,7 @@ final class NodeKafka {
                 state.connections(),
                 node.quotas().rates(),
                 () -> handlerConfig(runtime.live().current()),
-                new KafkaMeters(runtime.metrics()));
+                new KafkaMeters(runtime.metrics(), runtime.config().rack()));
 
         BooleanSupplier registered = () -> state.member()
                 .get()

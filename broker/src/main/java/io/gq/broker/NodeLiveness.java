@@ -69,6 +69,7 @@ final class NodeLiveness {
                 state.peers(),
                 state.leaders(),
                 firstElections::heard,
+                state.redirects()::heard,
                 runtime.scheduler(),
                 runtime.nanoClock(),
                 runtime.config().cluster().heartbeatInterval(),
@@ -175,7 +176,14 @@ final class NodeLiveness {
                 .setWallClockMs(runtime.clock().millis())
                 .setVersion(Broker.VERSION)
                 .setFeatureLevel(Feature.LEVEL_KNOWN);
-        return new Heartbeats.Self(identity, led, ends, firstElections.leaderless(), load.told(), state.stopping());
+        return new Heartbeats.Self(
+                identity,
+                led,
+                ends,
+                firstElections.leaderless(),
+                state.followerReads().report(),
+                load.told(),
+                state.stopping());
     }
 
     /** Requests in flight to a node that was unresponsive may wait for TCP's long timer, so all connections to it are replaced. */

@@ -307,6 +307,8 @@ final class NodeServices {
         return new PartitionFetchService(
                 router,
                 state.catchUp(),
+                state.followerReads(),
+                state.redirects(),
                 runtime.scheduler(),
                 runtime.threads().rounds(),
                 runtime.threads().reads(),

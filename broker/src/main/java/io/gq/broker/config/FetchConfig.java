@@ -14,6 +14,7 @@ import java.time.Duration;
  * @param connectionBytesMax answers of one connection that are not written out yet; above it a fetch is THROTTLED
  * @param processBytesMax the same over all connections
  * @param followerReads whether a follower may answer; otherwise every read at level committed goes to the leader
+ * @param followerWarmup how long a replica must have been in sync before leaders redirect Kafka consumers to it
  */
 public record FetchConfig(
         Duration waitMax,
@@ -22,7 +23,8 @@ public record FetchConfig(
         int partitionsMax,
         ByteSize connectionBytesMax,
         ByteSize processBytesMax,
-        boolean followerReads) {
+        boolean followerReads,
+        Duration followerWarmup) {
 
     public FetchConfig {
         new Checks("fetch.")
@@ -32,6 +34,7 @@ public record FetchConfig(
                 .range("partitions_max", partitionsMax, 1, 100_000)
                 .range("connection_bytes_max", connectionBytesMax, "64KB", "1TB")
                 .range("process_bytes_max", processBytesMax, "64KB", "1TB")
+                .range("follower_warmup", followerWarmup, "0s", "1h")
                 .done();
     }
 }

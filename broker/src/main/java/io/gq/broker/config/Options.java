@@ -63,7 +63,8 @@ final class Options {
                         s.integer("fetch.partitions_max", 1000),
                         s.size("fetch.connection_bytes_max", "32MB"),
                         s.size("fetch.process_bytes_max", "128MB"),
-                        s.flag("fetch.follower_reads", true))),
+                        s.flag("fetch.follower_reads", true),
+                        s.duration("fetch.follower_warmup", "30s"))),
                 s.section(() -> new AppendConfig(
                         s.size("append.entry_bytes_max", "1MB"),
                         s.size("append.entry_bytes_min", "512KB"),

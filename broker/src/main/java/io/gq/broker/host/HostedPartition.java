@@ -59,6 +59,7 @@ public final class HostedPartition implements ScrubTarget, CompactionDuty.Target
     private final LoadProposer loads;
     private final CommitWaiters waiters;
     private final ReplicaTraffic traffic = new ReplicaTraffic();
+    private final ReplicaSync sync = new ReplicaSync();
     private volatile Runnable changed = () -> {};
     private volatile Runnable unwatch = () -> {};
     private volatile boolean serving;
@@ -151,6 +152,10 @@ public final class HostedPartition implements ScrubTarget, CompactionDuty.Target
 
     public ReplicaTraffic traffic() {
         return traffic;
+    }
+
+    public ReplicaSync sync() {
+        return sync;
     }
 
     public CommitWaiters waiters() {

@@ -20,6 +20,7 @@ public final class LeaderTable {
     public record Leader(NodeId node, long term) {}
 
     private final ConcurrentHashMap<GroupId, Leader> leaders = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<GroupId, Leader> lastLeaders = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<GroupId, Long> ends = new ConcurrentHashMap<>();
 
     /** The claims that each broker made last, as long as repeating them would change nothing. */
@@ -29,6 +30,11 @@ public final class LeaderTable {
 
     public Optional<Leader> leaderOf(GroupId group) {
         return Optional.ofNullable(leaders.get(group));
+    }
+
+    /** The current leader, or else the one whose claim was dropped last. */
+    public Optional<Leader> lastLeaderOf(GroupId group) {
+        return Optional.ofNullable(lastLeaders.get(group));
     }
 
     /**
@@ -82,6 +88,7 @@ public final class LeaderTable {
     /** The groups are gone. */
     public void forget(Set<GroupId> groups) {
         leaders.keySet().removeAll(groups);
+        lastLeaders.keySet().removeAll(groups);
         ends.keySet().removeAll(groups);
     }
 
@@ -105,6 +112,7 @@ public final class LeaderTable {
         Leader claim = new Leader(node, term);
         Leader before = leaders.get(group);
         Leader after = leaders.merge(group, claim, (known, news) -> known.term() <= news.term() ? news : known);
+        lastLeaders.put(group, after);
         return !after.equals(before);
     }
 }

@@ -15,10 +15,19 @@ public final class KafkaMeters implements KafkaMetrics {
     private final FrontDoorMetrics shared;
     private final AtomicInteger connections = new AtomicInteger();
     private final LongConsumer invalidRequests;
+    private final String rack;
+    private final LongConsumer sameRackBytes;
+    private final LongConsumer otherRackBytes;
+    private final LongConsumer unknownRackBytes;
     private final Map<String, LongConsumer> requests = new ConcurrentHashMap<>();
 
-    public KafkaMeters(BrokerMetrics metrics) {
+    /** @param rack this broker's; empty if it has none */
+    public KafkaMeters(BrokerMetrics metrics, String rack) {
         this.metrics = metrics;
+        this.rack = rack;
+        sameRackBytes = fetchCounter("same");
+        otherRackBytes = fetchCounter("other");
+        unknownRackBytes = fetchCounter("unknown");
         shared = metrics.frontDoor();
         metrics.gauge("gq_kafka_connections", "Open connections of Kafka clients", Map.of(), connections::get);
         invalidRequests = metrics.counter(
@@ -26,6 +35,13 @@ public final class KafkaMeters implements KafkaMetrics {
                 "Kafka connections closed because of a malformed, oversized or unsupported request",
                 Map.of());
         List.of("Produce", "Fetch").forEach(api -> requests.put(api, requestTimer(api)));
+    }
+
+    private LongConsumer fetchCounter(String match) {
+        return metrics.counter(
+                "gq_kafka_fetch_bytes",
+                "Bytes of record batches sent to Kafka consumers, by whether they are in this broker's rack: same, other or unknown",
+                Map.of("client_rack", match));
     }
 
     private LongConsumer requestTimer(String api) {
@@ -76,8 +92,13 @@ public final class KafkaMeters implements KafkaMetrics {
     }
 
     @Override
-    public void fetchDone(long bytes, long nanos) {
+    public void fetchDone(String clientRack, long bytes, long nanos) {
         shared.fetchDone(bytes, nanos);
+        if (rack.isEmpty() || clientRack.isEmpty()) {
+            unknownRackBytes.accept(bytes);
+        } else {
+            (rack.equals(clientRack) ? sameRackBytes : otherRackBytes).accept(bytes);
+        }
     }
 
     @Override

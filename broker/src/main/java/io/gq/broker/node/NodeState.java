@@ -1,5 +1,6 @@
 package io.gq.broker.node;
 
+import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.host.CatchUp;
 import io.gq.broker.host.ClusterClock;
 import io.gq.broker.host.HostedPartition;
@@ -11,6 +12,9 @@ import io.gq.broker.metadata.LeaderTable;
 import io.gq.broker.metadata.NewPartitions;
 import io.gq.broker.metadata.PeerTable;
 import io.gq.broker.metrics.FlowHistory;
+import io.gq.broker.peer.Mesh;
+import io.gq.broker.service.FollowerReads;
+import io.gq.broker.service.ReadRedirects;
 import io.gq.broker.service.TenantStorage;
 import io.gq.controller.image.ClusterImage;
 import io.gq.core.NodeId;
@@ -38,6 +42,8 @@ public final class NodeState {
     private final ImageHolder images;
     private final NewPartitions newPartitions;
     private final LedPartitions led;
+    private final FollowerReads followerReads;
+    private final ReadRedirects redirects;
     private final FlowHistory flows;
     private final ClientConnections connections;
     private final AtomicBoolean stopping = new AtomicBoolean();
@@ -52,6 +58,11 @@ public final class NodeState {
         images.onImage(image -> newPartitions.update());
         this.led = new LedPartitions(
                 hosted, images, runtime.scheduler(), runtime.threads().calls(), runtime.nanoClock());
+        BrokerConfig config = runtime.config();
+        this.followerReads = new FollowerReads(
+                config.rack(), config.fetch(), silence(), hosted, leaders, catchUp, runtime.nanoClock());
+        this.redirects = new ReadRedirects(
+                config.rack(), config.fetch().followerReads(), silence(), images::image, hosted, this::isRunning);
     }
 
     /** What the other brokers say of themselves. */
@@ -71,6 +82,14 @@ public final class NodeState {
 
     public LedPartitions led() {
         return led;
+    }
+
+    public FollowerReads followerReads() {
+        return followerReads;
+    }
+
+    public ReadRedirects redirects() {
+        return redirects;
     }
 
     public FlowHistory flows() {
@@ -133,6 +152,15 @@ public final class NodeState {
         return other.equals(runtime.node())
                 || peers.heardWithin(
                         other, silence().toNanos(), runtime.nanoClock().getAsLong());
+    }
+
+    /** The mesh notices a failure sooner than missing heartbeats do. */
+    private boolean isRunning(NodeId other) {
+        Mesh mesh = member.mesh();
+        return heardLately(other)
+                && peers.state(other).filter(peer -> !peer.stopping()).isPresent()
+                && mesh != null
+                && mesh.alive().contains(other);
     }
 
     private List<GroupReplica> openReplicas() {

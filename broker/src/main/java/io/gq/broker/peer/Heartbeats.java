@@ -1,5 +1,6 @@
 package io.gq.broker.peer;
 
+import io.gq.broker.metadata.FollowerReport;
 import io.gq.broker.metadata.LeaderTable;
 import io.gq.broker.metadata.PeerTable;
 import io.gq.core.ErrorCode;
@@ -53,6 +54,7 @@ public final class Heartbeats {
             Map<GroupId, Long> ledTerms,
             Map<GroupId, Long> ends,
             Leaderless leaderless,
+            FollowerReport followers,
             BrokerLoad load,
             boolean stopping) {}
 
@@ -64,6 +66,7 @@ public final class Heartbeats {
     private final PeerTable peers;
     private final LeaderTable leaders;
     private final BiConsumer<NodeId, Leaderless> leaderless;
+    private final BiConsumer<NodeId, FollowerReport> followers;
     private final Scheduler scheduler;
     private final LongSupplier nanoClock;
     private final Duration interval;
@@ -82,13 +85,14 @@ public final class Heartbeats {
     private volatile Runnable onRemoved = () -> {};
     private Scheduler.Cancellable ticking = () -> {};
 
-    private record LastBeat(long run, long beat, Map<GroupId, Long> terms) {}
+    private record LastBeat(long run, long beat, Map<GroupId, Long> terms, FollowerReport followers) {}
 
-    private record Sent(long beat, LeadershipChanges.Led led) {}
+    private record Sent(long beat, LeadershipChanges.Led led, FollowerReport followers) {}
 
     /**
      * @param run of this process, another one than its predecessor's
      * @param leaderless told which groups without a leader another broker has made
+     * @param followers receives another broker's complete report with each of its beats
      */
     public Heartbeats(
             NodeId node,
@@ -100,6 +104,7 @@ public final class Heartbeats {
             PeerTable peers,
             LeaderTable leaders,
             BiConsumer<NodeId, Leaderless> leaderless,
+            BiConsumer<NodeId, FollowerReport> followers,
             Scheduler scheduler,
             LongSupplier nanoClock,
             Duration interval,
@@ -113,6 +118,7 @@ public final class Heartbeats {
         this.peers = peers;
         this.leaders = leaders;
         this.leaderless = leaderless;
+        this.followers = followers;
         this.scheduler = scheduler;
         this.nanoClock = nanoClock;
         this.interval = interval;
@@ -167,7 +173,9 @@ public final class Heartbeats {
                 return false;
             }
             LeadershipChanges.Led led = LeadershipChanges.decode(complete ? Map.of() : last.terms(), beat);
-            lastBeats.put(from, new LastBeat(beat.getRun(), beat.getBeat(), led.terms()));
+            FollowerReport report = (complete ? FollowerReport.NONE : last.followers()).withChangesOf(beat);
+            lastBeats.put(from, new LastBeat(beat.getRun(), beat.getBeat(), led.terms(), report));
+            followers.accept(from, report);
             leaders.claims(from, led.terms());
             leaders.ends(from, led.ends());
             return true;
@@ -188,7 +196,7 @@ public final class Heartbeats {
                 .setLoad(now.load())
                 .setStopping(now.stopping());
         now.leaderless().addTo(common);
-        Sent sent = new Sent(beats, new LeadershipChanges.Led(now.ledTerms(), now.ends()));
+        Sent sent = new Sent(beats, new LeadershipChanges.Led(now.ledTerms(), now.ends()), now.followers());
         int named = now.ledTerms().size() / GROUPS_COMPARED_PER_NAMED;
         for (NodeId other : others.get()) {
             if (peers.endpoint(other, "grpc").isPresent() && inFlight.add(other)) {
@@ -204,6 +212,7 @@ public final class Heartbeats {
     private HeartbeatRequest request(NodeId other, HeartbeatRequest.Builder request, Sent sent) {
         Sent base = bases.replace(other, sent);
         LeadershipChanges.encode(base == null ? LeadershipChanges.Led.NONE : base.led(), sent.led(), request);
+        sent.followers().addChangesTo(request, base == null ? FollowerReport.NONE : base.followers());
         return request.setBaseBeat(base == null ? 0 : base.beat()).build();
     }
 

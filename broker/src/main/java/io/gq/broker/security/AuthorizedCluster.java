@@ -24,7 +24,15 @@ record AuthorizedCluster(Permissions permissions, ClusterService service) implem
     /** Whoever may connect sees the brokers, as nobody can go on without them. */
     @Override
     public Metadata metadata(Principal principal, String listener, List<String> topics) {
-        Metadata all = service.metadata(principal, listener, topics);
+        return permitted(principal, listener, topics, service.metadata(principal, listener, topics));
+    }
+
+    @Override
+    public Metadata lastKnownMetadata(Principal principal, String listener, List<String> topics) {
+        return permitted(principal, listener, topics, service.lastKnownMetadata(principal, listener, topics));
+    }
+
+    private Metadata permitted(Principal principal, String listener, List<String> topics, Metadata all) {
         List<TopicMetadata> shown = topics.isEmpty()
                 ? all.topics().stream()
                         .filter(topic -> mayDescribe(principal, topic.name()))

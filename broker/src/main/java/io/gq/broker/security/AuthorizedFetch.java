@@ -27,7 +27,8 @@ record AuthorizedFetch(Permissions permissions, FetchService service) implements
                                         query.bytesMin(),
                                         query.bytesMax(),
                                         query.level(),
-                                        query.isolation())));
+                                        query.isolation(),
+                                        query.locality())));
         return permissions.whilePermitted(
                 poll,
                 () -> query.partitions().stream()

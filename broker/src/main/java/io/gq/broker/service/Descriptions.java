@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class Descriptions {
 
     private final LeaderTable leaders;
+    private final Function<GroupId, Optional<LeaderTable.Leader>> leaderOf;
     private final Predicate<GroupId> isNew;
     private final PeerTable peers;
     private final Predicate<NodeId> heard;
@@ -50,12 +51,33 @@ public final class Descriptions {
             BrokerVersions versions,
             Function<TopicImage, TopicConfig> configInForce) {
         this.leaders = leaders;
+        this.leaderOf = leaders::leaderOf;
         this.isNew = isNew;
         this.peers = peers;
         this.heard = heard;
         this.diskFull = diskFull;
         this.versions = versions;
         this.configInForce = configInForce;
+    }
+
+    private Descriptions(Descriptions current, Function<GroupId, Optional<LeaderTable.Leader>> leaderOf) {
+        this.leaders = current.leaders;
+        this.leaderOf = leaderOf;
+        this.isNew = current.isNew;
+        this.peers = current.peers;
+        this.heard = node -> true;
+        this.diskFull = current.diskFull;
+        this.versions = current.versions;
+        this.configInForce = current.configInForce;
+    }
+
+    /** Descriptions in which only the controller's record, and not this node's own view, makes another broker count as failed. */
+    Descriptions lastKnown(ClusterImage image, NodeId self) {
+        return new Descriptions(
+                this,
+                group -> leaders.leaderOf(group)
+                        .or(() -> leaders.lastLeaderOf(group)
+                                .filter(last -> !last.node().equals(self) && image.isAlive(last.node()))));
     }
 
     TopicDescription topic(TopicImage topic) {
@@ -73,7 +95,7 @@ public final class Descriptions {
     private TopicDescription.Partition partition(String topic, PartitionImage partition) {
         // Read first, or a partition that is elected in between would look as if it had lost its leader.
         boolean starting = isStarting(partition.group());
-        LeaderTable.Leader leader = leaders.leaderOf(partition.group()).orElse(null);
+        LeaderTable.Leader leader = leaderOf.apply(partition.group()).orElse(null);
         BrokerException error = leader != null
                 ? null
                 : Quorum.missing(new TopicPartition(topic, partition.partition()), partition, heard)

@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** The cluster as this node's image and its soft state show it. */
@@ -64,16 +65,26 @@ public final class ImageClusterService implements ClusterService {
 
     @Override
     public Metadata metadata(Principal principal, String listener, List<String> topics) {
+        return metadata(images.ready(), descriptions, listener, topics);
+    }
+
+    @Override
+    public Metadata lastKnownMetadata(Principal principal, String listener, List<String> topics) {
         ClusterImage image = images.ready();
+        return metadata(image, descriptions.lastKnown(image, node.get().node()), listener, topics);
+    }
+
+    private Metadata metadata(ClusterImage image, Descriptions view, String listener, List<String> topics) {
+        Function<TopicImage, TopicMetadata> found = topic -> new TopicMetadata(topic.name(), view.topic(topic), null);
         return new Metadata(
                 image.clusterId(),
                 controllerLeader.get().orElse(null),
                 image.version(),
-                brokers(image, listener),
+                brokers(image, view, listener),
                 topics.isEmpty()
-                        ? image.topics().stream().map(this::found).toList()
+                        ? image.topics().stream().map(found).toList()
                         : topics.stream()
-                                .map(name -> image.topic(name).map(this::found).orElseGet(() -> unknown(name)))
+                                .map(name -> image.topic(name).map(found).orElseGet(() -> unknown(name)))
                                 .toList());
     }
 
@@ -97,7 +108,7 @@ public final class ImageClusterService implements ClusterService {
                 controllerLeader.get().orElse(null),
                 image.version(),
                 image.featureLevel(),
-                brokers(image, listener),
+                brokers(image, descriptions, listener),
                 named(image, List.of()).size(),
                 partitions,
                 leaderless,
@@ -146,20 +157,16 @@ public final class ImageClusterService implements ClusterService {
         images.onImage(image -> listener.run());
     }
 
-    private List<BrokerDescription> brokers(ClusterImage image, String listener) {
+    private static List<BrokerDescription> brokers(ClusterImage image, Descriptions view, String listener) {
         List<BrokerDescription> brokers = new ArrayList<>();
         for (BrokerImage broker : image.brokers()) {
-            brokers.add(descriptions.broker(image, broker, listener));
+            brokers.add(view.broker(image, broker, listener));
         }
         return brokers;
     }
 
     private Leader reachable(LeaderTable.Leader leader, String listener) {
         return new Leader(leader.node(), leader.term(), descriptions.address(images.image(), leader.node(), listener));
-    }
-
-    private TopicMetadata found(TopicImage topic) {
-        return new TopicMetadata(topic.name(), descriptions.topic(topic), null);
     }
 
     private TopicMetadata unknown(String name) {

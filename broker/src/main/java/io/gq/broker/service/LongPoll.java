@@ -4,12 +4,14 @@ import io.gq.broker.host.HostedPartition;
 import io.gq.broker.wire.ErrorMapping;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.NodeId;
 import io.gq.core.record.BatchLimit;
 import io.gq.core.record.RecordBatch;
 import io.gq.core.record.RecordBatches;
 import io.gq.core.service.FetchService;
 import io.gq.core.service.FetchService.FetchQuery;
 import io.gq.core.service.FetchService.Fetched;
+import io.gq.core.service.FetchService.Locality;
 import io.gq.core.service.FetchService.PartitionQuery;
 import io.gq.core.service.Isolation;
 import io.gq.core.time.Scheduler;
@@ -17,6 +19,7 @@ import io.gq.partition.log.Slice;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -34,6 +37,8 @@ final class LongPoll {
 
     private final FetchQuery query;
     private final List<CompletableFuture<HostedPartition>> replicas;
+    private final FollowerReads followers;
+    private final ReadRedirects redirects;
     private final Scheduler scheduler;
     private final Executor rounds;
     private final Executor reads;
@@ -50,11 +55,15 @@ final class LongPoll {
     LongPoll(
             FetchQuery query,
             List<CompletableFuture<HostedPartition>> replicas,
+            FollowerReads followers,
+            ReadRedirects redirects,
             Scheduler scheduler,
             Executor rounds,
             Executor reads) {
         this.query = query;
         this.replicas = replicas;
+        this.followers = followers;
+        this.redirects = redirects;
         this.scheduler = scheduler;
         this.rounds = rounds;
         this.reads = reads;
@@ -122,19 +131,19 @@ final class LongPoll {
         }
         List<Fetched> fetched = new ArrayList<>(replicas.size());
         int bytes = 0;
-        boolean trouble = false;
+        boolean urgent = false;
         boolean backlog = false;
         for (int i = 0; i < replicas.size(); i++) {
             Fetched one =
                     read(query.partitions().get(i), replicas.get(i), Math.max(0, query.bytesMax() - bytes), bytes == 0);
             bytes += one.batches().remaining();
-            trouble |= one.error() != null;
+            urgent |= one.error() != null || one.preferredReplica() != null;
             // New records cannot enlarge a read that stopped at a limit.
             backlog |=
                     one.batches().hasRemaining() && one.nextOffset() < end(one.highWatermark(), one.lastStableOffset());
             fetched.add(one);
         }
-        if (trouble || backlog || expired || bytes >= Math.max(1, query.bytesMin())) {
+        if (urgent || backlog || expired || bytes >= Math.max(1, query.bytesMin())) {
             done.complete(fetched);
             return true;
         }
@@ -154,6 +163,10 @@ final class LongPoll {
 
     private Fetched read(PartitionQuery wanted, HostedPartition replica, int bytesLeft, boolean first) {
         replica.checkServing();
+        Locality locality = query.locality();
+        if (followers.serves(locality)) {
+            followers.checkInSync(replica);
+        }
         long logStart = replica.view().logStartOffset();
         long lastStable = replica.view().lastStableOffset();
         long highWatermark = replica.view().highWatermark();
@@ -162,6 +175,11 @@ final class LongPoll {
         }
         if (wanted.offset() > highWatermark || wanted.highWatermarkSeen() > highWatermark) {
             return behind(wanted, replica, highWatermark, logStart);
+        }
+        // Only a valid offset is redirected, or the consumer would never learn that it is out of range.
+        Optional<NodeId> nearer = locality == null ? Optional.empty() : redirects.preferredReplica(locality, replica);
+        if (nearer.isPresent()) {
+            return new Fetched(NOTHING, highWatermark, lastStable, logStart, wanted.offset(), null, nearer.get());
         }
         if (wanted.offset() >= end(highWatermark, lastStable) || (bytesLeft == 0 && !first)) {
             return new Fetched(NOTHING, highWatermark, lastStable, logStart, wanted.offset(), null);

@@ -30,6 +30,8 @@ public final class PartitionFetchService implements FetchService {
 
     private final Router router;
     private final CatchUp catchUp;
+    private final FollowerReads followers;
+    private final ReadRedirects redirects;
     private final Scheduler scheduler;
     private final Executor rounds;
     private final Executor reads;
@@ -43,12 +45,16 @@ public final class PartitionFetchService implements FetchService {
     public PartitionFetchService(
             Router router,
             CatchUp catchUp,
+            FollowerReads followers,
+            ReadRedirects redirects,
             Scheduler scheduler,
             Executor rounds,
             Executor reads,
             Duration barrierTimeout) {
         this.router = router;
         this.catchUp = catchUp;
+        this.followers = followers;
+        this.redirects = redirects;
         this.scheduler = scheduler;
         this.rounds = rounds;
         this.reads = reads;
@@ -57,12 +63,12 @@ public final class PartitionFetchService implements FetchService {
 
     @Override
     public CompletableFuture<List<Fetched>> fetch(Principal principal, FetchQuery query) {
-        List<CompletableFuture<HostedPartition>> replicas = query.partitions().stream()
-                .map(q -> readable(q.topic(), q.partition(), query.level()))
-                .toList();
+        List<CompletableFuture<HostedPartition>> replicas =
+                query.partitions().stream().map(q -> readable(q, query)).toList();
         return CompletableFuture.allOf(replicas.toArray(CompletableFuture[]::new))
                 .handle((done, failure) -> null)
-                .thenCompose(ignored -> new LongPoll(query, replicas, scheduler, rounds, reads).start())
+                .thenCompose(ignored ->
+                        new LongPoll(query, replicas, followers, redirects, scheduler, rounds, reads).start())
                 .thenCompose(fetched -> confirmed(replicas, counted(replicas, fetched)));
     }
 
@@ -132,6 +138,19 @@ public final class PartitionFetchService implements FetchService {
     private static <T> CompletableFuture<List<T>> all(List<CompletableFuture<T>> answers) {
         return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
                 .thenApply(done -> answers.stream().map(CompletableFuture::join).toList());
+    }
+
+    private CompletableFuture<HostedPartition> readable(PartitionQuery wanted, FetchQuery query) {
+        boolean inRack = followers.serves(query.locality());
+        ReadLevel level = inRack ? ReadLevel.COMMITTED : query.level();
+        CompletableFuture<HostedPartition> readable = readable(wanted.topic(), wanted.partition(), level);
+        if (level == ReadLevel.LEADER || (!inRack && query.waitMax().isZero())) {
+            return readable;
+        }
+        return readable.thenApply(replica -> {
+            followers.reading(replica, query.waitMax());
+            return replica;
+        });
     }
 
     /** The replica to read from, once it may answer at that level. */

@@ -112,6 +112,11 @@ final class FakeServices implements ProduceService, FetchService, ClusterService
     }
 
     @Override
+    public Metadata lastKnownMetadata(Principal principal, String listener, List<String> topics) {
+        return metadata(principal, listener, topics);
+    }
+
+    @Override
     public Metadata metadata(Principal principal, String listener, List<String> topics) {
         return new Metadata(
                 clusterId,

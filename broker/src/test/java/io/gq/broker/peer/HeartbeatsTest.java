@@ -2,6 +2,7 @@ package io.gq.broker.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gq.broker.metadata.FollowerReport;
 import io.gq.broker.metadata.LeaderTable;
 import io.gq.broker.metadata.PeerTable;
 import io.gq.core.GroupId;
@@ -30,6 +31,7 @@ class HeartbeatsTest {
     private final LeaderTable leaders = new LeaderTable();
     private final Map<GroupId, Long> led = new HashMap<>();
     private final Map<NodeId, Leaderless> leaderless = new HashMap<>();
+    private final Map<NodeId, FollowerReport> followers = new HashMap<>();
     private final PeerTable peers = new PeerTable();
     private final Heartbeats heartbeats = new Heartbeats(
             ONE,
@@ -40,6 +42,7 @@ class HeartbeatsTest {
                     Map.copyOf(led),
                     Map.of(),
                     Leaderless.NONE,
+                    FollowerReport.NONE,
                     BrokerLoad.getDefaultInstance(),
                     false),
             Set::of,
@@ -47,6 +50,7 @@ class HeartbeatsTest {
             peers,
             leaders,
             leaderless::put,
+            followers::put,
             scheduler,
             () -> scheduler.clock().instant().toEpochMilli() * 1_000_000,
             Duration.ofMillis(500),
@@ -87,6 +91,37 @@ class HeartbeatsTest {
                 .build());
         assertThat(leaders.leaderOf(FIRST)).isEmpty();
         assertThat(leaders.leaderOf(SECOND)).isPresent();
+    }
+
+    @Test
+    void shouldFollowTheChangesOfAFollowerReport() {
+        var first = new FollowerReport(Set.of(FIRST), Set.of(FIRST));
+        var second = new FollowerReport(Set.of(SECOND), Set.of(FIRST));
+
+        heartbeats.heard(reporting(1, FollowerReport.NONE, first));
+        assertThat(followers).containsEntry(TWO, first);
+
+        assertThat(reporting(2, first, second).hasReadFollowers())
+                .as("unchanged")
+                .isFalse();
+        heartbeats.heard(reporting(2, first, second));
+        heartbeats.heard(reporting(3, second, second));
+        assertThat(followers).containsEntry(TWO, second);
+    }
+
+    @Test
+    void shouldForgetTheFollowerReportOfABrokerThatReturnsWithAnOlderVersion() {
+        heartbeats.heard(reporting(1, FollowerReport.NONE, new FollowerReport(Set.of(FIRST), Set.of(FIRST))));
+
+        heartbeats.heard(beat(41, 1));
+
+        assertThat(followers).containsEntry(TWO, FollowerReport.NONE);
+    }
+
+    private static HeartbeatRequest reporting(long number, FollowerReport before, FollowerReport now) {
+        HeartbeatRequest.Builder beat = beat(40, number).toBuilder().setBaseBeat(number - 1);
+        now.addChangesTo(beat, before);
+        return beat.build();
     }
 
     @Test

@@ -28,6 +28,12 @@ public interface ClusterService {
      */
     Metadata metadata(Principal principal, String listener, List<String> topics);
 
+    /**
+     * Like {@link #metadata}, but a broker that this node cannot reach stays alive and keeps its partitions until the controller has
+     * recorded its failure or another leader is known. A client can thus leave this node if it is the one that is cut off.
+     */
+    Metadata lastKnownMetadata(Principal principal, String listener, List<String> topics);
+
     /** @throws BrokerException NOT_READY before anything is known */
     ClusterDescription describe(Principal principal, String listener);
 

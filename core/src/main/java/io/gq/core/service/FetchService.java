@@ -1,6 +1,7 @@
 package io.gq.core.service;
 
 import io.gq.core.BrokerException;
+import io.gq.core.NodeId;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -18,16 +19,31 @@ public interface FetchService {
 
     CompletableFuture<List<Listed>> listOffsets(Principal principal, List<OffsetQuery> queries, ReadLevel level);
 
-    /** @param bytesMax over all partitions; one batch is returned where there is one, however large */
+    /**
+     * @param bytesMax over all partitions; one batch is returned where there is one, however large
+     * @param locality of a consumer at {@link ReadLevel#LEADER} that accepts redirects; otherwise null
+     */
     record FetchQuery(
             List<PartitionQuery> partitions,
             Duration waitMax,
             int bytesMin,
             int bytesMax,
             ReadLevel level,
-            Isolation isolation) {
+            Isolation isolation,
+            @Nullable Locality locality) {
         public FetchQuery {
             partitions = List.copyOf(partitions);
+        }
+
+        /** For a consumer that chooses its replica itself. */
+        public FetchQuery(
+                List<PartitionQuery> partitions,
+                Duration waitMax,
+                int bytesMin,
+                int bytesMax,
+                ReadLevel level,
+                Isolation isolation) {
+            this(partitions, waitMax, bytesMin, bytesMax, level, isolation, null);
         }
 
         /** Reads at {@link Isolation#READ_COMMITTED}. */
@@ -37,6 +53,14 @@ public interface FetchService {
         }
     }
 
+    /**
+     * Where a consumer runs. A leader in another rack may redirect it to a follower in its own, which serves it while it is in sync.
+     *
+     * @param rack not empty
+     * @param listener through which the consumer reaches brokers
+     */
+    record Locality(String rack, String listener) {}
+
     /** @param recordsMax 0: no limit */
     record PartitionQuery(
             TopicSpec topic, int partition, long offset, int bytesMax, int recordsMax, long highWatermarkSeen) {}
@@ -45,6 +69,7 @@ public interface FetchService {
      * @param batches whole record batches, end to end; read-only. Transaction markers are replaced by empty batches.
      * @param lastStableOffset the first offset of the oldest open transaction, or the high watermark if none is open
      * @param nextOffset where to go on
+     * @param preferredReplica the follower from which a consumer with a {@link Locality} should continue; there are no batches then
      */
     record Fetched(
             ByteBuffer batches,
@@ -52,7 +77,19 @@ public interface FetchService {
             long lastStableOffset,
             long logStartOffset,
             long nextOffset,
-            @Nullable BrokerException error) {
+            @Nullable BrokerException error,
+            @Nullable NodeId preferredReplica) {
+
+        /** Without a redirect. */
+        public Fetched(
+                ByteBuffer batches,
+                long highWatermark,
+                long lastStableOffset,
+                long logStartOffset,
+                long nextOffset,
+                @Nullable BrokerException error) {
+            this(batches, highWatermark, lastStableOffset, logStartOffset, nextOffset, error, null);
+        }
 
         /** For a partition without open transactions. */
         public Fetched(

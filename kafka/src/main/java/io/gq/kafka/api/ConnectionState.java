@@ -14,6 +14,7 @@ public final class ConnectionState {
     private final ClientConnection client;
     private volatile @Nullable ByteBudget congested;
     private volatile int fetchBytesMax = Integer.MAX_VALUE;
+    private volatile boolean namedRack;
 
     public ConnectionState(ClientConnection client) {
         this.client = client;
@@ -35,6 +36,15 @@ public final class ConnectionState {
 
     public void limitFetch(int bytes) {
         fetchBytesMax = bytes;
+    }
+
+    /** Returns whether a fetch has named the client's rack, so that it may read from this broker as a follower. */
+    public boolean hasNamedRack() {
+        return namedRack;
+    }
+
+    public void namedRack() {
+        namedRack = true;
     }
 
     /** Notes the budget of a partition that the connection has written to. */

@@ -28,7 +28,8 @@ public interface KafkaMetrics {
     /** Reading from a connection paused because a byte budget is exhausted. */
     default void producePaused() {}
 
-    default void fetchDone(long bytes, long nanos) {}
+    /** @param rack the consumer's; empty if it named none */
+    default void fetchDone(String rack, long bytes, long nanos) {}
 
     /** A request, or one partition of it, was rejected by a service. */
     default void refused(ErrorCode code) {}

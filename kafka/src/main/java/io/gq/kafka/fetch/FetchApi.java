@@ -6,6 +6,7 @@ import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.service.FetchService.FetchQuery;
 import io.gq.core.service.FetchService.Fetched;
+import io.gq.core.service.FetchService.Locality;
 import io.gq.core.service.FetchService.PartitionQuery;
 import io.gq.core.service.ReadLevel;
 import io.gq.core.service.TopicSpec;
@@ -32,7 +33,10 @@ import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
-/** One Fetch request: a long poll over partitions that this broker leads. Fetch sessions are declined, so every request is complete. */
+/**
+ * One Fetch request: a long poll over partitions that this broker leads, or follows in the consumer's rack (KIP-392). Fetch sessions are
+ * declined, so every request is complete.
+ */
 public final class FetchApi {
     private static final int TOPIC_ID_VERSION_MIN = 13;
     private static final int LEADER_HINT_VERSION_MIN = 16;
@@ -74,6 +78,9 @@ public final class FetchApi {
         if (request.sessionEpoch() != 0 && request.sessionEpoch() != -1) {
             return completedFuture(response.setErrorCode(Errors.FETCH_SESSION_ID_NOT_FOUND.code()));
         }
+        if (!request.rackId().isEmpty()) {
+            context.connection().namedRack();
+        }
         request.topics().forEach(this::plan);
         if (reads.isEmpty()) {
             return completedFuture(response);
@@ -96,7 +103,8 @@ public final class FetchApi {
                         Math.min(config.fetchBytesMax(), context.connection().fetchBytesMax())),
                 bytesMax,
                 ReadLevel.LEADER,
-                Isolations.of(request.isolationLevel()));
+                Isolations.of(request.isolationLevel()),
+                request.rackId().isEmpty() ? null : new Locality(request.rackId(), context.listener()));
         return fetch(query)
                 .thenCompose(fetched -> hasBudget()
                         ? GapReader.readPast(query, fetched, this::fetch)
@@ -156,6 +164,9 @@ public final class FetchApi {
                     .setLastStableOffset(fetched.lastStableOffset())
                     .setLogStartOffset(fetched.logStartOffset())
                     .setAbortedTransactions(request.isolationLevel() == READ_COMMITTED ? List.of() : null);
+            if (fetched.preferredReplica() != null) {
+                read.result().setPreferredReadReplica(fetched.preferredReplica().value());
+            }
             if (throttled || !fetched.batches().hasRemaining()) {
                 continue;
             }
@@ -172,7 +183,7 @@ public final class FetchApi {
                 bytes += size;
             }
         }
-        env.metrics().fetchDone(bytes, env.nanoTime().getAsLong() - startNanos);
+        env.metrics().fetchDone(request.rackId(), bytes, env.nanoTime().getAsLong() - startNanos);
         if (!throttled) {
             return completedFuture(response);
         }

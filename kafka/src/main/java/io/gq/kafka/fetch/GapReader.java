@@ -66,8 +66,14 @@ final class GapReader {
         reads++;
         PartitionQuery asked = query.partitions().get(index);
         PartitionQuery rest = new PartitionQuery(asked.topic(), asked.partition(), last.nextOffset(), READ_BYTES, 0, 0);
-        return service.apply(
-                        new FetchQuery(List.of(rest), Duration.ZERO, 0, READ_BYTES, query.level(), query.isolation()))
+        return service.apply(new FetchQuery(
+                        List.of(rest),
+                        Duration.ZERO,
+                        0,
+                        READ_BYTES,
+                        query.level(),
+                        query.isolation(),
+                        query.locality()))
                 .thenCompose(fetched -> {
                     // The client's next fetch reports an error at its own offset.
                     if (!fetched.get(0).batches().hasRemaining()) {

@@ -74,7 +74,12 @@ final class ClusterView {
 
     /** Clients would take an empty response for an empty cluster, whereas a closed connection sends them to another broker. */
     private static ClusterView load(ClusterService cluster, RequestContext context, List<String> topics) {
-        ClusterView view = new ClusterView(cluster.metadata(context.principal(), context.listener(), topics));
+        // A consumer that a cut-off follower rejects asks that same broker for the leader, and forgets the brokers that
+        // it omits.
+        ClusterView view = new ClusterView(
+                context.connection().hasNamedRack()
+                        ? cluster.lastKnownMetadata(context.principal(), context.listener(), topics)
+                        : cluster.metadata(context.principal(), context.listener(), topics));
         if (view.brokers().noneMatch(Broker::alive)) {
             throw new CloseConnectionException("no broker with this listener is known to be alive");
         }
