@@ -8,7 +8,7 @@ serves_kafka() { [ "${GQ_LISTENERS_GRPC_PROTOCOL:-}" != tls ] || [ -n "${GQ_LIST
 
 usage() {
   cat <<'U'
-usage: start-cluster.sh [--nodes N] [--dir DIR] [--clean] [--port-offset P] [--timeout S]
+usage: start-cluster.sh [--nodes N] [--dir DIR] [--clean] [--racks NAME,...] [--port-offset P] [--timeout S]
 
 Starts a cluster on this machine and waits until every broker is ready. Brokers that are already running are left alone.
 A higher --nodes adds brokers to an existing cluster, and restarts its broker if it had only one. Removed brokers are skipped.
@@ -16,6 +16,7 @@ A higher --nodes adds brokers to an existing cluster, and restarts its broker if
   --nodes N         Number of brokers, 1 to 9 (default: 3).
   --dir DIR         Directory for data, logs and PID files (default: data/ next to bin/, or ~/.local/state/gq if that is read-only).
   --clean           Delete the data and logs of a previous cluster in DIR.
+  --racks NAME,...  Assign these racks to the brokers in turn. Repeat the option whenever you start this cluster.
   --port-offset P   Add P to every port. Broker n listens on 9091+n (gRPC), 19091+n (Kafka), 8080+n (HTTP),
                     and 8000+n, 8100+n and 8200+n (Raft).
   --timeout S       Seconds to wait for the brokers (default: 90).
@@ -26,15 +27,20 @@ Unless there are more processors than brokers, GQ_JIT defaults to quick; set it 
 U
 }
 
-NODES=3 DIR=$GQ_DATA CLEAN=false OFFSET=0 TIMEOUT=90
+NODES=3 DIR=$GQ_DATA CLEAN=false OFFSET=0 TIMEOUT=90 RACKS=()
 while [ $# -gt 0 ]; do
   case $1 in
-    --nodes | --dir | --port-offset | --timeout) [ $# -ge 2 ] || usage_error "$1 needs a value" ;;
+    --nodes | --dir | --racks | --port-offset | --timeout) [ $# -ge 2 ] || usage_error "$1 needs a value" ;;
   esac
   case $1 in
     --nodes) NODES=$2; shift 2 ;;
     --dir) DIR=$2; shift 2 ;;
     --clean) CLEAN=true; shift ;;
+    --racks)
+      case ,$2, in *,,*) usage_error "--racks: ${2:-''} (expected: names separated by commas)" ;; esac
+      IFS=, read -r -a RACKS <<< "$2"
+      shift 2
+      ;;
     --port-offset) OFFSET=$2; shift 2 ;;
     --timeout) TIMEOUT=$2; shift 2 ;;
     -h | --help) usage; exit 0 ;;
@@ -110,6 +116,7 @@ start_node() {
   if serves_kafka; then
     flags+=(--set listeners.kafka.api=kafka --set "listeners.kafka.bind=127.0.0.1:$(kafka_port "$node")")
   fi
+  if [ ${#RACKS[@]} -gt 0 ]; then flags+=(--set "rack=${RACKS[(node - 1) % ${#RACKS[@]}]}"); fi
   if [ -n "$join" ]; then flags+=(--set "join=$join"); fi
   # its own session where that is possible: a Ctrl-C meant for this script does not reach the broker
   local detach=()

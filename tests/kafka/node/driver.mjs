@@ -9,7 +9,7 @@ import kafkajs from 'kafkajs';
  * @typedef {{partition: number, key: string | null, value: string | null, timestamp: number,
  *   headers: [string, string][]}} Outgoing
  * @typedef {{action: string, bootstrap: string, create: Record<string, number>, group: string, topics: string[],
- *   batches: {topic: string, codec: string, records: Outgoing[]}[]}} Command
+ *   batches: {topic: string, codec: string, records: Outgoing[]}[], config: Record<string, string>}} Command
  */
 
 const lines = createInterface({ input: stdin })[Symbol.asyncIterator]();
@@ -52,7 +52,8 @@ async function produce() {
 }
 
 async function consume() {
-  const consumer = kafka.consumer({ groupId: command.group, maxWaitTimeInMs: 500 });
+  const rackId = command.config['client.rack'] ?? '';
+  const consumer = kafka.consumer({ groupId: command.group, maxWaitTimeInMs: 500, rackId });
   await consumer.connect();
   await consumer.subscribe({ topics: command.topics, fromBeginning: true });
   await consumer.run({

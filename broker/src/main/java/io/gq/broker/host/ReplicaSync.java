@@ -23,8 +23,7 @@ public final class ReplicaSync {
         if (term == NO_TERM) {
             targetNanos = nowNanos;
         }
-        // An election is no fault of this replica. If the same leader returns, however, this broker was cut off from
-        // it.
+        // An election keeps the period running. If the same leader returns, however, this broker was cut off.
         if (!inSync || (leaderless && leaderTerm == term)) {
             sinceNanos = nowNanos;
         }

@@ -74,8 +74,7 @@ final class ClusterView {
 
     /** Clients would take an empty response for an empty cluster, whereas a closed connection sends them to another broker. */
     private static ClusterView load(ClusterService cluster, RequestContext context, List<String> topics) {
-        // A consumer that a cut-off follower rejects asks that same broker for the leader, and forgets the brokers that
-        // it omits.
+        // A consumer asks the cut-off follower that rejected it for the leader, and forgets every omitted broker.
         ClusterView view = new ClusterView(
                 context.connection().hasNamedRack()
                         ? cluster.lastKnownMetadata(context.principal(), context.listener(), topics)

@@ -1,0 +1,1 @@
+"""Consumers that read from a follower in their rack, while that follower fails."""
