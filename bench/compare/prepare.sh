@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2034 # what it sets is for them
 # To be sourced by the scripts in this folder: builds what is missing. Sets home, JAVA, target, options, jar, and dir, where the arguments
-# name none.
+# name none. Unless train is false, it also makes the brokers' training run.
 compare=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")" && pwd)
 home=$(cd "$compare/../.." && pwd)
 . "$home/bin/java-home.sh"
@@ -30,7 +30,7 @@ fi
 case " $* " in
   *" --help "* | *" -h "* | *" --version "* | *" -V "*) ;; # nothing is measured
   *)
-    if [ "$JAVA_MAJOR" -ge 25 ] && [ ! "$home/broker/target/gq-broker.aot" -nt "${broker_jars[0]}" ]; then
+    if ${train:-true} && [ "$JAVA_MAJOR" -ge 25 ] && [ ! "$home/broker/target/gq-broker.aot" -nt "${broker_jars[0]}" ]; then
       "$home/scripts/train-broker.sh" >&2
     fi
     ;;

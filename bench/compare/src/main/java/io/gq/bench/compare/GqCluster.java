@@ -6,10 +6,12 @@ import io.gq.cli.drill.DrillTarget;
 import io.gq.cli.drill.GqTarget;
 import io.gq.client.GqClient;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -19,6 +21,7 @@ final class GqCluster implements Cluster, QueueServers {
     private static final int NODES = COUNT;
     private static final int GRPC_BASE = 9091;
     private static final int KAFKA_BASE = 19091;
+    private static final int HTTP_BASE = 8080;
 
     private final Path home;
     private final Path directory;
@@ -46,6 +49,20 @@ final class GqCluster implements Cluster, QueueServers {
     @Override
     public void start() {
         run("start-cluster.sh", "--nodes", String.valueOf(NODES), "--clean", "--port-offset", offset());
+    }
+
+    /** Starts broker n in the n-th rack. Leaders redirect consumers to a follower as soon as it is in sync. */
+    void startInRacks(List<String> racks) {
+        run(
+                Map.of("GQ_FETCH_FOLLOWER_WARMUP", "0s"),
+                "start-cluster.sh",
+                "--nodes",
+                String.valueOf(NODES),
+                "--clean",
+                "--port-offset",
+                offset(),
+                "--racks",
+                String.join(",", racks));
     }
 
     private String offset() {
@@ -103,8 +120,12 @@ final class GqCluster implements Cluster, QueueServers {
         return new GqQueues(bootstrap());
     }
 
-    private String bootstrap() {
+    String bootstrap() {
         return addresses(GRPC_BASE);
+    }
+
+    URI metrics(int node) {
+        return URI.create("http://127.0.0.1:" + (HTTP_BASE + node + portOffset) + "/metrics");
     }
 
     String kafkaBootstrap() {
@@ -126,11 +147,16 @@ final class GqCluster implements Cluster, QueueServers {
     }
 
     private void run(String script, String... options) {
+        run(Map.of(), script, options);
+    }
+
+    private void run(Map<String, String> environment, String script, String... options) {
         List<String> command = new ArrayList<>();
         command.add(script(script));
         command.addAll(List.of("--dir", directory.toString()));
         command.addAll(List.of(options));
         ProcessBuilder process = new ProcessBuilder(command);
+        process.environment().putAll(environment);
         process.environment().put("GQ_HEAP", heap);
         process.environment().put("JAVA_HOME", System.getProperty("java.home"));
         Commands.run(process, directory.resolve("logs").resolve(script + ".log"));
