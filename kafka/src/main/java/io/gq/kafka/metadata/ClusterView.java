@@ -74,7 +74,11 @@ final class ClusterView {
 
     /** Clients would take an empty response for an empty cluster, whereas a closed connection sends them to another broker. */
     private static ClusterView load(ClusterService cluster, RequestContext context, List<String> topics) {
-        ClusterView view = new ClusterView(cluster.metadata(context.principal(), context.listener(), topics));
+        // A consumer asks the cut-off follower that rejected it for the leader, and forgets every omitted broker.
+        ClusterView view = new ClusterView(
+                context.connection().hasNamedRack()
+                        ? cluster.lastKnownMetadata(context.principal(), context.listener(), topics)
+                        : cluster.metadata(context.principal(), context.listener(), topics));
         if (view.brokers().noneMatch(Broker::alive)) {
             throw new CloseConnectionException("no broker with this listener is known to be alive");
         }
