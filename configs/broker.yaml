@@ -59,6 +59,18 @@ security:
     bearer_file: ""
     # The token in bearer_file is sent only to URLs with this scheme, host and port.
     bearer_url: https://kubernetes.default.svc
+    # Single sign-on for the web console. It needs issuer_url, client_id and redirect_url.
+    console:
+      # The URL of the issuer at which people sign in, exactly as in gq-admin set-issuer.
+      issuer_url: ""
+      # The console's client id at that provider. Do not share it with applications.
+      client_id: ""
+      # A file with the client's secret, which is read for each sign-in. A public client has none.
+      client_secret_file: ""
+      # Where the provider sends browsers back to, such as https://gq.example.com/api/v1/session/oidc/callback.
+      redirect_url: ""
+      # The scopes to request. The ID token must then contain the issuer's claims for the user and the roles.
+      scopes: [openid, profile, email]
 
 # Five listeners always exist: grpc (clients and brokers), raft (partitions), raft_replicated (partitions of topics with
 # durability=replicated), controller (Raft for the cluster metadata) and http (monitoring, API, console). A listener

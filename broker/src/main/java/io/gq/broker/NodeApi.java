@@ -7,6 +7,7 @@ import io.gq.broker.admin.TopicFlows;
 import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.config.Listener;
 import io.gq.broker.config.ListenerTls;
+import io.gq.broker.config.SignInConfig;
 import io.gq.broker.data.DiskGuard;
 import io.gq.broker.metrics.BrokerMetrics;
 import io.gq.broker.node.BrokerRuntime;
@@ -24,6 +25,7 @@ import io.gq.console.cluster.Backend;
 import io.gq.core.security.SecurityServices;
 import io.gq.core.service.Address;
 import io.gq.core.service.OperationsService;
+import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -130,6 +132,10 @@ final class NodeApi implements AutoCloseable {
         List<String> hosts = new ArrayList<>(config.http().allowedHosts());
         hosts.add(listener.bind().host());
         hosts.add(listener.advertised().host());
+        SignInConfig signIn = config.security().oidc().console();
+        if (signIn.enabled()) {
+            hosts.add(URI.create(signIn.redirectUrl()).getHost());
+        }
         HttpSettings.Tls tls = certificates
                 .of(listener)
                 .map(files -> new HttpSettings.Tls(

@@ -1,10 +1,13 @@
 package io.gq.broker;
 
 import io.gq.broker.config.OidcConfig;
+import io.gq.broker.config.SignInConfig;
 import io.gq.broker.data.IssuerKeysFile;
 import io.gq.broker.metrics.BrokerMetrics.Labelled;
 import io.gq.broker.node.BrokerRuntime;
 import io.gq.broker.security.SecurityState;
+import io.gq.broker.security.oidc.CodeFlow;
+import io.gq.broker.security.oidc.ConsoleClient;
 import io.gq.broker.security.oidc.IssuerKeys;
 import io.gq.broker.security.oidc.ProviderClient;
 import io.gq.broker.security.oidc.TokenVerifier;
@@ -14,6 +17,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.ToDoubleFunction;
 
 /** Wires the verification of JWTs to a broker's settings, disk and metrics. */
@@ -24,12 +28,14 @@ final class NodeIssuers {
     private final SecurityState state;
     private final IssuerKeys keys;
     private final TokenVerifier verifier;
+    private final Optional<CodeFlow> codeFlow;
 
     NodeIssuers(BrokerRuntime runtime, SecurityState state) {
         this.state = state;
         OidcConfig config = runtime.config().security().oidc();
+        ProviderHttp http = new ProviderHttp(config.caFile(), REQUEST_TIMEOUT);
         ProviderClient providers = new ProviderClient(
-                new ProviderHttp(config.caFile(), REQUEST_TIMEOUT),
+                http,
                 config.bearerFile().map(file -> new ProviderClient.Bearer(file, URI.create(config.bearerUrl()))),
                 runtime.threads().calls());
         IssuerKeysFile file =
@@ -44,7 +50,12 @@ final class NodeIssuers {
                         file::store,
                         state::changed),
                 file.load());
-        verifier = new TokenVerifier(state::image, keys, runtime.clock());
+        Optional<ConsoleClient> console =
+                Optional.of(config.console()).filter(SignInConfig::enabled).map(NodeIssuers::client);
+        verifier = new TokenVerifier(state::image, keys, runtime.clock(), console);
+        CodeFlow.Environment flows = new CodeFlow.Environment(
+                runtime.clock(), runtime.random(), runtime.threads().calls(), http, providers);
+        codeFlow = console.map(client -> new CodeFlow(flows, verifier, client));
         runtime.metrics()
                 .gauges(
                         "gq_oidc_signing_keys",
@@ -65,9 +76,22 @@ final class NodeIssuers {
         return verifier;
     }
 
+    Optional<CodeFlow> codeFlow() {
+        return codeFlow;
+    }
+
     /** Call it only with a current image. An issuer in a replayed image may have been deleted since. */
     void follow() {
         keys.follow(state.image().issuers());
+    }
+
+    private static ConsoleClient client(SignInConfig config) {
+        return new ConsoleClient(
+                config.issuerUrl(),
+                config.clientId(),
+                config.clientSecretFile(),
+                URI.create(config.redirectUrl()),
+                config.scopes());
     }
 
     private List<Labelled> perIssuer(ToDoubleFunction<IssuerDescription> value) {

@@ -176,6 +176,7 @@ final class NodeSecurity {
                 authorizer,
                 new SecurityAdmin(env, settings, state, changes),
                 new IssuerAdmin(env, state, changes, issuers.keys(), issuers.verifier()),
+                issuers.codeFlow().map(logins::signIn),
                 audit);
     }
 

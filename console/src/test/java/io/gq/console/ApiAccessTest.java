@@ -36,6 +36,7 @@ import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -84,7 +85,8 @@ class ApiAccessTest {
                 new HttpEnvironment(
                         new NodeId(1),
                         () -> "cluster",
-                        new SecurityServices(new FakeAuthentication(), null, null, null, AuditSink.NONE),
+                        new SecurityServices(
+                                new FakeAuthentication(), null, null, null, Optional.empty(), AuditSink.NONE),
                         new ClientConnections(InstantSource.system()),
                         quotas,
                         System::nanoTime,

@@ -28,6 +28,7 @@ import java.time.InstantSource;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
@@ -79,7 +80,7 @@ class LoginTest {
                 new HttpEnvironment(
                         new NodeId(2),
                         () -> clusterId,
-                        new SecurityServices(authentication, null, null, null, audited::add),
+                        new SecurityServices(authentication, null, null, null, Optional.empty(), audited::add),
                         new ClientConnections(InstantSource.system()),
                         Quotas.unmetered(nanoTime::get),
                         nanoTime::get,

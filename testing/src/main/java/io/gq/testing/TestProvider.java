@@ -21,19 +21,21 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
  * An identity provider on loopback that signs whatever a test asks for, including what a real provider would not. It serves discovery, its
- * keys, and the client-credentials grant for any client whose secret is {@link #SECRET}. Thread-safe.
+ * keys, and the client-credentials and code grants for any client whose secret is {@link #SECRET}. Thread-safe.
  */
 public final class TestProvider implements AutoCloseable {
 
@@ -45,6 +47,7 @@ public final class TestProvider implements AutoCloseable {
     private final List<ECKey> keys = new CopyOnWriteArrayList<>();
     private final AtomicInteger keyIds = new AtomicInteger();
     private final AtomicInteger issued = new AtomicInteger();
+    private final TestCodes codes = new TestCodes();
     private volatile Duration lifetime = Duration.ofHours(1);
     private volatile List<String> groups = List.of();
     private volatile boolean down;
@@ -62,8 +65,15 @@ public final class TestProvider implements AutoCloseable {
                 exchange -> respond(
                         exchange,
                         200,
-                        JSONObjectUtils.toJSONString(
-                                Map.of("issuer", url(), "jwks_uri", url() + "/keys", "token_endpoint", tokenUrl()))));
+                        JSONObjectUtils.toJSONString(Map.of(
+                                "issuer",
+                                url(),
+                                "jwks_uri",
+                                url() + "/keys",
+                                "token_endpoint",
+                                tokenUrl(),
+                                "authorization_endpoint",
+                                url() + "/authorize"))));
         server.createContext("/keys", exchange -> respond(exchange, 200, publicKeys()));
         server.createContext("/token", this::grant);
         server.start();
@@ -150,6 +160,21 @@ public final class TestProvider implements AutoCloseable {
         return sign(JSONObjectUtils.toJSONString(claims));
     }
 
+    /**
+     * Stands for a user who signs in at the page of an authorization request, and returns the parameters of the redirect.
+     *
+     * @param edit changes the claims of the ID token
+     */
+    public Map<String, String> approve(URI location, String subject, Consumer<Map<String, Object>> edit) {
+        Map<String, String> request = TestCodes.parameters(location);
+        String idToken = token(subject, claims -> {
+            claims.put("aud", request.get("client_id"));
+            claims.put("nonce", request.get("nonce"));
+            edit.accept(claims);
+        });
+        return Map.of("code", codes.issue(request, idToken), "state", request.getOrDefault("state", ""));
+    }
+
     public String sign(String payload) {
         ECKey key = keys.get(0);
         JWSObject token = new JWSObject(
@@ -168,10 +193,18 @@ public final class TestProvider implements AutoCloseable {
     }
 
     private void grant(HttpExchange exchange) throws IOException {
+        Map<String, String> form =
+                TestCodes.parameters(new String(exchange.getRequestBody().readAllBytes(), UTF_8));
+        if (!exchange.getRequestHeaders().containsKey("Authorization")) {
+            redeem(exchange, form.getOrDefault("client_id", ""), form);
+            return;
+        }
         String basic = exchange.getRequestHeaders().getFirst("Authorization").substring("Basic ".length());
         String[] login = new String(Base64.getDecoder().decode(basic), UTF_8).split(":", 2);
         if (down || !login[1].equals(SECRET)) {
             respond(exchange, 401, "{\"error\":\"invalid_client\"}");
+        } else if (form.containsKey("code")) {
+            redeem(exchange, login[0], form);
         } else {
             respond(
                     exchange,
@@ -184,6 +217,15 @@ public final class TestProvider implements AutoCloseable {
                             "expires_in",
                             lifetime.toSeconds())));
         }
+    }
+
+    private void redeem(HttpExchange exchange, String client, Map<String, String> form) throws IOException {
+        Optional<String> idToken = codes.redeem(client, form);
+        respond(
+                exchange,
+                idToken.isPresent() ? 200 : 400,
+                JSONObjectUtils.toJSONString(
+                        idToken.isPresent() ? Map.of("id_token", idToken.get()) : Map.of("error", "invalid_grant")));
     }
 
     private void respond(HttpExchange exchange, int status, String body) throws IOException {

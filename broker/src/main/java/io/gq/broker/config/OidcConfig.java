@@ -10,7 +10,7 @@ import java.util.Optional;
  *
  * @param bearerUrl names the only server that receives the token in {@code bearerFile}
  */
-public record OidcConfig(Optional<Path> caFile, Optional<Path> bearerFile, String bearerUrl) {
+public record OidcConfig(Optional<Path> caFile, Optional<Path> bearerFile, String bearerUrl, SignInConfig console) {
 
     public OidcConfig {
         new Checks("security.oidc.")
@@ -18,7 +18,7 @@ public record OidcConfig(Optional<Path> caFile, Optional<Path> bearerFile, Strin
                 .done();
     }
 
-    private static boolean isProviderUrl(String url) {
+    static boolean isProviderUrl(String url) {
         try {
             var unused = ProviderUrls.check("url", url);
             return true;

@@ -41,7 +41,18 @@ final class Options {
                         new OidcConfig(
                                 s.optionalText("security.oidc.ca_file").map(Path::of),
                                 s.optionalText("security.oidc.bearer_file").map(Path::of),
-                                s.text("security.oidc.bearer_url", "https://kubernetes.default.svc")))),
+                                s.text("security.oidc.bearer_url", "https://kubernetes.default.svc"),
+                                new SignInConfig(
+                                        s.text("security.oidc.console.issuer_url", ""),
+                                        s.text("security.oidc.console.client_id", ""),
+                                        s.optionalText("security.oidc.console.client_secret_file")
+                                                .map(Path::of),
+                                        s.text("security.oidc.console.redirect_url", ""),
+                                        s.list(
+                                                "security.oidc.console.scopes",
+                                                "openid,profile,email",
+                                                scope -> scope,
+                                                "scopes"))))),
                 s.size("max_message_size", "1MB"),
                 listeners(s),
                 s.section(() -> new ServerConfig(

@@ -10,7 +10,11 @@ import io.gq.core.security.Session;
 import io.gq.core.service.LoginMethod;
 import io.gq.core.service.Origin;
 import io.gq.core.service.Principal;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -18,7 +22,11 @@ import java.util.concurrent.CompletionException;
 /** Logs in the users of identity providers. Thread-safe; no method blocks. */
 final class JwtLogins {
 
+    static final String SIGN_IN = "oidc-sign-in";
+
     private static final String METHOD = "oidc";
+    /** The provider is not asked again, so this bounds how long a user outlasts their removal there. */
+    private static final Duration SIGN_IN_LIFETIME_MAX = Duration.ofHours(8);
 
     private final TokenVerifier verifier;
     private final SecurityState state;
@@ -52,17 +60,37 @@ final class JwtLogins {
                                 : CompletableFuture.failedFuture(failure));
     }
 
+    /** Starts a console session, which outlasts the few minutes of its ID token. */
+    Session signIn(Origin origin, Identity identity, InstantSource clock) {
+        Instant expiry = clock.instant()
+                .plus(Collections.min(
+                        List.of(SIGN_IN_LIFETIME_MAX, identity.issuer().lifetimeMax())));
+        return sessions.open(
+                admit(origin, identity, SIGN_IN),
+                Optional.of(expiry),
+                () -> deletion(identity)
+                        .or(() -> verifier.objection(identity))
+                        .or(() -> clock.instant().isBefore(expiry)
+                                ? Optional.empty()
+                                : Optional.of("the sign-in has expired")));
+    }
+
     private Session start(Origin origin, Identity identity, Instant expiry) {
+        return sessions.openRenewable(
+                admit(origin, identity, METHOD), expiry, () -> deletion(identity), () -> verifier.objection(identity));
+    }
+
+    private Principal admit(Origin origin, Identity identity, String method) {
         Principal principal =
                 new Principal(Principal.USER, identity.user(), LoginMethod.OIDC, "", origin, identity.roles());
-        results.audit(Outcome.SUCCESS, principal, METHOD, "");
-        return sessions.openRenewable(
-                principal,
-                expiry,
-                () -> state.image().issuer(identity.issuer().alias()).isPresent()
-                        ? Optional.empty()
-                        : Optional.of("the issuer was deleted"),
-                () -> verifier.objection(identity));
+        results.audit(Outcome.SUCCESS, principal, method, "");
+        return principal;
+    }
+
+    private Optional<String> deletion(Identity identity) {
+        return state.image().issuer(identity.issuer().alias()).isPresent()
+                ? Optional.empty()
+                : Optional.of("the issuer was deleted");
     }
 
     /** Only the audit log has the reason, which would tell a stranger what the issuers accept. */

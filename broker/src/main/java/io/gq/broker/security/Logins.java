@@ -2,6 +2,7 @@ package io.gq.broker.security;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.gq.broker.security.oidc.CodeFlow;
 import io.gq.broker.security.oidc.TokenVerifier;
 import io.gq.controller.image.Account;
 import io.gq.controller.image.SecurityImage;
@@ -18,6 +19,7 @@ import io.gq.core.security.ScramExchange;
 import io.gq.core.security.ScramMechanism;
 import io.gq.core.security.SecurityMode;
 import io.gq.core.security.Session;
+import io.gq.core.security.SignInService;
 import io.gq.core.security.Token;
 import io.gq.core.service.LoginMethod;
 import io.gq.core.service.Origin;
@@ -163,6 +165,10 @@ public final class Logins implements AuthenticationService {
                     Optional.of(token.expiresMs()).filter(ms -> ms != 0).map(Instant::ofEpochMilli);
             return CompletableFuture.completedFuture(sessions.open(principal, expiry, objection));
         });
+    }
+
+    public SignInService signIn(CodeFlow flow) {
+        return new ConsoleSignIn(env.clock(), state, flow, jwts, results);
     }
 
     /** Whether a bearer value is meant for this cluster, rather than for a proxy in front of it. */

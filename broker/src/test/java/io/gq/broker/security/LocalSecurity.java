@@ -1,5 +1,6 @@
 package io.gq.broker.security;
 
+import io.gq.broker.security.oidc.ConsoleClient;
 import io.gq.broker.security.oidc.IssuerKeys;
 import io.gq.broker.security.oidc.SigningKeys;
 import io.gq.broker.security.oidc.TokenVerifier;
@@ -97,6 +98,11 @@ final class LocalSecurity {
     /** The verifier of this broker after a restart. */
     TokenVerifier restartedVerifier() {
         return new TokenVerifier(state::image, keys(), scheduler.clock());
+    }
+
+    /** A verifier with this broker's keys, and other settings for the console. */
+    TokenVerifier verifier(Optional<ConsoleClient> console) {
+        return new TokenVerifier(state::image, keys, scheduler.clock(), console);
     }
 
     /** Discards all state. */

@@ -1,9 +1,16 @@
 package io.gq.core.security;
 
-/** What a listener needs to authenticate callers and to serve the security APIs. */
+import java.util.Optional;
+
+/**
+ * What a listener needs to authenticate callers and to serve the security APIs.
+ *
+ * @param signIn empty unless the console is registered at an identity provider
+ */
 public record SecurityServices(
         AuthenticationService authentication,
         Authorizer authorizer,
         SecurityAdminService admin,
         IssuerAdminService issuers,
+        Optional<SignInService> signIn,
         AuditSink audit) {}

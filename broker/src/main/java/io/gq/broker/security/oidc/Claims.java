@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The claims of a JWT, and an issuer's rules for them. Each method throws {@link TokenRejectedException} for a claim that breaks one. */
@@ -44,8 +45,7 @@ record Claims(JsonNode json) {
 
     /** Applies every rule except that the token has not expired, which the caller checks at each use. */
     Identity identify(Issuer issuer, String key, List<String> audiences, Instant now) {
-        if (values(json.path("aud"))
-                .noneMatch(audience -> audience.isTextual() && audiences.contains(audience.asText()))) {
+        if (!isFor(audiences)) {
             throw unexpected("aud", json.path("aud"), "one of " + audiences);
         }
         Instant expiry = time("exp");
@@ -68,6 +68,37 @@ record Claims(JsonNode json) {
         });
         String user = name(issuer, issuer.userClaim(), json.at(issuer.userClaim()));
         return new Identity(issuer, key, user, roles(issuer), expiry);
+    }
+
+    /** The rules that an ID token must meet besides those of its issuer. */
+    void checkSignIn(ConsoleClient client, String nonce) {
+        if (!issuer().equals(client.issuerUrl())) {
+            throw unexpected("iss", json.path("iss"), client.issuerUrl());
+        }
+        if (!isRequestedBy(client)) {
+            throw unexpected("azp", json.path("azp"), client.id());
+        }
+        if (!json.path("nonce").asText().equals(nonce)) {
+            throw invalid("the claim nonce is missing, or belongs to another sign-in");
+        }
+    }
+
+    /** Whether this is an ID token for the console of this broker, or from a sign-in at any broker. */
+    boolean isConsoleIdToken(Optional<ConsoleClient> console) {
+        return json.path("nonce").asText().startsWith(PendingSignIns.NONCE_PREFIX)
+                || console.filter(client -> issuer().equals(client.issuerUrl())
+                                && isFor(List.of(client.id()))
+                                && isRequestedBy(client))
+                        .isPresent();
+    }
+
+    private boolean isRequestedBy(ConsoleClient client) {
+        return !json.has("azp") || json.path("azp").asText().equals(client.id());
+    }
+
+    private boolean isFor(List<String> audiences) {
+        return values(json.path("aud"))
+                .anyMatch(audience -> audience.isTextual() && audiences.contains(audience.asText()));
     }
 
     /** An incomplete list is rejected, because an omitted role may have a denial. */

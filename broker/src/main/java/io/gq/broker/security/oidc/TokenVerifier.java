@@ -8,7 +8,6 @@ import io.gq.broker.security.oidc.TokenRejectedException.Kind;
 import io.gq.controller.image.SecurityImage;
 import io.gq.core.security.Issuer;
 import io.gq.core.security.ScramMechanism;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HexFormat;
 import java.util.Iterator;
@@ -30,6 +29,7 @@ public final class TokenVerifier {
     private final Supplier<SecurityImage> images;
     private final IssuerKeys keys;
     private final InstantSource clock;
+    private final Optional<ConsoleClient> console;
 
     /** By SHA-256, in access order. Each REST request presents its token again. */
     private final Map<String, Cached> cache = new LinkedHashMap<>(16, 0.75f, true);
@@ -37,9 +37,16 @@ public final class TokenVerifier {
     private long cachedLength;
 
     public TokenVerifier(Supplier<SecurityImage> images, IssuerKeys keys, InstantSource clock) {
+        this(images, keys, clock, Optional.empty());
+    }
+
+    /** @param console its ID tokens are never accepted as bearer tokens */
+    public TokenVerifier(
+            Supplier<SecurityImage> images, IssuerKeys keys, InstantSource clock, Optional<ConsoleClient> console) {
         this.images = images;
         this.keys = keys;
         this.clock = clock;
+        this.console = console;
     }
 
     /** Whether the text is a JWT that claims to be from one of the issuers. */
@@ -54,36 +61,40 @@ public final class TokenVerifier {
 
     /** @throws TokenRejectedException also if the token's key has yet to be fetched */
     public Identity verify(String text) {
-        String digest = HexFormat.of().formatHex(ScramMechanism.SCRAM_SHA_256.hash(text.getBytes(UTF_8)));
+        String digest = digest(text);
         Identity identity =
                 cached(digest).filter(known -> objection(known).isEmpty()).orElse(null);
         if (identity == null) {
             SignedToken token = SignedToken.parse(text);
             Issuer issuer = issuerOf(token).orElseThrow(() -> unknownIssuer(token));
+            if (token.claims().isConsoleIdToken(console)) {
+                throw invalid("the token was issued to the console's client, and is not accepted as a bearer token");
+            }
             identity =
                     token.claims().identify(issuer, signer(issuer, token, digest), issuer.audiences(), clock.instant());
             remember(digest, new Cached(identity, text.length()));
         }
-        Instant now = clock.instant();
-        if (!now.isBefore(identity.acceptedUntil())) {
-            throw new TokenRejectedException(
-                    Kind.OUTDATED, "the token of " + identity.user() + " expired at " + identity.expiry());
-        }
-        return identity;
+        return unexpired(identity);
     }
 
     /** As {@link #verify}, but waits for a fetch of the keys that is running or may start now. */
     public CompletableFuture<Identity> verifyAfterFetch(String text) {
-        try {
-            return CompletableFuture.completedFuture(verify(text));
-        } catch (TokenRejectedException e) {
-            return e.kind() != Kind.UNDECIDED
-                    ? CompletableFuture.failedFuture(e)
-                    : issuerOf(SignedToken.parse(text))
-                            .map(issuer -> keys.ring(issuer).settled())
-                            .orElseGet(() -> CompletableFuture.completedFuture(null))
-                            .thenApply(fetched -> verify(text));
-        }
+        return afterFetch(text, () -> verify(text));
+    }
+
+    /** Verifies the ID token of one sign-in. It stays out of the cache, which holds what {@link #verify} accepts. */
+    CompletableFuture<Identity> verifyIdToken(String text, ConsoleClient client, String nonce) {
+        return afterFetch(text, () -> {
+            SignedToken token = SignedToken.parse(text);
+            token.claims().checkSignIn(client, nonce);
+            Issuer issuer = issuerOf(token).orElseThrow(() -> unknownIssuer(token));
+            String key = signer(issuer, token, digest(text));
+            return unexpired(token.claims().identify(issuer, key, List.of(client.id()), clock.instant()));
+        });
+    }
+
+    boolean hasIssuer(String url) {
+        return issuerAt(url).isPresent();
     }
 
     /** Why the token that proved an identity would have to be verified again, if it would. */
@@ -97,6 +108,31 @@ public final class TokenVerifier {
         return keys.trusts(identity) ? Optional.empty() : Optional.of("the token's signing key is no longer valid");
     }
 
+    private CompletableFuture<Identity> afterFetch(String text, Supplier<Identity> verification) {
+        try {
+            return CompletableFuture.completedFuture(verification.get());
+        } catch (TokenRejectedException e) {
+            return e.kind() != Kind.UNDECIDED
+                    ? CompletableFuture.failedFuture(e)
+                    : issuerOf(SignedToken.parse(text))
+                            .map(issuer -> keys.ring(issuer).settled())
+                            .orElseGet(() -> CompletableFuture.completedFuture(null))
+                            .thenApply(fetched -> verification.get());
+        }
+    }
+
+    private Identity unexpired(Identity identity) {
+        if (!clock.instant().isBefore(identity.acceptedUntil())) {
+            throw new TokenRejectedException(
+                    Kind.OUTDATED, "the token of " + identity.user() + " expired at " + identity.expiry());
+        }
+        return identity;
+    }
+
+    private static String digest(String text) {
+        return HexFormat.of().formatHex(ScramMechanism.SCRAM_SHA_256.hash(text.getBytes(UTF_8)));
+    }
+
     private String signer(Issuer issuer, SignedToken token, String digest) {
         KeyRing ring = keys.ring(issuer);
         SigningKeys current = ring.current();
@@ -104,7 +140,10 @@ public final class TokenVerifier {
     }
 
     private Optional<Issuer> issuerOf(SignedToken token) {
-        String url = token.claims().issuer();
+        return issuerAt(token.claims().issuer());
+    }
+
+    private Optional<Issuer> issuerAt(String url) {
         return images.get().issuers().stream()
                 .filter(issuer -> issuer.url().equals(url))
                 .findFirst();

@@ -105,7 +105,8 @@ class RestApiBenchmark {
                     new HttpEnvironment(
                             NODE,
                             () -> "cluster",
-                            new SecurityServices(new FakeAuthentication(), null, null, null, AuditSink.NONE),
+                            new SecurityServices(
+                                    new FakeAuthentication(), null, null, null, Optional.empty(), AuditSink.NONE),
                             new ClientConnections(InstantSource.system()),
                             Quotas.unmetered(System::nanoTime),
                             System::nanoTime,
