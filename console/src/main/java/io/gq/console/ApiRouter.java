@@ -132,7 +132,7 @@ final class ApiRouter {
                                 "http",
                                 HttpAuthenticator.origin(request),
                                 request.remoteAddress().port()));
-        if (route.kind() == Routes.Kind.LOGIN || route.kind() == Routes.Kind.PUBLIC) {
+        if (route.kind().isPublic()) {
             dispatch(route, context, new Caller.Unidentified(Principal.anonymous(HttpAuthenticator.origin(request))));
             return;
         }
@@ -193,9 +193,7 @@ final class ApiRouter {
     private void run(Routes.Route route, HttpServerRequest request, Exchange exchange) {
         BodyReader body = new BodyReader(
                 bodies,
-                route.kind() == Routes.Kind.LOGIN || route.kind() == Routes.Kind.PUBLIC
-                        ? BodyReader.LOGIN_BYTES_MAX
-                        : BodyReader.bytesMax(settings.messageBytesMax()));
+                route.kind().isPublic() ? BodyReader.LOGIN_BYTES_MAX : BodyReader.bytesMax(settings.messageBytesMax()));
         String path = request.path();
         open.add(exchange);
         var unused = body.read(vertx, request)

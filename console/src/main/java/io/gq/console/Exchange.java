@@ -5,10 +5,12 @@ import io.gq.console.http.Failures;
 import io.gq.console.http.Inputs;
 import io.gq.console.http.Json;
 import io.gq.console.http.Problem;
+import io.gq.console.http.Redirect;
 import io.gq.console.http.Request;
 import io.gq.console.http.Response;
 import io.gq.console.http.Routes;
 import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
 import io.gq.core.quota.Delay;
 import io.gq.core.quota.Quotas;
 import io.gq.core.security.LoginLapsedException;
@@ -19,10 +21,13 @@ import io.vertx.core.Context;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.ext.web.RoutingContext;
+import java.net.URI;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -39,9 +44,9 @@ final class Exchange implements Request {
     private final boolean writable;
     private final Map<String, String> query = new HashMap<>();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
+    private final List<String> cookies = new CopyOnWriteArrayList<>();
     private volatile Caller caller;
     private volatile byte[] content = {};
-    private volatile @Nullable String setCookie;
 
     Exchange(
             RoutingContext context,
@@ -63,6 +68,9 @@ final class Exchange implements Request {
                 Urls.parameters(context.request().query())) {
             String name = parameter.getKey();
             if (!route.parameters().contains(name)) {
+                if (route.kind() == Routes.Kind.CALLBACK) {
+                    continue;
+                }
                 throw Failures.invalid(
                         "query parameter",
                         name,
@@ -129,17 +137,27 @@ final class Exchange implements Request {
                 .logIn(context.request(), principal().origin(), credentials)
                 .thenAccept(browser -> {
                     caller = browser;
-                    setCookie = authenticator
+                    cookies.add(authenticator
                             .cookie()
-                            .header(context.request(), browser.session().id());
+                            .header(context.request(), browser.session().id()));
                 });
+    }
+
+    @Override
+    public CompletableFuture<URI> startSignIn() {
+        return authenticator.startSignIn(context.request(), principal().origin(), cookies::add);
+    }
+
+    @Override
+    public CompletableFuture<Redirect> finishSignIn() {
+        return authenticator.finishSignIn(context.request(), principal().origin(), Map.copyOf(query), cookies::add);
     }
 
     @Override
     public void logOut() {
         if (caller instanceof Caller.Browser browser) {
             authenticator.logOut(browser);
-            setCookie = authenticator.cookie().header(context.request(), "");
+            cookies.add(authenticator.cookie().header(context.request(), ""));
         }
     }
 
@@ -233,6 +251,12 @@ final class Exchange implements Request {
             finish(response -> response.setStatusCode(204).end());
             return 204;
         }
+        if (result instanceof Redirect redirect) {
+            finish(response -> response.setStatusCode(303)
+                    .putHeader("Location", redirect.location())
+                    .end());
+            return 303;
+        }
         Response full = result instanceof Response explicit ? explicit : new Response(200, result);
         Buffer json = encode(full.body());
         try {
@@ -270,9 +294,7 @@ final class Exchange implements Request {
                 closed.complete(null); // the connection may have closed before this exchange listened to it
                 return;
             }
-            if (setCookie != null) {
-                response.putHeader("Set-Cookie", setCookie);
-            }
+            cookies.forEach(cookie -> response.headers().add("Set-Cookie", cookie));
             if (response.headWritten()) {
                 unwritten.close();
                 response.end();
@@ -287,7 +309,9 @@ final class Exchange implements Request {
             response.putHeader("Retry-After", "1");
         }
         if (problem.status() == 401) {
-            response.putHeader("WWW-Authenticate", "Bearer realm=\"gq\"");
+            boolean expired = problem.name().equals(ErrorCode.LOGIN_EXPIRED.name());
+            response.putHeader(
+                    "WWW-Authenticate", "Bearer realm=\"gq\"" + (expired ? ", error=\"invalid_token\"" : ""));
         }
         response.setStatusCode(problem.status())
                 .putHeader("Content-Type", "application/problem+json")

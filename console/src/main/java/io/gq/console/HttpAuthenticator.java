@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.gq.console.http.Credentials;
+import io.gq.console.http.Redirect;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.security.AuditEvent;
@@ -12,10 +13,13 @@ import io.gq.core.security.AuthenticationService;
 import io.gq.core.security.Session;
 import io.gq.core.service.Origin;
 import io.vertx.core.http.HttpServerRequest;
+import java.net.URI;
 import java.security.MessageDigest;
 import java.security.cert.X509Certificate;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -101,10 +105,33 @@ final class HttpAuthenticator {
                         requireNonNullElse(credentials.user(), ""),
                         requireNonNullElse(credentials.password(), ""))
                 : authentication.token(origin, credentials.token().strip());
-        return login.thenApply(session -> {
-            previous.flatMap(sessions::use).ifPresent(old -> sessions.end(old, "The browser has logged in again."));
-            return new Caller.Browser(sessions.start(session), origin);
-        });
+        return login.thenApply(session -> new Caller.Browser(replace(previous, session), origin));
+    }
+
+    CompletableFuture<URI> startSignIn(HttpServerRequest request, Origin origin, Consumer<String> setCookie) {
+        return signIn(origin, setCookie).start(request);
+    }
+
+    /** A browser that returns from another site omits the cookie of its previous session, which then ends by its idle timeout. */
+    CompletableFuture<Redirect> finishSignIn(
+            HttpServerRequest request, Origin origin, Map<String, String> response, Consumer<String> setCookie) {
+        Optional<String> previous = cookie.read(request);
+        return signIn(origin, setCookie).finish(request, response, session -> replace(previous, session));
+    }
+
+    private BrowserSignIn signIn(Origin origin, Consumer<String> setCookie) {
+        requireConfidential(origin);
+        return env.security()
+                .signIn()
+                .map(service -> new BrowserSignIn(service, cookie, origin, setCookie))
+                .orElseThrow(() -> new BrokerException(
+                        ErrorCode.INVALID_CONFIG,
+                        "This broker offers no single sign-on. Configure security.oidc.console."));
+    }
+
+    private BrowserSession replace(Optional<String> previous, Session login) {
+        previous.flatMap(sessions::use).ifPresent(old -> sessions.end(old, "The browser has logged in again."));
+        return sessions.start(login);
     }
 
     void logOut(Caller.Browser caller) {

@@ -31,8 +31,9 @@ import org.slf4j.LoggerFactory;
 /** The HTTP server. It answers probes from the start, and API requests once it has been given the API. Thread-safe. */
 public final class HttpListener {
 
+    static final String CONSOLE = "/console/";
+
     private static final Logger LOG = LoggerFactory.getLogger(HttpListener.class);
-    private static final String CONSOLE = "/console/";
     private static final String CONTENT_POLICY =
             "default-src 'self'; img-src 'self' data:; object-src 'none'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'";
 

@@ -38,9 +38,7 @@ record RequestQuota(Quotas quotas, Routes.Route route, Principal principal) {
 
     /** @throws ThrottledException if the caller is over a quota that the request counts towards */
     void admit(int bodyBytes) {
-        if (route.kind() == Routes.Kind.LOGIN
-                || route.kind() == Routes.Kind.LOGOUT
-                || route.kind() == Routes.Kind.PUBLIC) {
+        if (route.kind().isPublic() || route.kind() == Routes.Kind.LOGOUT) {
             return;
         }
         RateLimiter requests = limiter(QuotaKey.REQUEST_RATE);

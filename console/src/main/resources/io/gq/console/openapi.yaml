@@ -45,6 +45,41 @@ paths:
       responses:
         "204": {description: The session has ended}
         default: {$ref: "#/components/responses/Problem"}
+  /session/oidc:
+    post:
+      operationId: startSignIn
+      tags: [Cluster]
+      summary: Start to sign a browser in at the identity provider
+      description: >-
+        It needs the settings security.oidc.console, and TLS or loopback. The browser must store the cookie, navigate to location,
+        and return to this broker within 10 minutes.
+      security: []
+      responses:
+        "200":
+          description: OK
+          headers: {Set-Cookie: {schema: {type: string}}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/SignIn"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /session/oidc/callback:
+    get:
+      operationId: finishSignIn
+      tags: [Cluster]
+      summary: Receive a browser from the identity provider, and set its session cookie
+      description: Other query parameters are ignored. The session lasts for at most 8 hours.
+      security: []
+      parameters:
+        - {name: code, in: query, schema: {type: string}}
+        - {name: state, in: query, schema: {type: string}}
+        - {name: iss, in: query, schema: {type: string}}
+        - {name: error, in: query, schema: {type: string}}
+        - {name: error_description, in: query, schema: {type: string}}
+      responses:
+        "303":
+          description: >-
+            Leads to the console. Its query parameter sign_in is done, expired, denied, rejected, failed, misconfigured,
+            unavailable or error.
+          headers: {Location: {schema: {type: string}}, Set-Cookie: {schema: {type: string}}}
+        default: {$ref: "#/components/responses/Problem"}
   /about:
     get:
       operationId: getAbout
@@ -1581,6 +1616,67 @@ paths:
           description: OK
           content: {application/json: {schema: {$ref: "#/components/schemas/DeletedAcls"}}}
         default: {$ref: "#/components/responses/Problem"}
+  /issuers:
+    get:
+      operationId: listIssuers
+      tags: [Security]
+      summary: List the identity providers, with their signing keys on this broker
+      parameters:
+        - $ref: "#/components/parameters/limit"
+        - $ref: "#/components/parameters/after"
+        - $ref: "#/components/parameters/q"
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/IssuerPage"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /issuers/{issuer}:
+    parameters:
+      - {name: issuer, in: path, required: true, schema: {type: string}, description: "The alias, which is the prefix of its users and roles."}
+    put:
+      operationId: putIssuer
+      tags: [Security]
+      summary: Create an issuer, or replace all its settings
+      description: >-
+        Only for superusers who did not log in with a token. A change ends the sessions of the issuer's users. The broker tries to
+        fetch the keys, but a failure does not prevent the change.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/IssuerSettings"}}}
+      responses:
+        "200":
+          description: "Replaced, or a dry run"
+          content: {application/json: {schema: {$ref: "#/components/schemas/IssuerChange"}}}
+        "201":
+          description: Created
+          content: {application/json: {schema: {$ref: "#/components/schemas/IssuerChange"}}}
+        default: {$ref: "#/components/responses/Problem"}
+    delete:
+      operationId: deleteIssuer
+      tags: [Security]
+      summary: Delete an issuer, with the ACLs and quotas of its users and roles
+      description: Only for superusers. The sessions of its users end.
+      parameters:
+        - {name: dry_run, in: query, schema: {type: boolean}}
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/IssuerDeletion"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /check-token:
+    post:
+      operationId: checkToken
+      tags: [Security]
+      summary: Show whom a JWT logs in as, or why it is rejected
+      description: It needs the permission to describe the cluster, and TLS or loopback.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/TokenToCheck"}}}
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/TokenCheck"}}}
+        default: {$ref: "#/components/responses/Problem"}
   /quotas:
     get:
       operationId: listQuotas
@@ -1750,7 +1846,7 @@ paths:
         default: {$ref: "#/components/responses/Problem"}
 components:
   securitySchemes:
-    token: {type: http, scheme: bearer, description: A token from gq-admin create-token. It needs TLS or loopback.}
+    token: {type: http, scheme: bearer, description: "A token from gq-admin create-token, or the JWT of an issuer. It needs TLS or loopback."}
     session:
       type: apiKey
       in: cookie
@@ -1935,10 +2031,11 @@ components:
         token: {type: string, format: password}
     Session:
       type: object
-      required: [principal, login_method, access, may_describe_cluster, security_mode, exposed_listeners, broker, version]
+      required: [principal, login_method, roles, access, may_describe_cluster, security_mode, exposed_listeners, broker, version]
       properties:
         principal: {type: string}
-        login_method: {type: string, enum: [none, password, token, certificate]}
+        login_method: {type: string, enum: [none, password, token, certificate, oidc]}
+        roles: {type: array, items: {type: string}, description: "The roles from the identity provider, such as corp:staff. Empty for a local user."}
         csrf_token: {type: string, description: Present if the caller has a session cookie.}
         access: {type: string, enum: [read, write], description: What http.api allows. ACLs apply in addition.}
         may_describe_cluster: {type: boolean, description: "Whether the caller may see the brokers, their health and their rates."}
@@ -2833,6 +2930,12 @@ components:
       required: [cluster_name]
       properties:
         cluster_name: {type: string, description: "The setting cluster_name, which may be empty."}
+        identity_provider: {type: string, description: The host at which browsers can sign in. Absent without single sign-on.}
+    SignIn:
+      type: object
+      required: [location]
+      properties:
+        location: {type: string, description: The page of the identity provider.}
     NewRecords:
       type: object
       required: [items]
@@ -3115,6 +3218,71 @@ components:
       required: [deleted]
       properties:
         deleted: {type: integer, format: int64}
+    IssuerSettings:
+      type: object
+      required: [url, audiences]
+      properties:
+        url: {type: string, description: "The claim iss of its tokens, exactly."}
+        audiences: {type: array, items: {type: string}, description: The claim aud must contain one of them.}
+        user_claim: {type: string, description: A JSON pointer. The default is /sub.}
+        roles_claim: {type: string, description: "A JSON pointer, such as /groups."}
+        required_claims: {type: object, additionalProperties: {type: string}, description: The value that the claim at each JSON pointer must have or contain.}
+        keys_url: {type: string, description: Replaces discovery.}
+        keys: {type: string, description: A JWK set of public keys that replaces discovery.}
+        max_lifetime_ms: {type: integer, format: int64, description: Tokens that expire later are rejected. The default is 24 hours.}
+        clock_skew_ms: {type: integer, format: int64, description: The default is 60 seconds.}
+        dry_run: {type: boolean}
+    Issuer:
+      type: object
+      required: [alias, url, audiences, user_claim, required_claims, max_lifetime_ms, clock_skew_ms, key_ids]
+      properties:
+        alias: {type: string}
+        url: {type: string}
+        audiences: {type: array, items: {type: string}}
+        user_claim: {type: string}
+        roles_claim: {type: string}
+        required_claims: {type: object, additionalProperties: {type: string}}
+        keys_url: {type: string}
+        keys: {type: string}
+        max_lifetime_ms: {type: integer, format: int64}
+        clock_skew_ms: {type: integer, format: int64}
+        key_ids: {type: array, items: {type: string}, description: The signing keys that the responding broker has.}
+        keys_fetched_ms: {type: integer, format: int64}
+        problem: {type: string, description: Why the latest attempt to fetch the keys failed.}
+    IssuerPage:
+      type: object
+      required: [items, total]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/Issuer"}}
+        next: {type: string, description: Pass it as after. Absent on the last page.}
+        total: {type: integer, format: int64}
+    IssuerChange:
+      type: object
+      required: [issuer, grants]
+      properties:
+        issuer: {$ref: "#/components/schemas/Issuer", description: With the result of a trial fetch of its keys.}
+        previous: {$ref: "#/components/schemas/Issuer", description: Absent if the issuer is new.}
+        grants: {type: array, items: {$ref: "#/components/schemas/Acl"}, description: "The existing grants for User:* and for its users and roles."}
+    IssuerDeletion:
+      type: object
+      required: [acls, quotas]
+      properties:
+        acls: {type: array, items: {$ref: "#/components/schemas/Acl"}}
+        quotas: {type: array, items: {$ref: "#/components/schemas/Quota"}}
+    TokenToCheck:
+      type: object
+      required: [token]
+      properties:
+        token: {type: string}
+    TokenCheck:
+      type: object
+      required: [accepted, roles]
+      properties:
+        accepted: {type: boolean}
+        user: {type: string, description: "Such as corp:ann."}
+        roles: {type: array, items: {type: string}}
+        expires_ms: {type: integer, format: int64}
+        problem: {type: string, description: The check that failed.}
     Quota:
       type: object
       required: [limits]

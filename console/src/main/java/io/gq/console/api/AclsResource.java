@@ -29,7 +29,7 @@ record AclsResource(Cluster cluster) {
 
     private static final int ITEMS_MAX = 1_000;
 
-    private record View(
+    record View(
             @Nullable String principal,
             @Nullable String permission,
             @Nullable String operation,

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** Manages quotas and tenants. */
 record LimitsResource(Cluster cluster) {
 
-    private record QuotaView(
+    record QuotaView(
             @Nullable String user,
             @Nullable String clientId,
             @Nullable String ip,

@@ -59,6 +59,7 @@ public record RestApi(Routes routes, Cluster cluster) {
         new ScalingResource(cluster).register(routes);
         new UsersResource(cluster).register(routes);
         new AclsResource(cluster).register(routes);
+        new IssuersResource(cluster).register(routes);
         new LimitsResource(cluster).register(routes);
         new ActivityResource(cluster).register(routes);
         new DoctorResource(cluster).register(routes);

@@ -19,6 +19,7 @@ record SessionResource(Cluster cluster) {
     private record Session(
             String principal,
             String loginMethod,
+            List<String> roles,
             @Nullable String csrfToken,
             String access,
             boolean mayDescribeCluster,
@@ -27,13 +28,12 @@ record SessionResource(Cluster cluster) {
             int broker,
             String version) {}
 
-    private record About(String clusterName) {}
+    private record About(String clusterName, @Nullable String identityProvider) {}
+
+    private record SignIn(String location) {}
 
     void register(Routes routes) {
-        routes.open(
-                "/about",
-                request ->
-                        completedFuture(new About(cluster.backend().operations().clusterName())));
+        routes.open("/about", request -> completedFuture(about()));
         routes.get("/session", request -> completedFuture(describe(request)));
         routes.session(
                 "/session",
@@ -42,6 +42,23 @@ record SessionResource(Cluster cluster) {
                     request.logOut();
                     return completedFuture(null);
                 });
+        routes.signIn(
+                "/session/oidc",
+                request -> {
+                    request.requireNoBody();
+                    return request.startSignIn().thenApply(location -> new SignIn(location.toString()));
+                },
+                Request::finishSignIn);
+    }
+
+    private About about() {
+        return new About(
+                cluster.backend().operations().clusterName(),
+                cluster.backend()
+                        .security()
+                        .signIn()
+                        .map(service -> service.issuerUrl().getHost())
+                        .orElse(null));
     }
 
     private Session describe(Request request) {
@@ -51,6 +68,7 @@ record SessionResource(Cluster cluster) {
         return new Session(
                 principal.toString(),
                 principal.method().name().toLowerCase(Locale.ROOT),
+                principal.roles(),
                 request.csrfToken(),
                 request.writable() ? "write" : "read",
                 cluster.mayDescribe(principal),

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.gq.core.NodeId;
 import io.gq.core.service.Principal;
+import java.net.URI;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -24,6 +25,12 @@ public interface Request {
 
     /** Starts a session, sets its cookie and makes its user the {@link #principal}. */
     CompletableFuture<Void> logIn(Credentials credentials);
+
+    /** Sets the cookie of a pending sign-in, and returns the page of the identity provider. */
+    CompletableFuture<URI> startSignIn();
+
+    /** Starts a session and sets its cookie if the provider's response in the query allows it, and returns to the console in any case. */
+    CompletableFuture<Redirect> finishSignIn();
 
     /** Ends the session of the caller's cookie, if there is one. */
     void logOut();

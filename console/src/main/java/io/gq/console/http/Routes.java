@@ -15,14 +15,20 @@ public final class Routes {
     /** How the listener treats a route. */
     public enum Kind {
         PUBLIC,
-        /** Needs an authenticated caller, like all but {@link #LOGIN}. */
+        /** Needs an authenticated caller, like every kind that is not public. */
         PLAIN,
         /** Each request is written to the audit log. */
         CHANGE,
         /** Is public, and allowed even if the API is read-only. */
         LOGIN,
         /** Is allowed even if the API is read-only. */
-        LOGOUT
+        LOGOUT,
+        /** Is public, and ignores the query parameters that identity providers add to the standard ones. */
+        CALLBACK;
+
+        public boolean isPublic() {
+            return this == PUBLIC || this == LOGIN || this == CALLBACK;
+        }
     }
 
     /** @param parameters the query parameters that it accepts */
@@ -37,12 +43,12 @@ public final class Routes {
         routes.add(new Route("GET", path, List.of(parameters), Kind.PLAIN, handler));
     }
 
-    /** Adds an administrative change. */
     /** Served without a login. */
     public void open(String path, Handler handler) {
         routes.add(new Route("GET", path, List.of(), Kind.PUBLIC, handler));
     }
 
+    /** Adds an administrative change. */
     public void change(String method, String path, Handler handler, String... parameters) {
         routes.add(new Route(method, path, List.of(parameters), Kind.CHANGE, handler));
     }
@@ -55,6 +61,12 @@ public final class Routes {
     public void session(String path, Handler login, Handler logout) {
         routes.add(new Route("POST", path, List.of(), Kind.LOGIN, login));
         routes.add(new Route("DELETE", path, List.of(), Kind.LOGOUT, logout));
+    }
+
+    public void signIn(String path, Handler start, Handler callback) {
+        List<String> response = List.of("code", "state", "iss", "error", "error_description");
+        routes.add(new Route("POST", path, List.of(), Kind.LOGIN, start));
+        routes.add(new Route("GET", path + "/callback", response, Kind.CALLBACK, callback));
     }
 
     public List<Route> all() {

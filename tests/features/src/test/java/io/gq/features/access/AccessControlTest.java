@@ -50,6 +50,8 @@ class AccessControlTest {
             "SaslHandshake",
             "SaslAuthenticate",
             "GET /about",
+            "POST /session/oidc",
+            "GET /session/oidc/callback",
             "POST /session");
 
     /** Served to any user, because they reveal nothing about topics or other users. */
@@ -93,6 +95,7 @@ class AccessControlTest {
             "FindCoordinator",
             "Metadata",
             "OffsetFetch",
+            "POST /check-token",
             "OffsetForLeaderEpoch");
 
     private static SecuredCluster cluster;

@@ -52,6 +52,9 @@ record HttpDoor(SecuredCluster cluster, int node) implements Door {
                 "{'items':[{'principal':'User:vault','operation':'read','resource_type':'topic','name':'vault'}]}";
             case "PATCH /quotas" -> "{'user':'vault','unset':['request_rate']}";
             case "PUT /security-mode" -> "{'mode':'open'}";
+            case "PUT /issuers/{issuer}" ->
+                "{'url':'http://127.0.0.1:" + cluster.broker(node).ports().http() + "','audiences':['gq']}";
+            case "POST /check-token" -> "{'token':'e.e.e'}";
             case "PATCH /topics/{topic}" -> "{'set':{'retention_ms':'60000'}}";
             case "PUT /topics/{topic}/schedules/{schedule}" -> "{'every_ms':60000,'job':{'payload':'p'}}";
             case "PUT /topics/{topic}/partitions/{partition}/replicas" -> "{'replicas':[1,2]}";
