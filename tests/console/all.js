@@ -23,6 +23,7 @@ describe('console', async () => {
     'schedules',
     'access',
     'login',
+    'sign-in',
     'security',
     'doctor',
     'cluster',

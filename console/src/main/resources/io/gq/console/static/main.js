@@ -4,6 +4,7 @@ import { connectEvents } from './lib/events.js';
 import { useApi } from './lib/resource.js';
 import { route } from './lib/router.js';
 import { loginWanted, session, sessionError, watchSession } from './lib/session.js';
+import { resumeSignIn, signInFailure } from './lib/sign-in.js';
 import { openModeWarning } from './shell/account.js';
 import { onKeyDown } from './shell/keyboard.js';
 import { Login, standalone } from './shell/login.js';
@@ -45,9 +46,12 @@ const Shell = component(
 const App = component(() => {
   const caller = session.value;
   if (caller === undefined) return !!sessionError.value && standalone(failure(sessionError.value));
-  return caller && !loginWanted.value ? Shell({ caller }) : Login();
+  // The browser's Back button can repeat a sign-in that has succeeded.
+  const failed = signInFailure.value && !caller?.csrf_token;
+  return caller && !loginWanted.value && !failed ? Shell({ caller }) : Login();
 });
 
+resumeSignIn();
 render(App(), /** @type {HTMLElement} */ (document.getElementById('app')));
 addEventListener('keydown', onKeyDown);
 watchSession();

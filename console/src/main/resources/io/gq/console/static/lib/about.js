@@ -6,10 +6,14 @@ const RETRY_MS = 10_000;
 /** The setting `cluster_name`, which may be empty. */
 export const clusterName = signal('');
 
+/** The host at which people can sign in, or empty. */
+export const identityProvider = signal('');
+
 export function loadClusterName() {
   api('get', '/about', {}).then(
     (about) => {
       clusterName.value = about.cluster_name;
+      identityProvider.value = about.identity_provider ?? '';
     },
     () => setTimeout(loadClusterName, RETRY_MS),
   );

@@ -6,12 +6,12 @@ import { notice, paragraph } from '../ui/states.js';
 import { html } from '../vendor/vendor.js';
 
 /** The caller, with a link to their account. @param {Api['Session']} session @param {() => void} onNavigate */
-export function accountRow({ csrf_token }, onNavigate) {
+export function accountRow({ csrf_token, login_method }, onNavigate) {
   const name = ownName();
   const leave = () => logOut().catch((error) => toast(error.message, 'bad'));
   if (!name) return html`<button class="nav-item" onClick=${showLogin}>${icon('account')}Log in</button>`;
   return html`<div class="account">
-    <a class="nav-item" href=${href(['account'])} title="Your password and tokens" onClick=${onNavigate}
+    <a class="nav-item" href=${href(['account'])} title=${login_method === 'oidc' ? name : 'Your password and tokens'} onClick=${onNavigate}
       aria-current=${route.value.path[0] === 'account' ? 'page' : undefined}>
       ${icon('account')}<span><span class="sr-only">Logged in as </span>${name}</span>
     </a>

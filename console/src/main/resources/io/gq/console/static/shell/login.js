@@ -1,6 +1,7 @@
-import { usePageTitle } from '../lib/about.js';
+import { identityProvider, usePageTitle } from '../lib/about.js';
 import { ApiError } from '../lib/api.js';
 import { logIn, loginWanted, session } from '../lib/session.js';
+import { signIn, signInFailure } from '../lib/sign-in.js';
 import { clusterLabel } from '../screens/cluster/name.js';
 import { button } from '../ui/buttons.js';
 import { failure, notice } from '../ui/states.js';
@@ -26,7 +27,29 @@ const rejection = (error) =>
 
 function cancel() {
   loginWanted.value = false;
+  signInFailure.value = '';
 }
+
+const SignIn = component(() => {
+  const [state, setState] = useState(/** @type {{ busy?: boolean, error?: string }} */ ({}));
+  async function start() {
+    if (state.busy) return;
+    signInFailure.value = '';
+    setState({ busy: true });
+    // The browser's Back button restores this page with its state, so it must not stay busy.
+    setState(
+      await signIn().then(
+        () => ({}),
+        (error) => ({ error: error.message }),
+      ),
+    );
+  }
+  const error = state.error ?? signInFailure.value;
+  return html`<section class="card stack padded sign-in" aria-busy=${!!state.busy}>
+    ${button(state.busy ? 'Signing in…' : `Sign in with ${identityProvider.value}`, start, { kind: 'primary' })}
+    ${error && notice('bad', error)}
+  </section>`;
+});
 
 export const Login = component(() => {
   const [withToken, setWithToken] = useState(false);
@@ -51,13 +74,13 @@ export const Login = component(() => {
   const inputs = withToken
     ? input('token', 'Token', 'password', 'off')
     : [input('user', 'User', 'text', 'username'), input('password', 'Password', 'password', 'current-password')];
-  return standalone(html`<form class="card stack padded" method="post" onSubmit=${submit} aria-busy=${!!state.busy}>
+  return standalone(html`${identityProvider.value && SignIn()}<form class="card stack padded" method="post" onSubmit=${submit} aria-busy=${!!state.busy}>
     <div class="fields">${inputs}</div>
     ${!!state.error && rejection(state.error)}
     <div class="row buttons">
       ${session.value && button('Back', cancel)}
       ${button(withToken ? 'Use a password' : 'Use a token', () => setWithToken(!withToken))}
-      <button class="button primary">${state.busy ? 'Logging in…' : 'Log in'}</button>
+      <button class="button ${identityProvider.value ? '' : 'primary'}">${state.busy ? 'Logging in…' : 'Log in'}</button>
     </div>
   </form>`);
 });

@@ -79,7 +79,12 @@ export function grant(principal = '') {
   );
   /** @type {Record<string, Field>} */
   const fields = {
-    principal: { label: 'Principal', value: principal, required: true, help: 'A user, Role:NAME, or * for all users.' },
+    principal: {
+      label: 'Principal',
+      value: principal,
+      required: true,
+      help: 'A user, Role:NAME, or * for all users. For the issuer corp, write corp:ann or Role:corp:staff.',
+    },
     preset: {
       label: 'Access',
       value: 'producer',

@@ -36,6 +36,8 @@ export const loginRequired = () =>
   </div>`);
 
 /** Why the caller cannot create passwords and tokens. */
-export const credentialsDenied = () =>
-  session.value?.login_method === 'token' &&
-  'A token cannot create credentials. Log in with a password or certificate.';
+export function credentialsDenied() {
+  const method = session.value?.login_method;
+  const who = (method === 'token' && 'A token') || (method === 'oidc' && 'A user of an identity provider');
+  return who && `${who} cannot create credentials. Log in with a password or certificate.`;
+}

@@ -2,8 +2,11 @@ import { NONE } from '../../lib/format.js';
 import { userName } from '../../lib/session.js';
 import { link, muted } from '../../ui/inline.js';
 
-/** @param {string} name */
-export const userLink = (name) => link(name, ['security', 'users', name]);
+/** A user of an identity provider, such as `corp:ann`, has only ACLs. @param {string} name */
+export const userLink = (name) =>
+  name.includes(':')
+    ? link(name, ['security'], { tab: 'acls', principal: `User:${name}` })
+    : link(name, ['security', 'users', name]);
 
 /** A caller, such as `user:alice`. Brokers and anonymous callers have no page. @param {string} principal */
 export function principalLink(principal) {

@@ -3,6 +3,7 @@ import { Heading, tabs } from '../../ui/layout.js';
 import { Acls } from './acls.js';
 import { AuditLog } from './audit.js';
 import { loginRequired } from './denied.js';
+import { Issuers } from './issuers.js';
 import { modeTab } from './mode.js';
 import { Quotas } from './quotas.js';
 import { Tenants } from './tenants.js';
@@ -13,6 +14,7 @@ import { Users } from './users.js';
 const TABS = [
   ['', 'Users', () => loginRequired() || Users()],
   ['tokens', 'Tokens', () => loginRequired() || Tokens()],
+  ['issuers', 'Issuers', () => loginRequired() || Issuers()],
   ['acls', 'ACLs', () => loginRequired() || Acls()],
   ['quotas', 'Quotas', () => loginRequired() || Quotas()],
   ['tenants', 'Tenants', () => loginRequired() || Tenants()],
