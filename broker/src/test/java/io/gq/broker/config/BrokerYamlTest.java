@@ -141,8 +141,10 @@ class BrokerYamlTest {
             if (dot < 0 || setting.key().startsWith("listeners.")) {
                 continue;
             }
-            Object section = component(defaults, setting.key().substring(0, dot));
-            Object value = component(section, setting.key().substring(dot + 1));
+            Object value = defaults;
+            for (String name : setting.key().split("\\.", -1)) {
+                value = component(value, name);
+            }
             if (value instanceof Optional<?> optional) {
                 value = optional.map(String::valueOf).orElse("");
             }
