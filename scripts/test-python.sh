@@ -36,7 +36,7 @@ trap 'rm -rf "$work"' EXIT
 
 # The dependencies come from conda-forge, so pip needs no index. It reads the last variable inverted: 0 turns isolation off.
 export PIP_NO_INDEX=1 PIP_DISABLE_PIP_VERSION_CHECK=1 PIP_NO_BUILD_ISOLATION=0 PYTHONDONTWRITEBYTECODE=1
-unset GQ_HTTP_URL GQ_TOKEN GQ_TLS_CA GQ_TLS_CERT GQ_TLS_KEY GQ_USER GQ_PASSWORD_FILE
+unset GQ_HTTP_URL GQ_TOKEN GQ_TOKEN_FILE GQ_TLS_CA GQ_TLS_CERT GQ_TLS_KEY GQ_USER GQ_PASSWORD_FILE
 new_environment() { "$1" -m venv --system-site-packages --without-pip "$work/$2"; }
 
 "$tools/python" -m pip wheel --quiet --no-deps --wheel-dir "$work" "$GQ_ROOT/integrations/python"
@@ -61,9 +61,10 @@ if [ $# -gt 0 ]; then
   exit
 fi
 # Most tests wait more than they compute, so those that start their own brokers run beside the others.
-run_pytest shared "$tests" --ignore "$tests/test_cluster.py" --ignore "$tests/test_security.py" > shared.log 2>&1 &
+own=("$tests"/test_{cluster,security,tokens}.py)
+run_pytest shared "$tests" "${own[@]/#/--ignore=}" > shared.log 2>&1 &
 shared=$! status=0
-run_pytest own "$tests/test_cluster.py" "$tests/test_security.py" || status=1
+run_pytest own "${own[@]}" || status=1
 run_tutorial || status=1
 wait "$shared" || status=1
 cat shared.log

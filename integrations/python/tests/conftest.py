@@ -1,12 +1,13 @@
 from __future__ import annotations
 
+import ssl
 import uuid
 from collections.abc import Iterator
 
 import pytest
 
 import gq
-from harness import OFFSET, Broker, dev_broker
+from harness import HOME, OFFSET, Broker, Secured, dev_broker, run
 
 
 @pytest.fixture(scope="session")
@@ -25,3 +26,29 @@ def app(broker: Broker, queue: str) -> gq.App:
     """An app on a new queue with one partition, a short backoff and a lease of two seconds."""
     broker.create_queue(queue, lease_ms=2_000)
     return gq.App(queue, url=broker.url)
+
+
+@pytest.fixture(scope="session")
+def secured(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Secured]:
+    """An enforced broker with TLS, and a user with only the permissions that the README lists."""
+    keys = tmp_path_factory.mktemp("secured")
+    run(HOME / "scripts/make-certificates.sh", keys, "broker,127.0.0.1", "shop")
+    (keys / "admin.password").write_text("password-of-the-test")
+    authority, certificate, key = (str(keys / name) for name in ("ca.crt", "broker.crt", "broker.key"))
+    env = {
+        "GQ_PEER_IDENTITIES": "broker",
+        "GQ_SECURITY_MODE": "enforced",
+        "GQ_SECURITY_ADMIN_PASSWORD_FILE": str(keys / "admin.password"),
+        "GQ_LISTENERS_HTTP_TLS_CLIENT_AUTH": "optional",
+    }
+    for listener in ("GRPC", "RAFT", "RAFT_REPLICATED", "CONTROLLER", "HTTP", "KAFKA"):
+        settings = {"PROTOCOL": "tls", "TLS_CA_FILE": authority, "TLS_CERT_FILE": certificate, "TLS_KEY_FILE": key}
+        env |= {f"GQ_LISTENERS_{listener}_{name}": value for name, value in settings.items()}
+    tls = ssl.create_default_context(cafile=authority)
+    tls.load_cert_chain(certificate, key)
+    broker = Broker(OFFSET + 40, tls, {"GQ_TLS_CA": authority, "GQ_TLS_CERT": certificate, "GQ_TLS_KEY": key})
+    with dev_broker(broker.offset, keys, env):
+        broker.create_queue("shop")
+        broker.cli("gq-admin", "create-user", "shop", "--certificate")
+        broker.cli("gq-admin", "grant", "shop", "--operation=read,write", "--topic=shop", "--queue=shop", "--prefix")
+        yield Secured(broker, keys, broker.cli("gq-admin", "create-token", "shop"))

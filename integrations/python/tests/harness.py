@@ -75,6 +75,22 @@ class Broker:
         return dict(self.api("GET", f"/queues/{queue}")["depth"])
 
 
+@dataclass
+class Secured:
+    broker: Broker
+    keys: Path
+    token: str
+
+    def app(self, queue: str = "shop", **options: Any) -> gq.App:
+        settings: dict[str, Any] = {
+            "url": self.broker.url,
+            "tls_ca": self.keys / "ca.crt",
+            "token": self.token,
+            **options,
+        }
+        return gq.App(queue, **settings)
+
+
 @contextlib.contextmanager
 def dev_broker(offset: int, folder: Path, env: Mapping[str, str]) -> Iterator[None]:
     command = [str(HOME / "bin/gq"), "dev", "--dir", str(folder / "data"), "--port-offset", str(offset)]

@@ -2,58 +2,13 @@
 
 from __future__ import annotations
 
-import ssl
 import sys
-from collections.abc import Iterator
-from dataclasses import dataclass
-from pathlib import Path
 from typing import Any
 
 import pytest
 
 import gq
-from harness import HOME, OFFSET, PATIENCE, Broker, dev_broker, eventually, run, working
-
-
-@dataclass
-class Secured:
-    broker: Broker
-    keys: Path
-    token: str
-
-    def app(self, queue: str = "shop", **options: Any) -> gq.App:
-        settings: dict[str, Any] = {
-            "url": self.broker.url,
-            "tls_ca": self.keys / "ca.crt",
-            "token": self.token,
-            **options,
-        }
-        return gq.App(queue, **settings)
-
-
-@pytest.fixture(scope="module")
-def secured(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Secured]:
-    keys = tmp_path_factory.mktemp("secured")
-    run(HOME / "scripts/make-certificates.sh", keys, "broker,127.0.0.1", "shop")
-    (keys / "admin.password").write_text("password-of-the-test")
-    authority, certificate, key = (str(keys / name) for name in ("ca.crt", "broker.crt", "broker.key"))
-    env = {
-        "GQ_PEER_IDENTITIES": "broker",
-        "GQ_SECURITY_MODE": "enforced",
-        "GQ_SECURITY_ADMIN_PASSWORD_FILE": str(keys / "admin.password"),
-        "GQ_LISTENERS_HTTP_TLS_CLIENT_AUTH": "optional",
-    }
-    for listener in ("GRPC", "RAFT", "RAFT_REPLICATED", "CONTROLLER", "HTTP", "KAFKA"):
-        settings = {"PROTOCOL": "tls", "TLS_CA_FILE": authority, "TLS_CERT_FILE": certificate, "TLS_KEY_FILE": key}
-        env |= {f"GQ_LISTENERS_{listener}_{name}": value for name, value in settings.items()}
-    tls = ssl.create_default_context(cafile=authority)
-    tls.load_cert_chain(certificate, key)
-    broker = Broker(OFFSET + 40, tls, {"GQ_TLS_CA": authority, "GQ_TLS_CERT": certificate, "GQ_TLS_KEY": key})
-    with dev_broker(broker.offset, keys, env):
-        broker.create_queue("shop")
-        broker.cli("gq-admin", "create-user", "shop", "--certificate")
-        broker.cli("gq-admin", "grant", "shop", "--operation=read,write", "--topic=shop", "--queue=shop", "--prefix")
-        yield Secured(broker, keys, broker.cli("gq-admin", "create-token", "shop"))
+from harness import HOME, PATIENCE, Secured, eventually, run, working
 
 
 def test_token_and_authority_come_from_the_environment(secured: Secured, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -125,9 +80,9 @@ def test_errors_name_what_to_change(secured: Secured) -> None:
 
 
 def test_worker_exits_when_its_token_becomes_invalid(secured: Secured) -> None:
-    tokens = [secured.token]
-    app = secured.app(token=lambda: tokens[-1])
-    invalidate = app.handler("invalidate")(lambda: tokens.append("revoked"))
+    token = secured.broker.api("POST", "/tokens", {"owner": "shop"})
+    app = secured.app(token=lambda: token["token"])
+    invalidate = app.handler("invalidate")(lambda: secured.broker.api("DELETE", f"/tokens/{token['id']}"))
     secured.app().enqueue(invalidate.type)
 
     with pytest.raises(gq.BrokerError, match="UNAUTHENTICATED"), working(app) as running:

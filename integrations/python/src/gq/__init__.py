@@ -15,8 +15,10 @@ from ._errors import (
     ResultTimeoutError,
     RetryError,
     TlsError,
+    TokenError,
     UnavailableError,
 )
+from ._grant import ClientCredentialsGrant
 from ._job import Job
 from ._models import Attempt, BatchResult, BatchStatus, JobOptions, JobState, JobStatus, NewJob, Schedule
 from ._settings import ClientOptions
@@ -33,6 +35,7 @@ __all__ = [
     "BatchStatus",
     "BrokerError",
     "Client",
+    "ClientCredentialsGrant",
     "ClientOptions",
     "GqError",
     "Handler",
@@ -52,6 +55,7 @@ __all__ = [
     "RetryError",
     "Schedule",
     "TlsError",
+    "TokenError",
     "UnavailableError",
     "Worker",
 ]

@@ -22,9 +22,10 @@ The first signal stops leasing and lets running jobs finish. A second one exits 
 
 _EPILOG = """\
 environment, unless the App sets these itself:
-  GQ_HTTP_URL   The brokers, separated by commas (default: ports 8081 to 8083 of 127.0.0.1).
-  GQ_TOKEN      A token from gq-admin create-token.
-  GQ_TLS_CA     The certificate authority of https brokers (default: the system's).
+  GQ_HTTP_URL     The brokers, separated by commas (default: ports 8081 to 8083 of 127.0.0.1).
+  GQ_TOKEN        A token from gq-admin create-token.
+  GQ_TOKEN_FILE   A file with a token or JWT, which may be rewritten. GQ_TOKEN takes precedence.
+  GQ_TLS_CA       The certificate authority of https brokers (default: the system's).
 
 examples:
   %(prog)s tasks

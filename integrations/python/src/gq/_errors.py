@@ -43,6 +43,10 @@ class TlsError(GqError):
     """The TLS handshake failed with every broker."""
 
 
+class TokenError(GqError):
+    """The identity provider rejected the request for a token. Raise it in a token function if no retry can help."""
+
+
 class JobError(GqError):
     """A job has no result to return. `status` is its last known status."""
 

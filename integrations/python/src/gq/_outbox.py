@@ -8,7 +8,7 @@ from collections.abc import Callable
 from typing import NamedTuple
 
 from ._codec import BODY_BYTES, ITEMS_MAX, Json, items_body, to_json
-from ._errors import BrokerError, TlsError, UnavailableError
+from ._errors import BrokerError, TlsError, TokenError, UnavailableError
 from ._lease import Lease
 from ._queue import MISSING, Queue
 from ._transport import LOG, Request, is_transient
@@ -107,7 +107,7 @@ class Outbox:
         )
         try:
             return [outcome.get("error") for outcome in (await transport.send(request))["items"]]
-        except (UnavailableError, TlsError) as error:
+        except (UnavailableError, TlsError, TokenError) as error:
             LOG.debug("settlements will be sent again cause=%s", error)
             return [{"retriable": True}] * len(batch)
         except BrokerError as error:

@@ -7,7 +7,7 @@ from collections.abc import Callable
 
 from ._codec import Json, to_json
 from ._dispatcher import Dispatcher
-from ._errors import GqError, NotFoundError, TlsError, UnavailableError
+from ._errors import GqError, NotFoundError, TlsError, TokenError, UnavailableError
 from ._lease import Lease
 from ._queue import MISSING, Queue
 from ._transport import LOG, Request
@@ -88,7 +88,7 @@ class Session:
         while self._drain_deadline is None:
             try:
                 await self._poll(self._lease or await self._connect())
-            except (NotFoundError, TlsError, UnavailableError) as error:
+            except (NotFoundError, TlsError, TokenError, UnavailableError) as error:
                 if self._is_fatal(error):
                     raise
                 if obstacle is not type(error):
@@ -104,7 +104,7 @@ class Session:
     def _is_fatal(self, error: GqError) -> bool:
         if isinstance(error, NotFoundError):
             return error.name not in MISSING
-        return isinstance(error, TlsError) and not self._connected_once
+        return isinstance(error, TlsError | TokenError) and not self._connected_once
 
     async def _connect(self) -> float:
         """Returns the queue's lease duration."""

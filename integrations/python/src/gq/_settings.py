@@ -5,13 +5,15 @@ from __future__ import annotations
 import ipaddress
 import os
 import ssl
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass, field
 from typing import TypeAlias, TypedDict
 
 from yarl import URL
 
 from ._codec import Duration, seconds
+from ._token_file import READ_INTERVAL, token_file_source
+from ._tokens import TokenFunction, TokenRefresher
 
 Path: TypeAlias = str | os.PathLike[str]
 
@@ -22,7 +24,8 @@ class ClientOptions(TypedDict, total=False):
     """The keyword arguments of Client, AsyncClient and App."""
 
     url: str | Sequence[str] | None
-    token: str | Callable[[], str] | None
+    token: str | TokenFunction | None
+    token_file: Path | None
     tls_ca: Path | None
     tls_cert: Path | None
     tls_key: Path | None
@@ -34,7 +37,7 @@ class ClientOptions(TypedDict, total=False):
 @dataclass(frozen=True)
 class Settings:
     urls: Sequence[str]
-    token: str | Callable[[], str] = field(repr=False)
+    token: str | TokenRefresher = field(repr=False)
     tls: ssl.SSLContext | None
     create_queue: bool
     request_timeout: float
@@ -44,7 +47,8 @@ class Settings:
 def resolve(
     *,
     url: str | Sequence[str] | None = None,
-    token: str | Callable[[], str] | None = None,
+    token: str | TokenFunction | None = None,
+    token_file: Path | None = None,
     tls_ca: Path | None = None,
     tls_cert: Path | None = None,
     tls_key: Path | None = None,
@@ -53,8 +57,8 @@ def resolve(
     retry_timeout: Duration = 30,
 ) -> Settings:
     urls = _parse_urls((os.environ.get("GQ_HTTP_URL") or DEFAULT_URLS) if url is None else url)
-    token = os.environ.get("GQ_TOKEN", "") if token is None else token
-    if token and any(each.scheme == "http" and not _is_loopback(each.host or "") for each in urls):
+    login = _login(token, token_file)
+    if login and not all(map(is_confidential, urls)):
         raise ValueError("A token is sent only over TLS or loopback. Use https in url or GQ_HTTP_URL.")
     encrypted = any(each.scheme == "https" for each in urls)
     if not encrypted and (tls_ca or tls_cert or tls_key):
@@ -63,7 +67,7 @@ def resolve(
         raise ValueError(f"request_timeout: {request_timeout} (expected: > 0)")
     return Settings(
         urls=[str(each).rstrip("/") for each in urls],
-        token=token if callable(token) else checked_token(token),
+        token=login,
         tls=_tls_context(tls_ca or os.environ.get("GQ_TLS_CA"), tls_cert, tls_key) if encrypted else None,
         create_queue=create_queue,
         request_timeout=seconds("request_timeout", request_timeout),
@@ -71,8 +75,17 @@ def resolve(
     )
 
 
-def checked_token(token: str) -> str:
-    token = token.strip()
+def _login(token: str | TokenFunction | None, token_file: Path | None) -> str | TokenRefresher:
+    if token is not None and token_file is not None:
+        raise ValueError("Set either token or token_file.")
+    if token is None and token_file is None:
+        token = os.environ.get("GQ_TOKEN")
+        token_file = None if token else os.environ.get("GQ_TOKEN_FILE") or None
+    if token_file is not None:
+        return TokenRefresher(token_file_source(token_file), READ_INTERVAL)
+    if callable(token):
+        return TokenRefresher(token)
+    token = (token or "").strip()
     if not (token.isascii() and token.isprintable()):
         raise ValueError("The token contains characters that no token has. Check token or GQ_TOKEN.")
     return token
@@ -91,11 +104,11 @@ def _parse_urls(given: str | Sequence[str]) -> list[URL]:
     return urls
 
 
-def _is_loopback(host: str) -> bool:
+def is_confidential(url: URL) -> bool:
     try:
-        return ipaddress.ip_address(host).is_loopback
+        return url.scheme == "https" or ipaddress.ip_address(url.host or "").is_loopback
     except ValueError:
-        return host == "localhost"
+        return url.host == "localhost"
 
 
 def _tls_context(authority: Path | None, certificate: Path | None, key: Path | None) -> ssl.SSLContext:

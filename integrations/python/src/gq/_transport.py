@@ -18,7 +18,8 @@ from yarl import URL
 from ._codec import Json, present
 from ._errors import BrokerError, NotFoundError, TlsError, UnavailableError
 from ._io import io_thread
-from ._settings import Settings, checked_token
+from ._settings import Settings
+from ._tokens import NoTokenError
 
 LOG = logging.getLogger("gq")
 
@@ -57,6 +58,7 @@ class _AttemptError(Exception):
     retry_after: float = 0
     throttled: bool = False
     tls: bool = False
+    no_token: bool = False
 
 
 class Transport:
@@ -83,7 +85,8 @@ class Transport:
             pause = max(backoff * random.uniform(0.5, 1), retry_after)
             if time.monotonic() + pause > deadline:
                 advice = " Check that gq is running, and url or GQ_HTTP_URL, which needs https for TLS."
-                error = UnavailableError(f"No broker served the request ({reasons}).{'' if retry_after else advice}")
+                explained = retry_after or any(failure.no_token for failure in failures.values())
+                error = UnavailableError(f"No broker served the request ({reasons}).{'' if explained else advice}")
                 error.retry_after = retry_after
                 raise error
             if not warned and max(backoff, pause) >= 1:
@@ -101,7 +104,7 @@ class Transport:
             except _AttemptError as failure:
                 LOG.debug("request failed url=%s path=%s cause=%s", urls[index], request.path, failure.reason)
                 failures[urls[index]] = failure
-                if failure.throttled:
+                if failure.throttled or failure.no_token:
                     break
                 if self._current == index:
                     self._current = (index + 1) % len(urls)
@@ -113,23 +116,27 @@ class Transport:
         return None
 
     async def _attempt(self, url: str, request: Request) -> Json:
-        token = await self._token()
+        tokens = self.settings.token
+        if isinstance(tokens, str):
+            return await self._exchange(url, request, tokens)
+        timeout = request.request_timeout or self.settings.request_timeout
         try:
-            return await self._exchange(url, request, token)
+            token = await tokens.get(timeout)
+            try:
+                return await self._exchange(url, request, token)
+            except BrokerError as error:
+                if error.name not in ("LOGIN_EXPIRED", "UNAUTHENTICATED"):
+                    raise
+                tokens.reject(token)
+                if (renewed := await tokens.get(timeout)) == token:
+                    raise
+            return await self._exchange(url, request, renewed)
+        except NoTokenError as error:
+            raise _AttemptError(f"cannot obtain a token: {error}", no_token=True) from None
         except BrokerError as error:
-            # A token that expires during a long poll ends it, and the source then has a new one.
-            if error.name != "UNAUTHENTICATED" or (renewed := await self._token()) == token:
+            if error.name != "LOGIN_EXPIRED":
                 raise
-        return await self._exchange(url, request, renewed)
-
-    async def _token(self) -> str:
-        source = self.settings.token
-        if not callable(source):
-            return source
-        try:
-            return checked_token(await asyncio.to_thread(source))
-        except Exception as error:
-            raise _AttemptError(f"the token function raised {type(error).__name__}: {error}") from error
+            raise _AttemptError("the token has expired, and its source has no valid one yet", no_token=True) from None
 
     async def _exchange(self, url: str, request: Request, token: str) -> Json:
         headers = {"Content-Type": "application/json"}
@@ -176,7 +183,8 @@ def _parse(response: aiohttp.ClientResponse, body: bytes) -> Json:
         if response.status < HTTPStatus.MULTIPLE_CHOICES:
             return document
         if response.content_type == "application/problem+json" and "retriable" in document:
-            if not is_transient(document):
+            # Repeating a request with the same expired token cannot succeed.
+            if not is_transient(document) or document["name"] == "LOGIN_EXPIRED":
                 raise _rejection(response.status, document)
             reason = f"{document['name']}: {document['detail']}"
             raise _AttemptError(reason, document["outcome_unknown"], retry_after, throttled)
@@ -189,6 +197,10 @@ def is_transient(problem: Json) -> bool:
 
 
 def _rejection(status: int, problem: Json) -> BrokerError:
-    advice = {"UNAUTHENTICATED": "set token or GQ_TOKEN to a valid token", "HTTP_ACCESS_DENIED": problem["hint"]}
+    advice = {
+        "UNAUTHENTICATED": "provide a valid token in token, token_file, GQ_TOKEN or GQ_TOKEN_FILE",
+        "LOGIN_EXPIRED": "a fixed token is not refreshed, so use token_file, GQ_TOKEN_FILE or a token function",
+        "HTTP_ACCESS_DENIED": problem["hint"],
+    }
     detail = problem["detail"] + (f" ({advice[problem['name']]})" if problem["name"] in advice else "")
     return (NotFoundError if status == HTTPStatus.NOT_FOUND else BrokerError)(problem["code"], problem["name"], detail)
