@@ -37,7 +37,7 @@ work=$(mktemp -d) tests=
 trap '[ -z "$tests" ] || kill -KILL -- "-$tests" 2> /dev/null || true
   [ ! -d "$work/cluster" ] || "$GQ_ROOT/scripts/stop-cluster.sh" --dir "$work/cluster" > /dev/null 2>&1 || true
   rm -rf "$work"' EXIT
-unset GQ_HTTP_URL GQ_BOOTSTRAP GQ_TOKEN GQ_TLS_CA
+unset GQ_HTTP_URL GQ_BOOTSTRAP GQ_TOKEN GQ_TOKEN_FILE GQ_TLS_CA
 export npm_config_prefer_offline=true npm_config_audit=false npm_config_fund=false
 
 cp -R "$GQ_ROOT/integrations/node/test/." "$work"

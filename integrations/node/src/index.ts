@@ -15,6 +15,8 @@ export { type JobCounts, type ListOptions, Queue } from './queue.js';
 export { type NewSchedule, type Schedule, Schedules } from './schedules.js';
 export type { Logger, QueueOptions, TlsOptions } from './settings.js';
 export type { BatchCounts, BatchStatus, JobState, JobStatus } from './status.js';
+export { type ClientCredentialsOptions, clientCredentialsGrant } from './tokens/grant.js';
+export type { TokenSource } from './tokens/source.js';
 export type { AnyJobs, JobType, PayloadOf, ResultOf } from './types.js';
 export type { Handlers, Job } from './worker/job.js';
 export { Worker, type WorkerOptions } from './worker/worker.js';

@@ -1,12 +1,17 @@
 import { readFileSync } from 'node:fs';
 import { checkInteger, checkOptions, invalid, TIMER_MS_MAX } from './checks.js';
 import { messageOf } from './errors.js';
+import { READ_INTERVAL_MS, tokenFileSource } from './tokens/file.js';
+import { TokenRefresher } from './tokens/refresher.js';
+import { cleanToken, type TokenSource } from './tokens/source.js';
 
 export interface QueueOptions {
   /** The brokers' HTTP addresses, tried in order. The default is `GQ_HTTP_URL`, or ports 8081 to 8083 on 127.0.0.1. */
   urls?: string | readonly string[];
-  /** A function is called before every request, so it should cache its token. The default is `GQ_TOKEN`. */
-  token?: string | (() => string | Promise<string>);
+  /** A function is called at first use, and then in the background before its token expires. The default is `GQ_TOKEN`. */
+  token?: string | TokenSource;
+  /** A file with the token, which is read at least every 5 seconds. The default is `GQ_TOKEN_FILE`. */
+  tokenFile?: string;
   tls?: TlsOptions;
   /** How long a call is retried during an outage. The default is 30,000. */
   retryForMs?: number;
@@ -33,7 +38,7 @@ export interface Logger {
 /** @internal */
 export interface Settings {
   urls: URL[];
-  token: QueueOptions['token'];
+  token: string | TokenRefresher | undefined;
   tls: { ca?: Buffer; cert?: Buffer; key?: Buffer };
   retryForMs: number;
   create: boolean;
@@ -46,13 +51,14 @@ const log = (message: string) => console.error('gq: %s', message);
 
 /** @internal Applies the environment and the defaults. */
 export function settingsOf(options: QueueOptions): Settings {
-  checkOptions(options, ['urls', 'token', 'tls', 'retryForMs', 'create', 'logger']);
+  checkOptions(options, ['urls', 'token', 'tokenFile', 'tls', 'retryForMs', 'create', 'logger']);
   checkInteger('retryForMs', options.retryForMs, 0, TIMER_MS_MAX);
   const urls = parseUrls(options.urls ?? (process.env.GQ_HTTP_URL || DEFAULT_URLS));
-  const token = options.token ?? (process.env.GQ_TOKEN || undefined);
+  const logger = options.logger ?? { info: log, warn: log };
+  const token = tokenOf(options, logger);
   for (const url of urls.filter(({ protocol }) => protocol === 'http:')) {
     if (options.tls) throw invalid('urls', url.origin, 'https, because the option tls is set');
-    if (token && !LOOPBACK.test(url.hostname)) {
+    if (token && !isConfidential(url)) {
       throw invalid('urls or GQ_HTTP_URL', url.origin, 'https, because a token must not cross a network unencrypted');
     }
   }
@@ -62,8 +68,27 @@ export function settingsOf(options: QueueOptions): Settings {
     tls: urls.some(({ protocol }) => protocol === 'https:') ? tlsOf(options.tls ?? {}) : {},
     retryForMs: options.retryForMs ?? 30_000,
     create: options.create ?? true,
-    logger: options.logger ?? { info: log, warn: log },
+    logger,
   };
+}
+
+/** @internal Whether a secret may be sent to the URL. */
+export function isConfidential({ protocol, hostname }: URL): boolean {
+  return protocol === 'https:' || (protocol === 'http:' && LOOPBACK.test(hostname));
+}
+
+function tokenOf({ token, tokenFile }: QueueOptions, logger: Logger): Settings['token'] {
+  if (token !== undefined && tokenFile !== undefined) throw new TypeError('Set either the option token or tokenFile.');
+  if (token === undefined && tokenFile === undefined) {
+    token = process.env.GQ_TOKEN || undefined;
+    tokenFile = token ? undefined : process.env.GQ_TOKEN_FILE || undefined;
+  }
+  if (tokenFile !== undefined) return new TokenRefresher(tokenFileSource(tokenFile), logger, READ_INTERVAL_MS);
+  if (typeof token === 'function') return new TokenRefresher(token, logger);
+  if (token === undefined) return undefined;
+  const clean = cleanToken(token);
+  if (!clean) throw new TypeError('The option token or GQ_TOKEN must consist of printable ASCII characters.');
+  return clean;
 }
 
 function parseUrls(urls: string | readonly string[]): URL[] {
@@ -99,7 +124,8 @@ function caOfEnvironment(): Buffer | undefined {
   }
 }
 
-function pem(name: string, value: string | Uint8Array | undefined): Buffer | undefined {
+/** @internal */
+export function pem(name: string, value: string | Uint8Array | undefined): Buffer | undefined {
   if (value === undefined) return undefined;
   const bytes = Buffer.from(value);
   if (!bytes.includes('-----BEGIN')) throw new TypeError(`The option ${name} must be the contents of a PEM file.`);

@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Agent } from 'undici';
-import { GqError, messageOf } from './errors.js';
+import { GqError, hasCode, messageOf } from './errors.js';
 import type { Settings } from './settings.js';
+import { noToken } from './tokens/source.js';
 import type * as wire from './wire.js';
 
 export interface Request {
@@ -55,16 +56,17 @@ export class Transport {
       if ((!error.retriable && error.code !== 'TLS_FAILED') || (outcomeUnknown && request.atMostOnce)) {
         throw summary([error], outcomeUnknown);
       }
-      const throttled = error.status === 429;
-      if (!throttled) {
+      // Another broker would not help.
+      const stays = error.status === 429 || error.code === 'TOKEN_FAILED';
+      if (!stays) {
         const next = (index + 1) % urls.length;
         if (this.#current === index) this.#current = next;
         index = next;
       }
-      if (throttled || attempt % urls.length === 0) {
+      if (stays || attempt % urls.length === 0) {
         const backoffMs = Math.min(BACKOFF_MS_MAX, 25 * 2 ** (attempt / urls.length)) * (0.5 + Math.random() / 2);
         const pauseMs = Math.max(error.retryAfterMs, backoffMs);
-        const failures = throttled ? [error] : [...errors.values()];
+        const failures = stays ? [error] : [...errors.values()];
         if (performance.now() + pauseMs > deadline || !failures.some(({ retriable }) => retriable)) {
           throw summary(failures, outcomeUnknown);
         }
@@ -74,40 +76,44 @@ export class Transport {
   }
 
   close(): Promise<void> {
+    const { token } = this.#settings;
+    if (typeof token === 'object') token.close();
     return this.#agent.destroy();
   }
 
   async #attempt(url: URL, request: Request): Promise<Outcome> {
-    request.signal?.throwIfAborted();
-    const timeoutMs = request.timeoutMs ?? RESPONSE_MS;
-    const controller = new AbortController();
-    const abort = () => controller.abort(request.signal?.reason);
-    const timer = setTimeout(() => controller.abort(new Error(`no response within ${timeoutMs} ms`)), timeoutMs);
-    request.signal?.addEventListener('abort', abort);
-    // Neither a token function nor undici's connection attempt ends when the signal is aborted.
-    const aborted = new Promise<never>((_, reject) => {
-      controller.signal.addEventListener('abort', () => reject(controller.signal.reason));
-    });
     try {
-      const authorization = await Promise.race([this.#authorization(), aborted]).catch((cause) => {
-        throw new GqError('TOKEN_FAILED', `The option token or GQ_TOKEN failed: ${messageOf(cause)}`, { cause });
-      });
-      return { value: await Promise.race([this.#exchange(url, request, authorization, controller.signal), aborted]) };
+      return { value: await this.#withToken(request, (token) => this.#timedExchange(url, request, token)) };
     } catch (error) {
       request.signal?.throwIfAborted();
       return { error: error instanceof GqError ? error : this.#connectionError(url, error) };
-    } finally {
-      clearTimeout(timer);
-      request.signal?.removeEventListener('abort', abort);
     }
   }
 
-  async #authorization(): Promise<string | undefined> {
-    const { token } = this.#settings;
-    if (token === undefined) return undefined;
-    const value = (typeof token === 'function' ? await token() : token).trim();
-    if (!/^[!-~]+$/.test(value)) throw new TypeError('A token must consist of printable ASCII characters.');
-    return `Bearer ${value}`;
+  /** Repeats the exchange once if the broker rejects the token, and the source then has another one. */
+  async #withToken(request: Request, exchange: (token?: string) => Promise<unknown>): Promise<unknown> {
+    const tokens = this.#settings.token;
+    if (typeof tokens !== 'object') return exchange(tokens);
+    const next = () =>
+      within(request, () => tokens.get()).catch((error) => {
+        throw error instanceof GqError ? error : noToken(messageOf(error));
+      });
+    const token = await next();
+    return exchange(token)
+      .catch(async (error) => {
+        if (!hasCode(error, 'LOGIN_EXPIRED', 'UNAUTHENTICATED')) throw error;
+        tokens.reject(token);
+        const renewed = await next();
+        if (renewed === token) throw error;
+        return exchange(renewed);
+      })
+      .catch((error) => {
+        throw hasCode(error, 'LOGIN_EXPIRED') ? noToken('it has expired, and its source has no valid one yet') : error;
+      });
+  }
+
+  #timedExchange(url: URL, request: Request, token: string | undefined): Promise<unknown> {
+    return within(request, (signal) => this.#exchange(url, request, token && `Bearer ${token}`, signal));
   }
 
   async #exchange(
@@ -144,15 +150,40 @@ export class Transport {
   }
 }
 
+/** Applies the request's timeout and signal. Neither the wait for a token nor undici's connection attempt observes one. */
+async function within<Value>(request: Request, step: (signal: AbortSignal) => Promise<Value>): Promise<Value> {
+  request.signal?.throwIfAborted();
+  const timeoutMs = request.timeoutMs ?? RESPONSE_MS;
+  const controller = new AbortController();
+  const abort = () => controller.abort(request.signal?.reason);
+  const timer = setTimeout(() => controller.abort(new Error(`no response within ${timeoutMs} ms`)), timeoutMs);
+  request.signal?.addEventListener('abort', abort);
+  const aborted = new Promise<never>((_, reject) => {
+    controller.signal.addEventListener('abort', () => reject(controller.signal.reason));
+  });
+  try {
+    return await Promise.race([step(controller.signal), aborted]);
+  } finally {
+    clearTimeout(timer);
+    request.signal?.removeEventListener('abort', abort);
+  }
+}
+
 export function errorOf(problem: wire.Problem, retryAfterMs = 0): GqError {
   // The batcher has isolated a rejected item, so its index in the request means nothing to the user.
   return new GqError(problem.name, problem.detail.replace(/^item 0: |(?<=^The field ')items\.0\./, ''), {
     status: problem.status,
-    // A queue cannot be created with its usual number of replicas while a broker is down.
-    retriable: problem.retriable || problem.outcome_unknown || problem.name === 'INVALID_REPLICAS',
+    retriable: isTransient(problem),
     outcomeUnknown: problem.outcome_unknown,
     retryAfterMs,
   });
+}
+
+function isTransient({ name, retriable, outcome_unknown }: wire.Problem): boolean {
+  // Repeating a request with the same expired token cannot succeed.
+  if (name === 'LOGIN_EXPIRED') return false;
+  // A queue cannot be created with its usual number of replicas while a broker is down.
+  return retriable || outcome_unknown || name === 'INVALID_REPLICAS';
 }
 
 /** The response of a proxy, or of a server that is no broker. */
@@ -168,8 +199,9 @@ function foreignError(url: URL, status: number, retryAfterMs: number): GqError {
 const ADVICE: Record<string, string> = {
   BAD_RESPONSE: 'Check the option urls or GQ_HTTP_URL.',
   CONNECTION_FAILED: 'Check that a broker is running, and the option urls or GQ_HTTP_URL, which needs https for TLS.',
+  LOGIN_EXPIRED: 'A fixed token is not refreshed, so use the option tokenFile, GQ_TOKEN_FILE or a token function.',
   TLS_FAILED: 'Check the option tls or GQ_TLS_CA, and that the listener uses TLS.',
-  UNAUTHENTICATED: 'Check the option token or GQ_TOKEN.',
+  UNAUTHENTICATED: 'Check the option token or tokenFile, or GQ_TOKEN or GQ_TOKEN_FILE.',
 };
 
 /** Reports every broker's failure under the code of the most specific one. */

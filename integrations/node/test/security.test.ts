@@ -1,40 +1,18 @@
 import assert from 'node:assert/strict';
-import { readFileSync, writeFileSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { readFileSync } from 'node:fs';
 import { after, before, describe, test } from 'node:test';
-import { BOOTSTRAP, connect, startBroker, URL } from './support/broker.js';
-import { Process, run } from './support/processes.js';
-
-const urls = URL.replace('http:', 'https:');
-const CA = resolve('keys/ca.crt');
+import { connect, URL } from './support/broker.js';
+import { Process } from './support/processes.js';
+import { admin, CA, startSecuredBroker, urls } from './support/secured.js';
 
 describe('an enforced broker with TLS', () => {
-  const admin = (command: string) =>
-    run('bin/gq-admin', command.split(' '), {
-      ...BOOTSTRAP,
-      GQ_TLS_CA: CA,
-      GQ_USER: 'admin',
-      GQ_PASSWORD_FILE: 'password',
-    });
   let broker: Process;
   let ca: Buffer;
   let token: string;
 
   before(async () => {
-    writeFileSync('password', 'correct horse battery staple\n');
-    await run('scripts/make-certificates.sh', ['keys', 'broker,127.0.0.1', 'shop']);
+    broker = await startSecuredBroker();
     ca = readFileSync(CA);
-    const tls = ['protocol=tls', 'tls.cert_file=keys/broker.crt', 'tls.key_file=keys/broker.key', `tls.ca_file=${CA}`];
-    broker = await startBroker([
-      ...['grpc', 'raft', 'raft_replicated', 'controller', 'http'].flatMap((name) =>
-        tls.map((s) => `listeners.${name}.${s}`),
-      ),
-      'listeners.grpc.tls.client_auth=optional',
-      'listeners.http.tls.client_auth=optional',
-      'peer_identities=broker',
-      'security.mode=enforced',
-      'security.admin_password_file=password',
-    ]);
     await Promise.all([admin('create-user shop --certificate'), admin('create-queue mails --jobs --partitions 2')]);
     [token] = await Promise.all([
       admin('create-token shop'),
@@ -66,17 +44,14 @@ describe('an enforced broker with TLS', () => {
     assert.equal((await connect(t, 'mails', { urls, tls }).enqueue('other')).created, true);
   });
 
-  test('settles a job once the token function returns a valid token again', async (t) => {
-    let rejections = 0;
-    const queue = connect(t, 'mails', { urls, tls: { ca }, token: async () => (rejections-- > 0 ? 'expired' : token) });
-    const producer = connect(t, 'mails', { urls, tls: { ca }, token });
-    queue.work({
-      rotate({ attempt }) {
-        rejections = 4;
-        return attempt;
-      },
-    });
-    assert.equal(await (await producer.enqueue('rotate')).result(), 1);
+  test('calls the token function again after a failure or a rejection', async (t) => {
+    let calls = 0;
+    async function source() {
+      if (++calls === 1) throw new Error('The provider is down.');
+      return calls === 2 ? 'revoked' : token;
+    }
+    assert.equal((await connect(t, 'mails', { urls, tls: { ca }, token: source }).enqueue('other')).created, true);
+    assert.equal(calls, 3);
   });
 
   test('names the setting that is missing or wrong', async (t) => {

@@ -78,7 +78,7 @@ export class Poller {
   }
 
   async #recover(error: unknown): Promise<void> {
-    const outage = (error instanceof GqError && error.retriable) || hasCode(error, 'UNKNOWN_QUEUE', 'TOKEN_FAILED');
+    const outage = (error instanceof GqError && error.retriable) || hasCode(error, 'UNKNOWN_QUEUE');
     if (!outage && !this.#succeeded) throw error;
     const now = performance.now();
     if (this.#loggedAt === undefined || now - this.#loggedAt >= LOG_INTERVAL_MS) {
