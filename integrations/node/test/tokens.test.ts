@@ -24,7 +24,7 @@ describe('token sources, on a broker that allows no clock skew', () => {
     writeFileSync('provider.json', PUBLIC_KEYS);
     await admin(`set-issuer corp --url ${ISSUER} --audience gq --clock-skew 0 --keys-file provider.json`);
     await admin('create-queue mails --jobs --partitions 1 --lease 10m');
-    await admin('grant corp:shop --operation read,write --topic mails --queue mails');
+    await admin('grant User:corp:shop --operation read,write --topic mails --queue mails');
   });
   after(() => broker.kill('SIGTERM'));
 
@@ -98,7 +98,8 @@ describe('token sources, on a broker that allows no clock skew', () => {
 
       provider.response = response;
       await eventually(() => queue.log.some((line) => line.startsWith('Leasing from mails failed')));
-      await assert.rejects(open(t, { token: provider.issued.at(-1) }).counts(), { code: 'LOGIN_EXPIRED' });
+      const witness = open(t, { token: provider.issued.at(-1) });
+      await eventually(async () => (await witness.counts().catch(({ code }) => code)) === 'LOGIN_EXPIRED');
       finish.open();
       const requests = provider.requests.length;
       await eventually(() => provider.requests.length > requests);

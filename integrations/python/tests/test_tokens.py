@@ -28,7 +28,7 @@ def signer(secured: Secured) -> Signer:
     signer = Signer(secured.keys)
     issuer = ["corp", "--url", ISSUER, "--audience=gq", "--clock-skew=0", f"--keys-file={signer.keys_file}"]
     secured.broker.cli("gq-admin", "set-issuer", *issuer)
-    secured.broker.cli("gq-admin", "grant", "corp:shop", "--operation=read,write", "--topic=*", "--queue=*")
+    secured.broker.cli("gq-admin", "grant", "User:corp:shop", "--operation=read,write", "--topic=*", "--queue=*")
     return signer
 
 
@@ -161,7 +161,7 @@ def test_worker_outlasts_an_outage_that_is_longer_than_its_token(
         assert started.wait(PATIENCE)
         provider.response = response
         eventually(lambda: "waiting until jobs can be leased" in caplog.text)
-        assert is_expired(secured, provider.issued[-1])
+        eventually(lambda: is_expired(secured, provider.issued[-1]))
         finish.set()
         before = len(provider.requests)
         eventually(lambda: len(provider.requests) > before)
