@@ -1,5 +1,6 @@
 package io.gq.spring;
 
+import io.gq.client.ClientCredentialsGrant;
 import io.gq.client.ClientTls;
 import io.gq.client.Credentials;
 import io.gq.client.GqClient;
@@ -9,6 +10,7 @@ import java.io.InputStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.springframework.util.StringUtils;
@@ -29,12 +31,24 @@ final class ClientSetup {
         }
         if (StringUtils.hasLength(properties.token())) {
             builder.credentials(Credentials.token(properties.token().strip()));
+        } else if (properties.tokenFile() != null) {
+            builder.credentials(Credentials.tokenFile(properties.tokenFile()));
+        } else if (properties.oauth().active()) {
+            builder.credentials(Credentials.bearer(grant(properties.oauth())));
         } else if (StringUtils.hasLength(properties.user())) {
             Path file = properties.passwordFile();
             String password = file == null ? Objects.requireNonNull(properties.password()) : readPassword(file);
             builder.credentials(Credentials.password(properties.user(), password));
         }
         return builder;
+    }
+
+    private static ClientCredentialsGrant grant(GqProperties.Oauth oauth) {
+        ClientCredentialsGrant grant = ClientCredentialsGrant.of(oauth.tokenUrl(), oauth.clientId(), oauth.clientSecret());
+        for (Map.Entry<String, String> parameter : oauth.parameters().entrySet()) {
+            grant = grant.with(parameter.getKey(), parameter.getValue());
+        }
+        return oauth.ca() == null ? grant : grant.trusting(oauth.ca());
     }
 
     /** An error does not repeat the file's name, which may be the password itself, given by mistake. */

@@ -20,7 +20,9 @@ import org.springframework.util.StringUtils;
  *
  * @param bootstrap Brokers to contact first, each as host:port. The default is 127.0.0.1, with the ports 9092 to 9094.
  * @param tls TLS settings.
- * @param token API token. It takes precedence over a user and password.
+ * @param token API token. It takes precedence over every other login.
+ * @param tokenFile File with a token or JWT, which is read again when it changes. It takes precedence over gq.oauth and a password.
+ * @param oauth Login with OAuth's client-credentials grant. It takes precedence over a password.
  * @param user User to log in as, with a password or a password file.
  * @param password Password of the user.
  * @param passwordFile File that contains the password of the user.
@@ -35,6 +37,8 @@ public record GqProperties(
         @DefaultValue List<String> bootstrap,
         @DefaultValue Tls tls,
         @Nullable String token,
+        @Nullable Path tokenFile,
+        @DefaultValue Oauth oauth,
         @Nullable String user,
         @Nullable String password,
         @Nullable Path passwordFile,
@@ -59,7 +63,8 @@ public record GqProperties(
         queues.keySet().forEach(name -> JobQueues.checkName("gq.queues", name));
         checkTime("gq.call-timeout", callTimeout, Duration.ofMillis(1));
         int passwords = (StringUtils.hasLength(password) ? 1 : 0) + (passwordFile == null ? 0 : 1);
-        if (!StringUtils.hasLength(token) && passwords != (StringUtils.hasLength(user) ? 1 : 0)) {
+        boolean usesToken = StringUtils.hasLength(token) || tokenFile != null || oauth.active();
+        if (!usesToken && passwords != (StringUtils.hasLength(user) ? 1 : 0)) {
             throw new IllegalArgumentException(
                     "To log in with a password, set gq.user and either gq.password or gq.password-file.");
         }
@@ -87,6 +92,43 @@ public record GqProperties(
 
         boolean active() {
             return enabled == null ? ca != null || cert != null : enabled;
+        }
+    }
+
+    /**
+     * The client obtains JWTs from an identity provider, and refreshes them before they expire.
+     *
+     * @param tokenUrl Token endpoint of the identity provider. It needs https, except on loopback.
+     * @param clientId Client id at the identity provider.
+     * @param clientSecret Secret of that client.
+     * @param parameters Further fields of the token request, such as scope, audience or resource.
+     * @param ca PEM file with certificate authorities that verify the provider, in addition to the system's trust store.
+     */
+    public record Oauth(
+            @DefaultValue("") String tokenUrl,
+            @DefaultValue("") String clientId,
+            @DefaultValue("") String clientSecret,
+            @DefaultValue Map<String, String> parameters,
+            @Nullable Path ca) {
+
+        public Oauth {
+            parameters = Map.copyOf(parameters);
+            List<String> required = List.of(tokenUrl, clientId, clientSecret);
+            boolean requested = required.stream().anyMatch(StringUtils::hasLength) || !parameters.isEmpty() || ca != null;
+            if (requested && required.contains("")) {
+                throw new IllegalArgumentException(
+                        "To log in with OAuth, set gq.oauth.token-url, gq.oauth.client-id and gq.oauth.client-secret.");
+            }
+        }
+
+        boolean active() {
+            return !tokenUrl.isEmpty();
+        }
+
+        /** Leaves out the secret. */
+        @Override
+        public String toString() {
+            return "Oauth[clientId=" + clientId + "]";
         }
     }
 

@@ -18,7 +18,8 @@ final class Problems {
         }
         String hint = switch (call.code()) {
             case BROKER_UNAVAILABLE -> "check that the brokers are running, and gq.bootstrap and gq.tls";
-            case UNAUTHENTICATED -> "check gq.token, or gq.user and its password";
+            case UNAUTHENTICATED -> "check gq.token, gq.token-file, gq.oauth, or gq.user and its password";
+            case LOGIN_EXPIRED -> "check that gq.token-file or the provider in gq.oauth supplies a valid token";
             default -> call.hint();
         };
         return call.code() + ": " + call.getMessage() + (hint.isEmpty() ? "" : " (" + hint + ")");

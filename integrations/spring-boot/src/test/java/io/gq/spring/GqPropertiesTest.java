@@ -64,12 +64,42 @@ class GqPropertiesTest {
     }
 
     @Test
+    void shouldBindATokenFileAndAGrantWithoutShowingTheSecret() {
+        GqProperties properties = fromEnvironment(Map.of(
+                "GQ_TOKEN_FILE", "/keys/shop.jwt",
+                "GQ_OAUTH_TOKEN_URL", "https://login.example.com/token",
+                "GQ_OAUTH_CLIENT_ID", "shop",
+                "GQ_OAUTH_CLIENT_SECRET", "5ec2e7",
+                "GQ_OAUTH_PARAMETERS_SCOPE", "gq jobs"));
+
+        assertThat(properties.token()).isNull();
+        assertThat(properties.tokenFile()).isEqualTo(Path.of("/keys/shop.jwt"));
+        assertThat(properties.oauth())
+                .isEqualTo(new GqProperties.Oauth(
+                        "https://login.example.com/token", "shop", "5ec2e7", Map.of("scope", "gq jobs"), null));
+        assertThat(properties + " " + properties.oauth()).doesNotContain("5ec2e7");
+    }
+
+    @Test
+    void shouldRejectATokenUrlThatWouldExposeTheSecret() {
+        Applications.withoutBroker()
+                .withPropertyValues(
+                        "gq.oauth.token-url=http://login.invalid/token",
+                        "gq.oauth.client-id=shop",
+                        "gq.oauth.client-secret=secret123")
+                .run(context -> assertThat(Failures.chain(context.getStartupFailure()))
+                        .anyMatch(failure -> failure.toString().contains("an https URL"))
+                        .noneMatch(failure -> failure.toString().contains("secret123")));
+    }
+
+    @Test
     void shouldTreatEmptyVariablesAsAbsent() {
         GqProperties properties = fromEnvironment(
-                Map.of("GQ_BOOTSTRAP", "", "GQ_TOKEN", "", "GQ_USER", "", "GQ_PASSWORD_FILE", "", "GQ_TLS_CA", ""));
+                Map.of("GQ_BOOTSTRAP", "", "GQ_TOKEN", "", "GQ_TOKEN_FILE", "", "GQ_USER", "", "GQ_PASSWORD_FILE", "", "GQ_TLS_CA", ""));
 
         assertThat(properties.bootstrap()).isEqualTo(fromEnvironment(Map.of()).bootstrap());
         assertThat(properties.passwordFile()).isNull();
+        assertThat(properties.tokenFile()).isNull();
         assertThat(properties.tls().active()).isFalse();
     }
 
@@ -122,6 +152,8 @@ class GqPropertiesTest {
             gq.tls.ca=missing.crt           | missing.crt
             gq.user=shop                    | either gq.password or gq.password-file
             gq.password=secret123           | set gq.user
+            gq.oauth.client-id=shop         | set gq.oauth.token-url, gq.oauth.client-id and gq.oauth.client-secret
+            gq.oauth.parameters.scope=gq    | set gq.oauth.token-url
             gq.token=secret123              | must have the form gq_ID_SECRET
             """)
     void shouldRejectInvalidProperty(String property, String message) {

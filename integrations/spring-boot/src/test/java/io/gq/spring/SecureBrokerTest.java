@@ -15,9 +15,11 @@ import io.gq.core.security.Resource;
 import io.gq.core.security.User;
 import io.gq.junit.GqBroker;
 import io.gq.testing.TestCertificates;
+import io.gq.testing.TestProvider;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -49,6 +51,8 @@ class SecureBrokerTest {
     private static Path passwordFile;
     private static Path passwordFileWithBom;
     private static String token;
+    private static TestProvider provider;
+    private static Path jwtFile;
 
     static class Greeter {
         @JobHandler("greet")
@@ -62,6 +66,8 @@ class SecureBrokerTest {
         certificates = TestCertificates.make(directory, "broker", "billing");
         passwordFile = Files.writeString(directory.resolve("password"), PASSWORD + "\r\n");
         passwordFileWithBom = Files.writeString(directory.resolve("bom"), "\uFEFF" + PASSWORD);
+        provider = new TestProvider(InstantSource.system());
+        jwtFile = Files.writeString(directory.resolve("jwt"), provider.token("shop") + "\n");
         List<String> settings = new ArrayList<>(List.of(
                 "groups.shards=1",
                 "peer_identities=broker",
@@ -83,7 +89,8 @@ class SecureBrokerTest {
             admin.jobs("jobs").create(1);
             admin.security().createUser(User.named("shop"), PASSWORD);
             admin.security().createUser(User.named("web"), PASSWORD);
-            for (String user : List.of("shop", "billing")) {
+            admin.security().issuers().put(provider.issuer("corp"));
+            for (String user : List.of("shop", "billing", "corp:shop")) {
                 admin.security()
                         .createAcls(List.of(
                                 Acl.allow(user, Operation.READ, Resource.group("jobs")),
@@ -101,6 +108,7 @@ class SecureBrokerTest {
     @AfterAll
     static void stop() {
         broker.close();
+        provider.close();
     }
 
     private static ApplicationContextRunner application(String... login) {
@@ -109,9 +117,20 @@ class SecureBrokerTest {
                 .withPropertyValues(login);
     }
 
+    private static String[] grant(String secret) {
+        return new String[] {
+            "gq.oauth.token-url=" + provider.tokenUrl(),
+            "gq.oauth.client-id=shop",
+            "gq.oauth.client-secret=" + secret,
+            "gq.oauth.parameters.scope=gq"
+        };
+    }
+
     static Stream<List<String>> logins() {
         return Stream.of(
                 List.of("gq.token=" + token, "gq.user=ignored"),
+                List.of("gq.token-file=" + jwtFile, "gq.user=ignored"),
+                List.of(grant(TestProvider.SECRET)),
                 List.of("gq.user=shop", "gq.password=" + PASSWORD),
                 List.of("gq.user=shop", "gq.password-file=" + passwordFile),
                 List.of("gq.user=shop", "gq.password-file=" + passwordFileWithBom),
@@ -161,6 +180,44 @@ class SecureBrokerTest {
                                     .hasSize(2)
                                     .allMatch(detail -> detail.toString().contains("gq.user and its password")));
                 });
+    }
+
+    @Test
+    void shouldReportAWrongClientSecretWithoutShowingIt(CapturedOutput log) {
+        application(grant("mistyped-secret")).withBean(Greeter.class).run(context -> {
+            HealthIndicator indicator = context.getBean(HealthIndicator.class);
+
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(indicator.health().toString())
+                            .contains("invalid_client", "gq.oauth")
+                            .doesNotContain("mistyped-secret"));
+            assertThat(log).doesNotContain("mistyped-secret");
+        });
+    }
+
+    @Test
+    void shouldResumeWorkAfterAnOutageOfTheProviderThatOutlastsTheToken() {
+        provider.setLifetime(Duration.ofSeconds(3));
+        try {
+            application(grant(TestProvider.SECRET)).withBean(Greeter.class).run(context -> {
+                JobTemplate jobs = context.getBean(JobTemplate.class);
+                HealthIndicator indicator = context.getBean(HealthIndicator.class);
+                assertThat(jobs.enqueue("greet", "ada").await(String.class, PATIENCE))
+                        .isEqualTo("Hello, ada");
+
+                provider.setDown(true);
+                await().atMost(PATIENCE)
+                        .untilAsserted(
+                                () -> assertThat(indicator.health().toString()).contains("HTTP status 503"));
+                provider.setDown(false);
+
+                assertThat(jobs.enqueue("greet", "grace").await(String.class, PATIENCE))
+                        .isEqualTo("Hello, grace");
+            });
+        } finally {
+            provider.setDown(false);
+            provider.setLifetime(Duration.ofHours(1));
+        }
     }
 
     @Test
