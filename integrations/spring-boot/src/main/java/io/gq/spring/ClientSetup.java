@@ -44,7 +44,8 @@ final class ClientSetup {
     }
 
     private static ClientCredentialsGrant grant(GqProperties.Oauth oauth) {
-        ClientCredentialsGrant grant = ClientCredentialsGrant.of(oauth.tokenUrl(), oauth.clientId(), oauth.clientSecret());
+        ClientCredentialsGrant grant =
+                ClientCredentialsGrant.of(oauth.tokenUrl(), oauth.clientId(), oauth.clientSecret());
         for (Map.Entry<String, String> parameter : oauth.parameters().entrySet()) {
             grant = grant.with(parameter.getKey(), parameter.getValue());
         }

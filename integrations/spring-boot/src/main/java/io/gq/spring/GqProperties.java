@@ -114,7 +114,8 @@ public record GqProperties(
         public Oauth {
             parameters = Map.copyOf(parameters);
             List<String> required = List.of(tokenUrl, clientId, clientSecret);
-            boolean requested = required.stream().anyMatch(StringUtils::hasLength) || !parameters.isEmpty() || ca != null;
+            boolean requested =
+                    required.stream().anyMatch(StringUtils::hasLength) || !parameters.isEmpty() || ca != null;
             if (requested && required.contains("")) {
                 throw new IllegalArgumentException(
                         "To log in with OAuth, set gq.oauth.token-url, gq.oauth.client-id and gq.oauth.client-secret.");

@@ -94,8 +94,19 @@ class GqPropertiesTest {
 
     @Test
     void shouldTreatEmptyVariablesAsAbsent() {
-        GqProperties properties = fromEnvironment(
-                Map.of("GQ_BOOTSTRAP", "", "GQ_TOKEN", "", "GQ_TOKEN_FILE", "", "GQ_USER", "", "GQ_PASSWORD_FILE", "", "GQ_TLS_CA", ""));
+        GqProperties properties = fromEnvironment(Map.of(
+                "GQ_BOOTSTRAP",
+                "",
+                "GQ_TOKEN",
+                "",
+                "GQ_TOKEN_FILE",
+                "",
+                "GQ_USER",
+                "",
+                "GQ_PASSWORD_FILE",
+                "",
+                "GQ_TLS_CA",
+                ""));
 
         assertThat(properties.bootstrap()).isEqualTo(fromEnvironment(Map.of()).bootstrap());
         assertThat(properties.passwordFile()).isNull();
