@@ -30,6 +30,8 @@ import io.gq.core.service.Services;
 import io.gq.proto.v1.AdminGrpc;
 import io.gq.proto.v1.BrokerGrpc;
 import io.gq.proto.v1.GroupsGrpc;
+import io.gq.proto.v1.IssuersGrpc;
+import io.gq.proto.v1.SecurityGrpc;
 import io.grpc.BindableService;
 import java.io.IOException;
 import java.time.Duration;
@@ -155,6 +157,25 @@ final class FrontDoors {
                 runtime.threads().calls());
         return List.of(
                 DryRunMethods.of(records, BrokerGrpc.getProduceMethod()),
+                DryRunMethods.of(
+                        new SecurityEndpoint(
+                                node.dryRunSecurity().admin(), node.quotas().tenants()::usage),
+                        SecurityGrpc.getSetModeMethod(),
+                        SecurityGrpc.getCreateUserMethod(),
+                        SecurityGrpc.getAlterUserMethod(),
+                        SecurityGrpc.getSetPasswordMethod(),
+                        SecurityGrpc.getDeleteUserMethod(),
+                        SecurityGrpc.getCreateTokenMethod(),
+                        SecurityGrpc.getRevokeTokenMethod(),
+                        SecurityGrpc.getCreateAclsMethod(),
+                        SecurityGrpc.getDeleteAclsMethod(),
+                        SecurityGrpc.getAlterQuotaMethod(),
+                        SecurityGrpc.getPutTenantMethod(),
+                        SecurityGrpc.getDeleteTenantMethod()),
+                DryRunMethods.of(
+                        new IssuersEndpoint(node.dryRunSecurity().issuers()),
+                        IssuersGrpc.getPutMethod(),
+                        IssuersGrpc.getDeleteMethod()),
                 DryRunMethods.of(
                         admin,
                         AdminGrpc.getCreateTopicMethod(),

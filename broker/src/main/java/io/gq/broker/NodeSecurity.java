@@ -149,8 +149,11 @@ final class NodeSecurity {
                 : Optional.empty();
     }
 
-    /** Starts to follow the cluster's security state, and returns the services for the listeners. Call it once. */
-    SecurityServices start(ControllerProposals proposals, MetadataChanges metadata) {
+    /** The services for the listeners, and the ones that serve dry runs. */
+    record Started(SecurityServices services, SecurityServices dryRuns) {}
+
+    /** Starts to follow the cluster's security state. Call it once. */
+    Started start(ControllerProposals proposals, MetadataChanges metadata) {
         SecurityChanges changes = new SecurityChanges(
                 runtime.random(),
                 command -> CompletableFuture.completedFuture(command)
@@ -171,6 +174,10 @@ final class NodeSecurity {
                 this::peerIdentities,
                 peersSecured ? Optional.empty() : Optional.of(SecurityConfig.PEER_REQUIREMENTS),
                 exposed);
+        return new Started(services(settings, changes), services(settings, changes.dryRun(state, runtime.clock())));
+    }
+
+    private SecurityServices services(SecurityAdmin.Settings settings, SecurityChanges changes) {
         return new SecurityServices(
                 logins,
                 authorizer,

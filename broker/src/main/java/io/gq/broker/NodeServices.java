@@ -98,7 +98,7 @@ final class NodeServices {
     private final NodeQuotas quotas;
     private final Services services;
     private final Services dryRunServices;
-    private final SecurityServices security;
+    private final NodeSecurity.Started security;
     private final ActivityService activity;
     private final QueuePeer queuePeer;
     private final NodeTransactions transactions;
@@ -230,7 +230,11 @@ final class NodeServices {
     }
 
     SecurityServices security() {
-        return security;
+        return security.services();
+    }
+
+    SecurityServices dryRunSecurity() {
+        return security.dryRuns();
     }
 
     ActivityService activity() {

@@ -2,10 +2,13 @@ package io.gq.broker.security;
 
 import com.google.protobuf.ByteString;
 import io.gq.controller.image.SecurityImage;
+import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
 import io.gq.core.security.AuditEvent;
 import io.gq.core.security.AuditSink;
 import io.gq.core.service.Principal;
 import io.gq.proto.v1.SecurityCommand;
+import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
@@ -29,6 +32,21 @@ public final class SecurityChanges {
         this.random = random;
         this.controller = controller;
         this.audit = audit;
+    }
+
+    /** Returns an instance that decides each command against the latest state, and then fails with DRY_RUN_PASSED instead of proposing it. */
+    public SecurityChanges dryRun(SecurityState state, InstantSource clock) {
+        return new SecurityChanges(
+                random,
+                command -> latest().thenApply(image -> {
+                    if (command.getChangeCase() == SecurityCommand.ChangeCase.CHANGE_NOT_SET) {
+                        return image;
+                    }
+                    state.validate(command, clock.millis());
+                    throw new BrokerException(
+                            ErrorCode.DRY_RUN_PASSED, "The request is valid, and nothing was changed.");
+                }),
+                AuditSink.NONE);
     }
 
     /** What the audit log records of a change. */

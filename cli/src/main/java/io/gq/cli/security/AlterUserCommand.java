@@ -85,7 +85,8 @@ public final class AlterUserCommand extends SecurityCommand {
                         .toList();
         UserChange change = new UserChange(superuser, tenantAdmin, null, certificate, names);
         if (dryRun.requested()) {
-            User after = new SecurityChecks(security).checkChange(name, change);
+            rehearse(dry -> dry.alterUser(name, change));
+            User after = change.applyTo(Users.find(security, name));
             return planned(new Change("change user " + name)
                     .with("superuser " + after.superuser() + ", tenant-admin " + after.tenantAdmin() + ", certificate "
                             + after.certificateLogin())

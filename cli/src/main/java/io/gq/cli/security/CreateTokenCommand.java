@@ -67,11 +67,11 @@ public final class CreateTokenCommand extends SecurityCommand {
         }
         try (SecretOutput output = SecretOutput.open("--token-out", out)) {
             if (dryRun.requested()) {
-                new SecurityChecks(security).requireOwner(owner);
+                rehearse(this::create);
                 return planned(new Change("create a token for " + owner
                         + (lifetime == null ? " that never expires" : " that expires in " + Values.text(lifetime))));
             }
-            Token.Issued issued = security.createToken(owner, description, lifetime == null ? Duration.ZERO : lifetime);
+            Token.Issued issued = create(security);
             Token token = issued.token();
             output.deliver(
                     terminal,
@@ -82,5 +82,9 @@ public final class CreateTokenCommand extends SecurityCommand {
                     "Created token " + token.id() + " for " + owner + ".");
             return ExitCodes.OK;
         }
+    }
+
+    private Token.Issued create(Security security) {
+        return security.createToken(owner, description, lifetime == null ? Duration.ZERO : lifetime);
     }
 }

@@ -12,6 +12,7 @@ import io.gq.core.security.User;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -81,16 +82,13 @@ public final class CreateUserCommand extends SecurityCommand {
         }
         try (SecretOutput output = password.output()) {
             String secret = hasPassword ? password.obtain(terminal) : "";
+            Consumer<Security> create = hasPassword ? api -> api.createUser(user, secret) : api -> api.createUser(user);
             if (dryRun.requested()) {
-                new SecurityChecks(security).checkNew(user);
+                rehearse(create);
                 return planned(
                         new Change("create " + (superuser ? "superuser " : "user ") + name).withNames("role", roles));
             }
-            if (hasPassword) {
-                security.createUser(user, secret);
-            } else {
-                security.createUser(user);
-            }
+            create.accept(security);
             String created = "Created user " + name + ".";
             if (hasPassword && password.generated()) {
                 output.deliver(terminal, common, Map.of("user", name), "password", secret, created);

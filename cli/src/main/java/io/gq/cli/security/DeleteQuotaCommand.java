@@ -13,6 +13,7 @@ import io.gq.core.security.Quota;
 import io.gq.core.security.QuotaEntity;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -44,15 +45,14 @@ public final class DeleteQuotaCommand extends SecurityCommand {
     @Override
     int run(Security security) {
         QuotaEntity entity = selection.entity();
+        Set<String> limits =
+                Arrays.stream(QuotaKey.values()).map(QuotaKey::label).collect(Collectors.toSet());
         if (dryRun.requested()) {
-            new SecurityChecks(security).requireLogin();
+            rehearse(dry -> dry.alterQuota(entity, Map.of(), limits));
             return planned(change(security, entity));
         }
         confirmation.require(terminal, () -> change(security, entity));
-        security.alterQuota(
-                entity,
-                Map.of(),
-                Arrays.stream(QuotaKey.values()).map(QuotaKey::label).collect(Collectors.toSet()));
+        security.alterQuota(entity, Map.of(), limits);
         done(
                 QuotaOptions.json(new Quota(entity, Map.of())),
                 QuotaOptions.describe(entity) + " now has no quota of its own");

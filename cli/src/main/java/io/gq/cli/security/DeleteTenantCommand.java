@@ -42,6 +42,7 @@ public final class DeleteTenantCommand extends SecurityCommand {
     @Override
     int run(Security security) {
         if (dryRun.requested()) {
+            rehearse(dry -> dry.deleteTenant(name));
             return planned(change(security));
         }
         confirmation.require(terminal, () -> change(security));
@@ -55,9 +56,6 @@ public final class DeleteTenantCommand extends SecurityCommand {
                 .filter(found -> found.getKey().name().equals(name))
                 .findFirst()
                 .orElseThrow(() -> new GqException(ErrorCode.UNKNOWN_TENANT, "Tenant '" + name + "' does not exist."));
-        if (security.users().stream().anyMatch(found -> found.tenant().equals(name))) {
-            throw SecurityChecks.rejected("Tenant '" + name + "' still has users. Delete them first.");
-        }
         return new Change("delete tenant " + name)
                 .with("What stays: its " + Amounts.count(tenant.getValue().topics(), "topic") + ", without limits.");
     }

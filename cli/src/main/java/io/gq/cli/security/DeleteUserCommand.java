@@ -47,6 +47,7 @@ public final class DeleteUserCommand extends SecurityCommand {
     @Override
     int run(Security security) {
         if (dryRun.requested()) {
+            rehearse(dry -> dry.deleteUser(name));
             return planned(change(security));
         }
         confirmation.require(terminal, () -> change(security));
@@ -57,9 +58,8 @@ public final class DeleteUserCommand extends SecurityCommand {
     }
 
     private Change change(Security security) {
-        SecurityChecks checks = new SecurityChecks(security);
-        checks.requireOtherSuperuser(checks.user(name));
-        Change change = new Change("delete user " + name);
+        Change change =
+                new Change("delete " + (Users.find(security, name).superuser() ? "superuser " : "user ") + name);
         AclFilter own = new AclFilter(null, null, null, Acl.USER + name, null, null, null);
         return change.lookUp(
                         "The tokens",

@@ -40,7 +40,7 @@ public final class DisableUserCommand extends SecurityCommand {
     @Override
     int run(Security security) {
         if (dryRun.requested()) {
-            var unused = new SecurityChecks(security).checkChange(name, UserChange.disable(true));
+            rehearse(dry -> dry.alterUser(name, UserChange.disable(true)));
             return planned(new Change("disable user " + name));
         }
         security.alterUser(name, UserChange.disable(true));

@@ -37,7 +37,7 @@ public final class EnableUserCommand extends SecurityCommand {
     @Override
     int run(Security security) {
         if (dryRun.requested()) {
-            var unused = new SecurityChecks(security).checkChange(name, UserChange.disable(false));
+            rehearse(dry -> dry.alterUser(name, UserChange.disable(false)));
             return planned(new Change("enable user " + name));
         }
         security.alterUser(name, UserChange.disable(false));

@@ -97,7 +97,7 @@ public final class GrantCommand extends SecurityCommand {
                     "Give at least one of --topic, --group, --queue, --transactional-id and --cluster.");
         }
         if (dryRun.requested()) {
-            new SecurityChecks(security).requireLogin();
+            rehearse(dry -> dry.createAcls(acls));
             return planned(new Change("add ACLs for " + AclOptions.principal(principal))
                     .withNames("ACL", acls.stream().map(AclOptions::summary).toList()));
         }

@@ -108,6 +108,7 @@ public final class RevokeCommand extends SecurityCommand {
                     permission)));
         }
         if (dryRun.requested()) {
+            rehearse(dry -> dry.deleteAcls(filters));
             return planned(change(security, who, filters));
         }
         confirmation.require(terminal, () -> change(security, who, filters));

@@ -47,6 +47,7 @@ public final class RevokeTokenCommand extends SecurityCommand {
             throw new UsageException("Give only the token's ID, which is the part between its two underscores.");
         }
         if (dryRun.requested()) {
+            rehearse(dry -> dry.revokeToken(id));
             return planned(change(security));
         }
         confirmation.require(terminal, () -> change(security));

@@ -48,9 +48,10 @@ public final class SetPasswordCommand extends SecurityCommand {
         try (SecretOutput output = password.output()) {
             String secret = password.obtain(terminal);
             if (dryRun.requested()) {
-                return planned(change(security));
+                rehearse(dry -> dry.setPassword(name, secret));
+                return planned(change());
             }
-            confirmation.require(terminal, () -> change(security));
+            confirmation.require(terminal, this::change);
             security.setPassword(name, secret);
             String changed = "Changed the password of " + name + ".";
             if (password.generated()) {
@@ -62,8 +63,7 @@ public final class SetPasswordCommand extends SecurityCommand {
         }
     }
 
-    private Change change(Security security) {
-        new SecurityChecks(security).requireOwner(name);
+    private Change change() {
         return new Change("replace the password of " + name)
                 .with("Sessions that used the old password end. Tokens stay valid.");
     }

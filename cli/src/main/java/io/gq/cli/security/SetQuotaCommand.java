@@ -83,8 +83,7 @@ public final class SetQuotaCommand extends SecurityCommand {
         set.values().removeIf(rate -> rate == 0);
         unset.removeAll(set.keySet());
         if (dryRun.requested()) {
-            new SecurityChecks(security).requireLogin();
-            QuotaKey.check(entity, set, unset);
+            rehearse(dry -> dry.alterQuota(entity, set, unset));
             Change change = new Change("change the quota of " + QuotaOptions.describe(entity));
             QuotaOptions.addLimits(change, new Quota(entity, set));
             return planned(

@@ -44,7 +44,7 @@ public final class SetSecurityModeCommand extends SecurityCommand {
     @Override
     int run(Security security) {
         if (dryRun.requested()) {
-            new SecurityChecks(security).requireSuperuser();
+            rehearse(dry -> dry.setMode(mode));
             return planned(new Change(
                     "change the security mode from " + security.status().mode().label() + " to " + mode.label()));
         }

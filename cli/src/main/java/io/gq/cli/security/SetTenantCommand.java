@@ -67,10 +67,7 @@ public final class SetTenantCommand extends SecurityCommand {
                 Objects.requireNonNullElse(partitionsMax, before.partitionsMax()),
                 bytesMax == null ? before.bytesMax() : bytesMax.bytes());
         if (dryRun.requested()) {
-            if (name.equals("share")) {
-                throw SecurityChecks.rejected(
-                        "The prefix 'share.' is reserved for share groups. Choose another tenant name.");
-            }
+            rehearse(dry -> dry.putTenant(tenant));
             return planned(new Change((existing.isPresent() ? "change" : "create") + " tenant " + name)
                     .with("max-topics " + tenant.topicsMax() + ", max-partitions " + tenant.partitionsMax()
                             + ", max-bytes " + tenant.bytesMax()));

@@ -30,6 +30,10 @@ public final class ClientRuntime implements AutoCloseable {
     private final Outside outside;
     private final @Nullable RecordInterceptor interceptor;
     private final @Nullable ClientLogin login;
+
+    /** A dry run borrows the login of its client. */
+    private final boolean ownsLogin;
+
     private final LoopThread loop;
     private final Connections connections;
     private final MetadataCache metadata;
@@ -80,6 +84,7 @@ public final class ClientRuntime implements AutoCloseable {
             @Nullable ClientLogin login,
             List<ClientInterceptor> calls) {
         this.login = login;
+        this.ownsLogin = calls.isEmpty();
         this.interceptor = interceptor;
         this.config = config;
         this.outside = outside;
@@ -198,6 +203,9 @@ public final class ClientRuntime implements AutoCloseable {
             }
         }
         connections.close();
+        if (login != null && ownsLogin) {
+            login.close();
+        }
         loop.close();
     }
 }

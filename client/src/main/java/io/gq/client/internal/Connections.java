@@ -310,9 +310,6 @@ public final class Connections implements AutoCloseable {
         }
         GqException reason = new GqException(ErrorCode.SHUTTING_DOWN, "the client is closed");
         open.forEach(connection -> connection.close(true, reason));
-        if (login != null) {
-            login.close();
-        }
     }
 
     /** What is known of one address. */

@@ -35,6 +35,7 @@ final class DryRunInterceptor implements ClientInterceptor {
             "gq.v1.Scaling/Describe",
             "gq.v1.Schedules/List",
             "gq.v1.Schedules/ListNamed",
+            "gq.v1.Security/Describe",
             "gq.v1.Transactions/List",
             "gq.v1.Transactions/ListInPartition");
 

@@ -10,6 +10,7 @@ import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.DynamicMessage;
 import io.gq.broker.wire.ErrorMapping;
 import io.gq.core.ErrorCode;
+import io.gq.core.service.DryRunNames;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -66,8 +67,16 @@ final class GrpcDoor implements Door {
         values.put("RevokeTokenRequest.id", cluster.adminToken().split("_", 3)[1]);
         values.put("AlterQuotaRequest.unset", "request_rate");
         values.put("check_after_ms", 60_000L);
- Stream.of("roles_claim", "keys_url", "IssuerInfo.keys").forEach(name -> values.put(name, ""));
- values.putAll(Map.of("IssuerInfo.url", "http://127.0.0.1:" + cluster.broker(1).ports().http(), "user_claim", "/sub", "lifetime_max_ms", 60_000L, "RequiredClaimsEntry.key", "/tid"));
+        Stream.of("roles_claim", "keys_url", "IssuerInfo.keys").forEach(name -> values.put(name, ""));
+        values.putAll(Map.of(
+                "IssuerInfo.url",
+                "http://127.0.0.1:" + cluster.broker(1).ports().http(),
+                "user_claim",
+                "/sub",
+                "lifetime_max_ms",
+                60_000L,
+                "RequiredClaimsEntry.key",
+                "/tid"));
         values.put("RouteSpec.dead_letter_topic", "unrouted");
         values.put("RouteRecord.route_id", "7d3c2a10-5b1e-4c6f-9a42-0e8f6b1d2c34");
         values.put("check_interval_ms", 60_000L);
@@ -88,8 +97,13 @@ final class GrpcDoor implements Door {
             file(ServerReflectionRequest.newBuilder().setFileContainingSymbol(name))
                     .findServiceByName(name.substring(name.lastIndexOf('.') + 1))
                     .getMethods()
-                    .forEach(method ->
-                            calls.add(new Call(name + "/" + method.getName(), "", token -> send(method, token))));
+                    .forEach(method -> {
+                        String path = name + "/" + method.getName();
+                        calls.add(new Call(path, "", token -> send(path, method, token)));
+                        if (path.startsWith("gq.")) {
+                            calls.add(new Call(path, "dry run", token -> sendDryRun(path, method, token)));
+                        }
+                    });
         }
         return calls;
     }
@@ -127,14 +141,20 @@ final class GrpcDoor implements Door {
         return CallOptions.DEFAULT.withDeadlineAfter(SecuredCluster.PATIENCE.toSeconds(), TimeUnit.SECONDS);
     }
 
+    /** Reflection does not list dry runs, so each method is tried. */
+    private Reply sendDryRun(String path, Descriptors.MethodDescriptor method, String token) {
+        Reply reply = send(DryRunNames.dry(path), method, token);
+        return reply.text().contains("Method not found") ? new Reply(Verdict.DENIED, "") : reply;
+    }
+
     /** Judges a stream by its first response. */
-    private Reply send(Descriptors.MethodDescriptor method, String token) {
+    private Reply send(String path, Descriptors.MethodDescriptor method, String token) {
         ClientCall<DynamicMessage, DynamicMessage> call = as(token)
                 .newCall(
                         MethodDescriptor.newBuilder(
                                         marshaller(method.getInputType()), marshaller(method.getOutputType()))
                                 .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
-                                .setFullMethodName(method.getService().getFullName() + "/" + method.getName())
+                                .setFullMethodName(path)
                                 .build(),
                         options());
         CompletableFuture<Reply> reply = new CompletableFuture<>();

@@ -101,10 +101,12 @@ class TokenExpiryTest {
 
     @Test
     void shouldCauseNoDuplicateAttemptOrRebalanceAcrossTenExpiriesAndAKeyRotation() {
-        try (GqClient client = cluster.connect(grant("steady")); ExpiryWorkload workload = new ExpiryWorkload(client, "steady")) {
+        try (GqClient client = cluster.connect(grant("steady"));
+                ExpiryWorkload workload = new ExpiryWorkload(client, "steady")) {
+            client.dryRun(PATIENCE, dry -> dry.admin().deleteTopic("ledger"));
             // These tokens would expire while a broker waits until it may fetch keys again.
- Instant mayFetch = Instant.now().plusSeconds(10);
- workload.produceUntil(() -> Instant.now().isAfter(mayFetch));
+            Instant mayFetch = Instant.now().plusSeconds(10);
+            workload.produceUntil(() -> Instant.now().isAfter(mayFetch));
             provider.rotate();
             produceForTokens(workload, 10);
 
@@ -115,7 +117,8 @@ class TokenExpiryTest {
 
     @Test
     void shouldLoseAndRepeatNothingIfStreamsEndBecauseOfNewRolesAnOutageOrAChangedIssuer() {
-        try (GqClient client = cluster.connect(grant("shaken")); ExpiryWorkload workload = new ExpiryWorkload(client, "shaken")) {
+        try (GqClient client = cluster.connect(grant("shaken"));
+                ExpiryWorkload workload = new ExpiryWorkload(client, "shaken")) {
             provider.setGroups("apps", "promoted");
             produceForTokens(workload, 6);
             provider.setDown(true);
@@ -137,10 +140,13 @@ class TokenExpiryTest {
         try (GqClient client = cluster.connect(Credentials.token(provider.token("late")))) {
             assertThatThrownBy(() -> client.security().within(PATIENCE).status())
                     .hasMessageContaining("expired")
-                    .isInstanceOfSatisfying(GqException.class, failure -> assertThat(failure.code()).isEqualTo(ErrorCode.UNAUTHENTICATED));
+                    .isInstanceOfSatisfying(
+                            GqException.class,
+                            failure -> assertThat(failure.code()).isEqualTo(ErrorCode.UNAUTHENTICATED));
         }
         provider.setLifetime(Duration.ofHours(1));
-        provider.setGroups(IntStream.range(0, 200).mapToObj(i -> i + "g".repeat(105)).toArray(String[]::new));
+        provider.setGroups(
+                IntStream.range(0, 200).mapToObj(i -> i + "g".repeat(105)).toArray(String[]::new));
         String token = provider.token("joiner");
         assertThat(token.length()).isGreaterThan(29_000);
         try (GqClient client = cluster.connect(Credentials.token(token))) {
@@ -174,7 +180,9 @@ class TokenExpiryTest {
     }
 
     private static boolean hello(Channel channel) {
-        return !BrokerGrpc.newBlockingStub(channel).hello(HelloRequest.getDefaultInstance()).hasError();
+        return !BrokerGrpc.newBlockingStub(channel)
+                .hello(HelloRequest.getDefaultInstance())
+                .hasError();
     }
 
     /** Returns once the stream is open, and completes with the error that ends it. */

@@ -172,6 +172,17 @@ class DryRunTest {
             gq-admin delete-route copy
             gq-admin abort-transaction --topic logs --partition 0 --producer-id 7
             gq-admin apply <<< topics: [{name: logs, config: {retention_ms: 1h}}]
+            gq-admin create-user eve --no-password
+            gq-admin alter-user viewer --roles staff
+            gq-admin disable-user viewer
+            gq-admin delete-user viewer
+            gq-admin create-token admin
+            gq-admin grant viewer --operation write --topic logs
+            gq-admin revoke viewer --all
+            gq-admin set-quota --user viewer --request-rate 5
+            gq-admin set-tenant acme
+            gq-admin delete-issuer corp
+            gq-admin set-security-mode open
             gq produce logs <<< one
             gq dead redrive mail
             gq dead discard mail
@@ -254,14 +265,24 @@ class DryRunTest {
                     "gq produce mail <<< one");
             GqClient client = broker.client();
             try (QueueConsumer worker = client.queueConsumer("mail").build();
-                    TransactionalProducer billing = client.producer().transactionTimeout(Duration.ofMinutes(10)).buildTransactional("billing");
-                    HalfMessageProducer shop = client.halfMessages().producer("logs", "shop", message -> Decision.UNKNOWN).checkAfter(Duration.ofMinutes(10)).build()) {
-                worker.reject(worker.poll(Duration.ofMinutes(1), 1).get(0), "bad").join();
-                await().atMost(Duration.ofMinutes(1)).until(() -> broker.ok("gq dead list mail").contains("bad"));
+                    TransactionalProducer billing = client.producer()
+                            .transactionTimeout(Duration.ofMinutes(10))
+                            .buildTransactional("billing");
+                    HalfMessageProducer shop = client.halfMessages()
+                            .producer("logs", "shop", message -> Decision.UNKNOWN)
+                            .checkAfter(Duration.ofMinutes(10))
+                            .build()) {
+                worker.reject(worker.poll(Duration.ofMinutes(1), 1).get(0), "bad")
+                        .join();
+                await().atMost(Duration.ofMinutes(1))
+                        .until(() -> broker.ok("gq dead list mail").contains("bad"));
                 HalfMessage order = shop.prepare(ProducerRecord.ofText("logs", "order"));
                 billing.begin();
                 billing.send(ProducerRecord.ofText("logs", "invoice")).join();
-                long producerId = client.transactions().list(new TopicPartition("logs", 0)).get(0).producerId();
+                long producerId = client.transactions()
+                        .list(new TopicPartition("logs", 0))
+                        .get(0)
+                        .producerId();
                 String before = broker.state();
 
                 broker.ok(
@@ -274,7 +295,8 @@ class DryRunTest {
 
                 assertThat(broker.state()).isEqualTo(before);
                 assertThat(broker.ok("gq dead list mail")).contains("bad");
-                assertThat(client.halfMessages().find("logs", "shop", order.id())).isPresent();
+                assertThat(client.halfMessages().find("logs", "shop", order.id()))
+                        .isPresent();
                 billing.commit();
             }
         }
