@@ -15,7 +15,8 @@ import org.slf4j.LoggerFactory;
 /** In processes of their own, because SLF4J selects its provider once. */
 class DeferredLogbackTest {
 
-@TempDir Path folder;
+    @TempDir
+    Path folder;
 
     @Test
     void shouldPrintOnlyWarningsByDefault() throws Exception {

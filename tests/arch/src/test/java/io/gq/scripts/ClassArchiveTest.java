@@ -118,7 +118,8 @@ class ClassArchiveTest {
     void shouldPreferTheOneBesideTheJars() throws Exception {
         gq.shell(". \"$0/scripts/lib.sh\" && archive_classes");
 
-        assertThat(run()).anyMatch(argument -> argument.startsWith(OPTION + gq.home().resolve("lib/gq-cli-25-")));
+        assertThat(run())
+                .anyMatch(argument -> argument.startsWith(OPTION + gq.home().resolve("lib/gq-cli-25-")));
         assertThat(cache).doesNotExist();
     }
 
@@ -132,7 +133,9 @@ class ClassArchiveTest {
 
     private List<Path> awaitArchives(int count) {
         return await().atMost(Duration.ofMinutes(1))
-                .until(this::files, files -> files.size() == count && files.stream().allMatch(Files::isRegularFile));
+                .until(
+                        this::files,
+                        files -> files.size() == count && files.stream().allMatch(Files::isRegularFile));
     }
 
     private List<Path> files() throws IOException {

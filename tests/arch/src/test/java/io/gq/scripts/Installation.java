@@ -55,7 +55,8 @@ record Installation(Path home, Path jdk) {
         var unused = run(Map.of(), Stream.of("bash", "-c", commands, home.toString()), arguments);
     }
 
-    private List<String> run(Map<String, String> environment, Stream<String> program, String... arguments) throws Exception {
+    private List<String> run(Map<String, String> environment, Stream<String> program, String... arguments)
+            throws Exception {
         String[] command = Stream.concat(program, Arrays.stream(arguments)).toArray(String[]::new);
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().keySet().removeIf(name -> name.startsWith("GQ_") || name.startsWith("LC_"));

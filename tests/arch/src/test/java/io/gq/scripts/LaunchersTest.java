@@ -32,7 +32,9 @@ class LaunchersTest {
         Path archive = Files.createFile(target.resolve("gq-broker-25.jsa"));
         Files.setLastModifiedTime(archive, FileTime.from(Instant.now().plusSeconds(60)));
         gq.shell(". \"$0/scripts/lib.sh\" && archive_classes");
-        String option = module.equals("cli") ? "-XX:AOTCache=" + target.resolve("gq-cli-25-") : "-XX:SharedArchiveFile=" + archive;
+        String option = module.equals("cli")
+                ? "-XX:AOTCache=" + target.resolve("gq-cli-25-")
+                : "-XX:SharedArchiveFile=" + archive;
 
         List<String> arguments = gq.run(Map.of(), "bin/" + launcher, "a  b", "*");
 

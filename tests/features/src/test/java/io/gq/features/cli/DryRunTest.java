@@ -254,14 +254,24 @@ class DryRunTest {
                     "gq produce mail <<< one");
             GqClient client = broker.client();
             try (QueueConsumer worker = client.queueConsumer("mail").build();
-                    TransactionalProducer billing = client.producer().transactionTimeout(Duration.ofMinutes(10)).buildTransactional("billing");
-                    HalfMessageProducer shop = client.halfMessages().producer("logs", "shop", message -> Decision.UNKNOWN).checkAfter(Duration.ofMinutes(10)).build()) {
-                worker.reject(worker.poll(Duration.ofMinutes(1), 1).get(0), "bad").join();
-                await().atMost(Duration.ofMinutes(1)).until(() -> broker.ok("gq dead list mail").contains("bad"));
+                    TransactionalProducer billing = client.producer()
+                            .transactionTimeout(Duration.ofMinutes(10))
+                            .buildTransactional("billing");
+                    HalfMessageProducer shop = client.halfMessages()
+                            .producer("logs", "shop", message -> Decision.UNKNOWN)
+                            .checkAfter(Duration.ofMinutes(10))
+                            .build()) {
+                worker.reject(worker.poll(Duration.ofMinutes(1), 1).get(0), "bad")
+                        .join();
+                await().atMost(Duration.ofMinutes(1))
+                        .until(() -> broker.ok("gq dead list mail").contains("bad"));
                 HalfMessage order = shop.prepare(ProducerRecord.ofText("logs", "order"));
                 billing.begin();
                 billing.send(ProducerRecord.ofText("logs", "invoice")).join();
-                long producerId = client.transactions().list(new TopicPartition("logs", 0)).get(0).producerId();
+                long producerId = client.transactions()
+                        .list(new TopicPartition("logs", 0))
+                        .get(0)
+                        .producerId();
                 String before = broker.state();
 
                 broker.ok(
@@ -274,7 +284,8 @@ class DryRunTest {
 
                 assertThat(broker.state()).isEqualTo(before);
                 assertThat(broker.ok("gq dead list mail")).contains("bad");
-                assertThat(client.halfMessages().find("logs", "shop", order.id())).isPresent();
+                assertThat(client.halfMessages().find("logs", "shop", order.id()))
+                        .isPresent();
                 billing.commit();
             }
         }
