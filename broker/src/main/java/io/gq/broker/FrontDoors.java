@@ -152,7 +152,7 @@ final class FrontDoors {
                 node.security().authorizer(),
                 runtime.threads().calls());
         return List.of(
-                DryRunMethods.of(records, BrokerGrpc.getProduceMethod()),
+                DryRunMethods.of(records, BrokerGrpc.getProduceMethod(), BrokerGrpc.getAllocateProducerIdMethod()),
                 DryRunMethods.of(
                         admin,
                         AdminGrpc.getCreateTopicMethod(),

@@ -68,6 +68,7 @@ import io.gq.core.service.FetchService;
 import io.gq.core.service.GroupProtocols;
 import io.gq.core.service.PartitionBudgets;
 import io.gq.core.service.ProcessBudgets;
+import io.gq.core.service.ProducerIdService.ProducerIdentity;
 import io.gq.core.service.Services;
 import io.gq.core.service.StorageService;
 import io.gq.core.service.TopicService;
@@ -75,6 +76,7 @@ import io.grpc.BindableService;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** What a node does for clients and operators, put together from its storage and from what it knows. Nothing here has to be stopped. */
 final class NodeServices {
@@ -206,7 +208,13 @@ final class NodeServices {
                         serve(NodeRoutes.wire(node, authorizedTopics, dryRunTopics)),
                         node.budgets()));
         dryRunServices = AuthorizingServices.replacing(
-                services, node.permissions(), produce(RunMode.DRY), topics(changes.dryRun()), new DryRunGroups(groups));
+                services,
+                node.permissions(),
+                produce(RunMode.DRY),
+                topics(changes.dryRun()),
+                // No partition sees this id, and allocating one could change the metadata.
+                caller -> CompletableFuture.completedFuture(new ProducerIdentity(0, 0)),
+                new DryRunGroups(groups, state.images()));
     }
 
     private <S> S serve(Wired<S> feature) {

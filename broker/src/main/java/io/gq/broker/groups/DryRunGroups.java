@@ -2,7 +2,9 @@ package io.gq.broker.groups;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.gq.broker.metadata.ImageHolder;
 import io.gq.core.BrokerException;
+import io.gq.core.CoordinatorTopic;
 import io.gq.core.service.GroupService;
 import io.gq.core.service.Principal;
 import java.util.Collections;
@@ -14,18 +16,18 @@ import org.jspecify.annotations.Nullable;
  * The groups of a dry run, whose changes succeed once they reach the coordinator. DRY_RUN_PASSED would hide the offsets of a commit that
  * the caller has no permission for.
  */
-public record DryRunGroups(ShardedGroupService groups) implements GroupService {
+public record DryRunGroups(ShardedGroupService groups, ImageHolder images) implements GroupService {
 
     @Override
     public CompletableFuture<List<@Nullable BrokerException>> commit(
             Principal principal, String group, String member, int epoch, List<Offset> offsets) {
         List<@Nullable BrokerException> accepted = Collections.nCopies(offsets.size(), null);
-        return groups.at(group, coordinator -> completedFuture(accepted));
+        return atCoordinator(group, accepted);
     }
 
     @Override
     public CompletableFuture<Void> delete(Principal principal, String group) {
-        return groups.at(group, coordinator -> completedFuture(null));
+        return atCoordinator(group, group).thenAccept(reached -> {});
     }
 
     @Override
@@ -51,5 +53,12 @@ public record DryRunGroups(ShardedGroupService groups) implements GroupService {
     @Override
     public CompletableFuture<List<Listed>> list(Principal principal) {
         return groups.list(principal);
+    }
+
+    /** Looking for the coordinator would create its topic. */
+    private <T> CompletableFuture<T> atCoordinator(String group, T result) {
+        return images.ready().topic(CoordinatorTopic.NAME).isEmpty()
+                ? completedFuture(result)
+                : groups.at(group, coordinator -> completedFuture(result));
     }
 }

@@ -7,6 +7,7 @@ import io.gq.core.security.ResourceType;
 import io.gq.core.service.GroupProtocols;
 import io.gq.core.service.GroupService;
 import io.gq.core.service.ProduceService;
+import io.gq.core.service.ProducerIdService;
 import io.gq.core.service.Services;
 import io.gq.core.service.TopicService;
 
@@ -20,12 +21,13 @@ public final class AuthorizingServices {
         return new AuthorizedTopics(new Permissions(authorizer, names), service);
     }
 
-    /** Replaces three of the wrapped services, and wraps the replacements. */
+    /** Replaces four of the wrapped services, and wraps the replacements. */
     public static Services replacing(
             Services wrapped,
             Permissions permissions,
             ProduceService produce,
             TopicService topics,
+            ProducerIdService producerIds,
             GroupService groups) {
         return new Services(
                 new AuthorizedProduce(permissions, produce),
@@ -34,7 +36,7 @@ public final class AuthorizingServices {
                 new AuthorizedTopics(permissions, topics),
                 wrapped.cluster(),
                 wrapped.scaling(),
-                wrapped.producerIds(),
+                producerIds(permissions.authorizer(), producerIds),
                 new AuthorizedGroups(permissions, groups),
                 wrapped.groupProtocols(),
                 wrapped.queues(),
@@ -59,12 +61,7 @@ public final class AuthorizingServices {
                 new AuthorizedTopics(permissions, services.topics()),
                 new AuthorizedCluster(permissions, services.cluster()),
                 services.scaling(),
-                principal -> {
-                    if (!authorizer.allowsAny(principal, Operation.WRITE, ResourceType.TOPIC)) {
-                        authorizer.check(principal, Operation.IDEMPOTENT_WRITE, Resource.CLUSTER);
-                    }
-                    return services.producerIds().allocate(principal);
-                },
+                producerIds(authorizer, services.producerIds()),
                 new AuthorizedGroups(permissions, services.groups()),
                 new GroupProtocols(
                         new AuthorizedKafkaGroups(
@@ -80,5 +77,14 @@ public final class AuthorizingServices {
                 services.transactions(),
                 services.routes(),
                 services.budgets());
+    }
+
+    private static ProducerIdService producerIds(Authorizer authorizer, ProducerIdService service) {
+        return principal -> {
+            if (!authorizer.allowsAny(principal, Operation.WRITE, ResourceType.TOPIC)) {
+                authorizer.check(principal, Operation.IDEMPOTENT_WRITE, Resource.CLUSTER);
+            }
+            return service.allocate(principal);
+        };
     }
 }

@@ -15,6 +15,8 @@ import io.gq.client.producer.TransactionalProducer;
 import io.gq.client.queue.QueueConsumer;
 import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;
+import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.SecureCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -192,24 +194,31 @@ class DryRunTest {
     @Test
     void shouldFailWithoutThePermissionForTheChange(@TempDir Path folder) throws Exception {
         SoftAssertions softly = new SoftAssertions();
-        try (LocalBroker broker = new LocalBroker(folder)) {
-            broker.ok(
+        try (SecureCluster secure =
+                SecureCluster.start(ClusterFixture.named("dry-run").nodes(1))) {
+            List<String> setup = List.of(
                     "gq-admin create-topic logs --partitions 1",
                     "gq-admin create-topic spare --partitions 1",
                     "gq-admin create-route copy --from logs --rule 'header:region = eu -> spare'",
                     "gq-admin reset-offsets readers --topic logs --to-earliest --undo-file " + folder.resolve("undo"),
                     "gq jobs enqueue --queue mail --partitions 1 --batch b <<< {\"id\": \"1\", \"delay_ms\": 86400000}",
                     "gq schedule create logs v --name nightly --every 30d",
-                    "gq-admin create-user viewer --password-file " + folder.resolve("admin.password"),
+                    "gq-admin create-user viewer --password-file " + secure.passwordFile("viewer"),
                     "gq-admin grant viewer --operation describe --cluster",
                     "gq-admin grant viewer --operation read --topic *",
                     "gq-admin grant viewer --operation describe --group *",
-                    "gq-admin grant viewer --operation read --group mail",
-                    "gq-admin set-security-mode enforced");
+                    "gq-admin grant viewer --operation read --group mail");
+            for (String line : setup) {
+                Tool.Run run = LocalBroker.run(line, login(secure, SecureCluster.ADMIN), folder);
+                assertThat(run.exit()).as("%s%n%s", line, run.err()).isZero();
+            }
             for (String step : FORBIDDEN.lines().toList()) {
                 String line = step.replace("FOLDER", folder.toString());
                 for (String run : List.of(dry(line), line)) {
-                    softly.assertThat(broker.as("viewer", run).err()).as(run).contains("UNAUTHORIZED");
+                    softly.assertThat(LocalBroker.run(run, login(secure, "viewer"), folder)
+                                    .err())
+                            .as(run)
+                            .contains("UNAUTHORIZED");
                 }
             }
         }
@@ -304,6 +313,18 @@ class DryRunTest {
                             GqException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED_VERSION));
             assertThat(broker.state()).isEqualTo(before);
         }
+    }
+
+    private static List<String> login(SecureCluster secure, String user) {
+        return List.of(
+                "--bootstrap",
+                secure.cluster().bootstrap(),
+                "--tls-ca",
+                secure.certificates().caFile().toString(),
+                "--login-user",
+                user,
+                "--login-password-file",
+                secure.passwordFile(user).toString());
     }
 
     private static String dry(String line) {

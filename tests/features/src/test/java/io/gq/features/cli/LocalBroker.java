@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gq.broker.EmbeddedBroker;
 import io.gq.cli.Tool;
-import io.gq.client.Credentials;
 import io.gq.client.GqClient;
 import io.gq.client.admin.Admin;
 import io.gq.client.admin.TopicDescription;
@@ -35,13 +34,9 @@ final class LocalBroker implements AutoCloseable {
                 folder.resolve("broker"), List.of("groups.shards=1", "storage.disk_reserve_bytes=16MB"));
         Tool.Run created = anonymous("gq-admin create-user admin --superuser --password-file " + password);
         assertThat(created.exit()).as(created.err()).isZero();
-        client = GqClient.builder()
-                .bootstrap(broker.bootstrap())
-                .credentials(Credentials.password("admin", "open sesame"))
-                .build();
+        client = GqClient.builder().bootstrap(broker.bootstrap()).build();
     }
 
-    /** Is logged in as the superuser. */
     GqClient client() {
         return client;
     }
@@ -58,22 +53,20 @@ final class LocalBroker implements AutoCloseable {
 
     /** Single quotes group words, and the text after {@code <<<} is the input file. */
     Tool.Run run(String line) {
-        return tool(line).run(arguments(line, connection()));
+        return run(line, connection(), folder);
     }
 
-    /** @param user has the superuser's password */
-    Tool.Run as(String user, String line) {
-        List<String> connection = new ArrayList<>(connection());
-        connection.set(connection.indexOf("admin"), user);
-        return tool(line).run(arguments(line, connection));
+    /** Runs a line against any cluster, and keeps its input file in the folder. */
+    static Tool.Run run(String line, List<String> connection, Path folder) {
+        return tool(line).run(arguments(line, connection, folder));
     }
 
     Tool.Run anonymous(String line) {
-        return tool(line).run(arguments(line, connection().subList(0, 2)));
+        return run(line, connection().subList(0, 2), folder);
     }
 
     Tool.Run answering(String typed, String line) {
-        return tool(line).answering(typed + "\n", arguments(line, connection()));
+        return tool(line).answering(typed + "\n", arguments(line, connection(), folder));
     }
 
     /** Returns the output of the last line. */
@@ -93,7 +86,10 @@ final class LocalBroker implements AutoCloseable {
         List<Object> state = new ArrayList<>(
                 List.of(admin.describeCluster().imageVersion(), client.groups().list()));
         for (TopicDescription topic : admin.listTopics()) {
-            admin.describeTopic(topic.name()).replicas().forEach(replica -> state.add(replica.highWatermark()));
+            // A replica that has only just been created reports -1.
+            admin.describeTopic(topic.name())
+                    .replicas()
+                    .forEach(replica -> state.add(Math.max(0, replica.highWatermark())));
             client.schedules()
                     .next(topic.name(), 10)
                     .next()
@@ -110,7 +106,7 @@ final class LocalBroker implements AutoCloseable {
         return line.startsWith("gq ") ? Tool.GQ : Tool.GQ_ADMIN;
     }
 
-    private String[] arguments(String line, List<String> connection) {
+    private static String[] arguments(String line, List<String> connection, Path folder) {
         String[] parts = line.split(" <<< ", 2);
         List<String> words = new ArrayList<>();
         WORD.matcher(parts[0]).results().skip(1).forEach(word -> words.add(word.group(word.group(1) == null ? 2 : 1)));
