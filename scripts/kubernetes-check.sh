@@ -75,11 +75,5 @@ trap 'exit 1' INT TERM HUP
 forget_stops
 start_control_plane
 
-for part in "${parts[@]}"; do
-  case $part in
-    loadBalancer) check_external loadBalancer ;;
-    nodePort) check_external nodePort -f "$VALUES/quick.yaml" ;;
-    *) "check_$part" ;;
-  esac
-done
+for part in "${parts[@]}"; do "check_$part"; done
 say "All checks passed in $SECONDS s."

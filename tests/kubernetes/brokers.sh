@@ -11,7 +11,7 @@ install_real() {
   case $1 in
     gateway) GRPC=grpc.gq.test:$((443 + OFFSET)) KAFKA=kafka.gq.test:$((443 + OFFSET)) ;;
     loadBalancer) GRPC=bootstrap.gq.test:$((9094 + OFFSET)) KAFKA=bootstrap.gq.test:$((19094 + OFFSET)) ;;
-    nodePort) GRPC=$(field pod/gq-1 .status.hostIP):30100 KAFKA=$(field pod/gq-1 .status.hostIP):30200 ;;
+    nodePort) GRPC=$(echo 127.83.0.{1..6}:30100 | tr ' ' ,) KAFKA=${GRPC//30100/30200} ;;
   esac
 }
 
@@ -166,11 +166,22 @@ check_gateway() {
   quietly helm uninstall gq
 }
 
-# check_external <mode> <option of helm>...
-check_external() {
-  install_real "$@"
+check_loadBalancer() {
+  install_real loadBalancer
   start_load
-  check_restart "$1"
+  check_restart loadBalancer
+  verify_load
+  quietly helm uninstall gq
+}
+
+# The cluster gains its zones and external listeners while it runs.
+check_nodePort() {
+  install_real nodePort -f "$VALUES/quick.yaml" --set external.mode=none,zones.enabled=false
+  quietly change --set external.mode=nodePort,zones.enabled=true
+  await "the new listeners" settled 3
+  forget_stops
+  start_load
+  check_restart nodePort
   verify_load
   quietly helm uninstall gq
 }

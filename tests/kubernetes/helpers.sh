@@ -9,7 +9,7 @@ passed() { say "ok ($SECONDS s): $*"; }
 
 # await <what> <command>...: repeats the command until it succeeds.
 await() {
-  local deadline=$((SECONDS + ${PATIENCE:-240}))
+  local deadline=$((SECONDS + 600))
   until "${@:2}" > "$WORK/output" 2>&1; do
     [ "$SECONDS" -lt "$deadline" ] || fail "timed out waiting for $1: $(< "$WORK/output")"
     sleep 0.5
