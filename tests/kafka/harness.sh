@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Shared by scripts/kafka-clients.sh and scripts/kafka-differential.sh; to be sourced after scripts/lib.sh.
+# Shared by the scripts that test Kafka clients; to be sourced after scripts/lib.sh.
 . "$(dirname "${BASH_SOURCE[0]}")/../../scripts/tool-cache.sh"
 . "$(dirname "${BASH_SOURCE[0]}")/../../bin/java-home.sh"
 
@@ -16,11 +16,13 @@ prepare() {
 }
 
 clean_up() {
-  local status=$? job
+  local status=$? job cluster
   for job in $(jobs -p); do
     { kill -KILL "$job" && wait "$job"; } 2> /dev/null || true
   done
-  "$GQ_ROOT/scripts/stop-cluster.sh" --dir "$WORK/gq" --timeout 0 > /dev/null 2>&1 || true
+  for cluster in "$WORK/gq" "$WORK/gq-racks"; do
+    "$GQ_ROOT/scripts/stop-cluster.sh" --dir "$cluster" --timeout 0 > /dev/null 2>&1 || true
+  done
   if [ "$status" -eq 0 ]; then rm -rf "$WORK"; else say "FAILED; logs and data are left in $WORK"; fi
   exit "$status"
 }

@@ -12,7 +12,7 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
-from differential import admin, groups, log, races, share, transactions
+from differential import admin, groups, log, races, racks, share, transactions
 from differential.accepted import Accepted
 from differential.comparison import differences, normalize
 from differential.session import Plan, Session
@@ -21,7 +21,7 @@ from protocol.schema import Struct, load_schemas
 
 SCENARIOS: dict[str, Callable[[Session], None]] = {
     scenario.__name__: scenario
-    for module in (admin, log, groups, share, transactions, races)
+    for module in (admin, log, groups, share, transactions, races, racks)
     for scenario in module.SCENARIOS
 }
 # The compared Kafka has neither SASL nor an authorizer. ApiVersionsRoundTripTest covers every version of these.
@@ -42,14 +42,16 @@ def advertised(address: str, schemas: dict[str, Struct]) -> dict[str, range]:
 
 
 class Run:
-    def __init__(self, kafka: str, gq: str) -> None:
+    def __init__(self, kafka: str, gq: str, kafka_in_racks: str, gq_in_racks: str) -> None:
         self.addresses = {"Kafka": kafka, "gq": gq}
+        self.addresses_in_racks = {"Kafka": kafka_in_racks, "gq": gq_in_racks}
         self.found: dict[str, set[int]] = defaultdict(set)
         self.compared: Counter[tuple[str, int]] = Counter()
         self.failures: set[str] = set()
 
     def play(self, plan: Plan, broker: str) -> Session:
-        with closing(Session(plan, self.addresses[broker])) as session:
+        addresses = self.addresses_in_racks if SCENARIOS[plan.scenario] in racks.SCENARIOS else self.addresses
+        with closing(Session(plan, addresses[broker])) as session:
             try:
                 SCENARIOS[plan.scenario](session)
             except Exception:
@@ -81,7 +83,16 @@ class Run:
 
 def main() -> int:
     parser = argparse.ArgumentParser(prog="kafka-differential.sh", usage=argparse.SUPPRESS)
-    for option in ("--root", "--kafka-jars", "--gq", "--kafka", "--seed", "--only"):
+    for option in (
+        "--root",
+        "--kafka-jars",
+        "--gq",
+        "--kafka",
+        "--gq-in-racks",
+        "--kafka-in-racks",
+        "--seed",
+        "--only",
+    ):
         parser.add_argument(option, required=True)
     args = parser.parse_args()
     names = args.only.split(",") if args.only else list(SCENARIOS)
@@ -91,7 +102,7 @@ def main() -> int:
     plan = Plan(int(args.seed), "start", 0, schemas, advertised(args.gq, schemas))
     accepted = Accepted(Path(args.root))
 
-    run = Run(args.kafka, args.gq)
+    run = Run(args.kafka, args.gq, args.kafka_in_racks, args.gq_in_racks)
     for address in run.addresses.values():
         with closing(Session(plan, address)) as session:
             session.prepare("FindCoordinator", CoordinatorKeys=["start"])  # creates the internal topics

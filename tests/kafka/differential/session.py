@@ -86,6 +86,17 @@ class Session:
             yield
             self.observed.append((api, case, other.receive(api, self.version(api))))
 
+    @contextmanager
+    def at(self, address: str) -> Iterator[None]:
+        """Sends the body's requests to another broker of the cluster."""
+        home = self.address, self.connection
+        self.address, self.connection = address, Connection(address, self.plan.schemas)
+        try:
+            yield
+        finally:
+            self.connection.close()
+            self.address, self.connection = home
+
     def together(self, api: str, requests: list[Struct]) -> list[Struct]:
         """Sends each request on a connection of its own before it reads any response, and records nothing."""
         with ExitStack() as stack:
