@@ -9,7 +9,7 @@ RACK_VERSION = 11
 def follower_fetch(s: Session) -> None:
     assignment = [{"PartitionIndex": 0, "BrokerIds": [1, 2]}]
     wanted = {"Name": s.name, "NumPartitions": -1, "ReplicationFactor": -1, "Assignments": assignment}
-    s.prepare("CreateTopics", succeeded, TimeoutMs=TIMEOUT_MS, Topics=[wanted])
+    s.prepare("CreateTopics", succeeded, Topics=[wanted])
     topic = s.await_topic(1)
     for batch in (THREE, GZIP):
         s.prepare("Produce", **producing(topic, batch))
