@@ -14,6 +14,8 @@ import java.net.http.HttpRequest;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
@@ -33,13 +35,15 @@ public final class ClientCredentialsGrant implements Supplier<String> {
     private static final Set<Integer> REJECTIONS = Set.of(400, 401, 403);
 
     private final URI tokenUrl;
-    private final String authorization;
+    private final String clientId;
+    private final String clientSecret;
     private final String form;
     private final ProviderHttp http;
 
-    private ClientCredentialsGrant(URI tokenUrl, String authorization, String form, ProviderHttp http) {
+    private ClientCredentialsGrant(URI tokenUrl, String clientId, String clientSecret, String form, ProviderHttp http) {
         this.tokenUrl = tokenUrl;
-        this.authorization = authorization;
+        this.clientId = clientId;
+        this.clientSecret = clientSecret;
         this.form = form;
         this.http = http;
     }
@@ -51,11 +55,11 @@ public final class ClientCredentialsGrant implements Supplier<String> {
      * @throws IllegalArgumentException unless the URL uses HTTPS, or HTTP on loopback
      */
     public static ClientCredentialsGrant of(String tokenUrl, String clientId, String clientSecret) {
-        String login = encode(clientId) + ":" + encode(clientSecret);
         try {
             return new ClientCredentialsGrant(
                     ProviderUrls.check("tokenUrl", tokenUrl),
-                    "Basic " + Base64.getEncoder().encodeToString(login.getBytes(UTF_8)),
+                    Objects.requireNonNull(clientId),
+                    Objects.requireNonNull(clientSecret),
                     "grant_type=client_credentials",
                     new ProviderHttp(Optional.empty(), TIMEOUT));
         } catch (BrokerException e) {
@@ -66,13 +70,13 @@ public final class ClientCredentialsGrant implements Supplier<String> {
     /** Returns a copy that also sends a parameter, such as {@code scope}, {@code audience} or {@code resource}. */
     public ClientCredentialsGrant with(String name, String value) {
         return new ClientCredentialsGrant(
-                tokenUrl, authorization, form + "&" + encode(name) + "=" + encode(value), http);
+                tokenUrl, clientId, clientSecret, form + "&" + encode(name) + "=" + encode(value), http);
     }
 
     /** Returns a copy that trusts the certificates in a PEM file, in addition to the system trust store. */
     public ClientCredentialsGrant trusting(Path caFile) {
         return new ClientCredentialsGrant(
-                tokenUrl, authorization, form, new ProviderHttp(Optional.of(caFile), TIMEOUT));
+                tokenUrl, clientId, clientSecret, form, new ProviderHttp(Optional.of(caFile), TIMEOUT));
     }
 
     /**
@@ -95,14 +99,26 @@ public final class ClientCredentialsGrant implements Supplier<String> {
         String reason = error.get()
                 + body.text("error_description").map(text -> " (" + text + ")").orElse("");
         throw new GqException(
-                ErrorCode.UNAUTHENTICATED,
-                "The identity provider rejected the token request: " + reason.replaceAll("\\p{Cc}", " "));
+                ErrorCode.UNAUTHENTICATED, "The identity provider rejected the token request: " + sanitized(reason));
+    }
+
+    /** Some providers quote the request in their errors. */
+    private String sanitized(String text) {
+        String rest = text;
+        for (String secret : List.of(login(), encode(clientSecret), clientSecret)) {
+            rest = secret.isEmpty() ? rest : rest.replace(secret, "...");
+        }
+        return rest.replaceAll("\\p{Cc}", " ");
+    }
+
+    private String login() {
+        return Base64.getEncoder().encodeToString((encode(clientId) + ":" + encode(clientSecret)).getBytes(UTF_8));
     }
 
     private ProviderHttp.Response send() {
         try {
             return http.send(HttpRequest.newBuilder(tokenUrl)
-                            .header("Authorization", authorization)
+                            .header("Authorization", "Basic " + login())
                             .header("Content-Type", "application/x-www-form-urlencoded")
                             .header("Accept", "application/json")
                             .POST(HttpRequest.BodyPublishers.ofString(form)))
