@@ -1,6 +1,7 @@
 package io.gq.cli.support;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -10,11 +11,12 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
-/** A new file that only its owner can read. Closing it before it was written removes it. */
+/** A new file that only its owner can read. It is removed if it is closed, or the process is interrupted, before it was written. */
 public final class PrivateFile implements AutoCloseable {
 
     private final Path path;
     private final FileChannel channel;
+    private final Thread onExit = new Thread(this::discard, "gq-private-file");
     private boolean written;
 
     private PrivateFile(Path path, FileChannel channel) {
@@ -24,16 +26,18 @@ public final class PrivateFile implements AutoCloseable {
 
     /** @throws java.nio.file.FileAlreadyExistsException if anything has that name, even a dangling link */
     public static PrivateFile create(Path path) throws IOException {
-        return new PrivateFile(
+        PrivateFile file = new PrivateFile(
                 path,
                 FileChannel.open(
                         path,
                         Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
                         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))));
+        Runtime.getRuntime().addShutdownHook(file.onExit);
+        return file;
     }
 
     /** Returns once the text is on disk. */
-    public void write(String text) throws IOException {
+    public synchronized void write(String text) throws IOException {
         ByteBuffer bytes = StandardCharsets.UTF_8.encode(text);
         while (bytes.hasRemaining()) {
             channel.write(bytes);
@@ -44,6 +48,23 @@ public final class PrivateFile implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        try {
+            Runtime.getRuntime().removeShutdownHook(onExit);
+        } catch (IllegalStateException e) {
+            // The process is already exiting.
+        }
+        release();
+    }
+
+    private void discard() {
+        try {
+            release();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private synchronized void release() throws IOException {
         channel.close();
         if (!written) {
             Files.deleteIfExists(path);
