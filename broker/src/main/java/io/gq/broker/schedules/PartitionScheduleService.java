@@ -8,6 +8,8 @@ import io.gq.broker.service.TenantStorage;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.TopicName;
+import io.gq.core.record.RecordBatches;
+import io.gq.core.record.RecordKeys;
 import io.gq.core.service.Principal;
 import io.gq.core.service.ScheduleService;
 import io.gq.core.service.TopicSpec;
@@ -97,6 +99,11 @@ final class PartitionScheduleService implements ScheduleService {
             Principal principal, TopicSpec topic, String name, int partition, ByteBuffer batch, boolean skipIfOpen) {
         int target = Router.partition(router.topic(topic), partition).partition();
         HostedPartition replica = writable(topic, NAMES_PARTITION);
+        if (replica.view().config().compaction() != null) {
+            RecordKeys.require(
+                    RecordBatches.checkProduced(batch, Integer.MAX_VALUE),
+                    replica.name().topic());
+        }
         tenants.checkRoom(replica.name().topic());
         return replica.deliveries().put(name, target, batch, skipIfOpen);
     }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The topics, queues and routes that a caller may see, by name.
  *
- * @param defaults what a new topic would be like; null if the caller could not create one
+ * @param defaults what a new topic would be like; null if the caller could not create one. It has 0 replicas if their default is unknown
  */
 record ClusterState(
         SortedMap<String, Topic> topics,
@@ -49,7 +49,17 @@ record ClusterState(
         String probe = probeName(topics.isEmpty() ? "topic" : topics.get(0).name());
         return Calls.tolerating(
                 code -> code.kind() == ErrorCode.Kind.FATAL,
-                () -> cluster.previewTopic(new TopicEntry(probe, 1, 0, Map.of())));
+                () -> Calls.tolerating(
+                                code -> code == ErrorCode.INVALID_REPLICAS,
+                                () -> cluster.previewTopic(new TopicEntry(probe, 1, 0, Map.of())))
+                        .thenCompose(usual -> usual.map(CompletableFuture::completedFuture)
+                                .orElseGet(() -> readSettings(cluster, probe))));
+    }
+
+    /** While a broker is down, a topic with the default number of replicas may be rejected. */
+    private static CompletableFuture<Topic> readSettings(ClusterAccess cluster, String probe) {
+        return cluster.previewTopic(new TopicEntry(probe, 1, 1, Map.of()))
+                .thenApply(topic -> new Topic(probe, 1, 0, topic.config(), false));
     }
 
     /** Returns a name for a preview. It starts with an existing one, so that the same tenant and prefixed ACLs apply. */

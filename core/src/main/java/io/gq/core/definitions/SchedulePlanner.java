@@ -33,7 +33,9 @@ record SchedulePlanner(Comparison comparison, Draft draft) {
             draft.unchanged();
             return;
         }
-        check(wanted);
+        if (saves) {
+            check(wanted);
+        }
         Map<String, Object> fields = DocumentWriter.fields(wanted);
         Change change;
         if (before == null) {
@@ -60,6 +62,9 @@ record SchedulePlanner(Comparison comparison, Draft draft) {
                     Kind.SCHEDULE,
                     schedule.id(),
                     "partition: " + partition + " (expected: 0 to " + (partitions - 1) + ")");
+        }
+        if (schedule.key() == null && TopicSettings.compacts(comparison.settingsAfter(schedule.topic()))) {
+            draft.reject(Kind.SCHEDULE, schedule.id(), "It needs a key, because its topic is compacted.");
         }
         String bytesMax = comparison.settingsAfter(schedule.topic()).get("max_message_size");
         int bytes = schedule.batch().remaining();

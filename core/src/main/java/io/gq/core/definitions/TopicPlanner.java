@@ -2,6 +2,7 @@ package io.gq.core.definitions;
 
 import static io.gq.core.definitions.Definitions.orNone;
 
+import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.definitions.Change.Difference;
 import io.gq.core.definitions.ClusterAccess.Topic;
@@ -134,9 +135,15 @@ final class TopicPlanner {
     /** Validates settings on a topic that is never created. A caller who could not create it may still be allowed to alter. */
     private static CompletableFuture<?> previewSettings(
             ClusterAccess cluster, String name, Map<String, String> settings) {
+        String probe = ClusterState.probeName(name);
         return Calls.tolerating(
-                code -> code != ErrorCode.INVALID_CONFIG && code.kind() == ErrorCode.Kind.FATAL,
-                () -> cluster.previewTopic(new TopicEntry(ClusterState.probeName(name), 1, 1, settings)));
+                        code -> code != ErrorCode.INVALID_CONFIG && code.kind() == ErrorCode.Kind.FATAL,
+                        () -> cluster.previewTopic(new TopicEntry(probe, 1, 1, settings)))
+                .exceptionally(failure -> {
+                    BrokerException error = Calls.cause(failure);
+                    throw new BrokerException(
+                            error.code(), String.valueOf(error.getMessage()).replace(probe, name), error);
+                });
     }
 
     private void checkLayout(Topic existing, TopicEntry topic) {

@@ -41,6 +41,7 @@ final class FakeCluster implements ClusterAccess {
     final Map<String, ErrorCode> failing = new HashMap<>();
 
     Caller caller = new Caller("user:anonymous", SecurityMode.OPEN);
+    int brokersUp = 3;
 
     private <T> CompletableFuture<T> read(String call, T result) {
         ErrorCode code = failing.get(call);
@@ -103,16 +104,15 @@ final class FakeCluster implements ClusterAccess {
 
     private Topic created(TopicEntry topic) {
         if (!defaults.keySet().containsAll(topic.config().keySet())) {
-            throw new BrokerException(ErrorCode.INVALID_CONFIG, "unknown topic setting");
+            throw new BrokerException(ErrorCode.INVALID_CONFIG, "unknown topic setting for '" + topic.name() + "'");
+        }
+        int replicas = topic.replicas() == 0 ? 3 : topic.replicas();
+        if (replicas > brokersUp) {
+            throw new BrokerException(ErrorCode.INVALID_REPLICAS, "Too few brokers are up.");
         }
         Map<String, String> config = new TreeMap<>(defaults);
         config.putAll(topic.config());
-        return new Topic(
-                topic.name(),
-                Math.max(1, topic.partitions()),
-                topic.replicas() == 0 ? 3 : topic.replicas(),
-                config,
-                false);
+        return new Topic(topic.name(), Math.max(1, topic.partitions()), replicas, config, false);
     }
 
     @Override

@@ -74,6 +74,39 @@ class PlannerTest {
     }
 
     @Test
+    void shouldKnowTheDefaultSettingsWhileTooFewBrokersAreUpForANewTopic() {
+        apply(shop(), false);
+        Object defaults = export(cluster, false).get("topic_defaults");
+        cluster.brokersUp = 2;
+
+        assertThat(export(cluster, false)).containsEntry("topic_defaults", defaults);
+        assertThat(apply(export(cluster, false), true)).isEmpty();
+        Plan plan = plan(only("topics", entry("name=orders")), false);
+        assertThat(plan.warnings()).isEmpty();
+        assertThat(plan.changes()).extracting(Change::dataLoss).containsExactly("records older than 7d are deleted");
+    }
+
+    @Test
+    void shouldNameTheRealTopicIfItsNewSettingsAreRejected() {
+        apply(shop(), false);
+
+        assertThatThrownBy(() -> plan(only("topics", entry("name=orders", "config", entry("colour=red"))), false))
+                .hasMessageContaining("'orders'")
+                .hasMessageNotContaining("gq-defaults");
+    }
+
+    @Test
+    void shouldRejectAScheduleWithoutAKeyForACompactedTopic() {
+        Map<String, Object> document = map(
+                "topics",
+                List.of(entry("name=prices", "config", entry("cleanup_policy=compact"))),
+                "schedules",
+                List.of(entry("topic=prices name=tick every=1h")));
+
+        assertThatThrownBy(() -> plan(document, false)).hasMessageContaining("needs a key");
+    }
+
+    @Test
     void shouldCreateEverythingAfterWhatItNeedsAndThenChangeNothing() {
         assertThat(apply(shop(), false))
                 .containsExactly(
