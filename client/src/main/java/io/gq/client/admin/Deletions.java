@@ -61,7 +61,7 @@ public final class Deletions {
 
     private DeleteRecordsResponse send(TopicPartition partition, DeleteRecordsRequest.Builder request) {
         return new LeaderCalls(runtime, partition.topic(), timeout)
-                .one(
+                .repeatable(
                         partition.partition(),
                         AdminGrpc.getDeleteRecordsMethod(),
                         request.setTopic(partition.topic())

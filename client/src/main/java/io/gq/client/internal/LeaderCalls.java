@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** Calls about a topic that the leaders of its partitions answer; again while there is none, until the time is over. Safe for use by many threads. */
 public final class LeaderCalls {
@@ -28,12 +29,12 @@ public final class LeaderCalls {
     }
 
     /**
-     * Asks every leader until each partition was answered for.
+     * Asks every leader until each partition was answered for. The request must be safe to repeat.
      *
      * @param partitions those that an answer speaks of
      */
     public <Q, R> List<R> all(MethodDescriptor<Q, R> method, Q request, Function<R, List<Integer>> partitions) {
-        return runtime.retry(timeout, () -> {
+        return runtime.retry(timeout, LeaderCalls::mayRepeat, () -> {
             TopicView view = view();
             TreeMap<Integer, BrokerAddress> leaders = new TreeMap<>();
             for (PartitionView partition : view.partitions()) {
@@ -63,7 +64,7 @@ public final class LeaderCalls {
 
     /** Asks each broker that leads a partition once. Fails unless every partition has a leader. */
     public <Q, R> List<R> everyLeader(MethodDescriptor<Q, R> method, Q request) {
-        return runtime.retry(timeout, failure -> failure.retriable() || failure.outcomeUnknown(), () -> {
+        return runtime.retry(timeout, LeaderCalls::mayRepeat, () -> {
             TopicView view = Futures.join(runtime.metadata().topicNow(topic, timeout), "metadata of " + topic);
             List<CompletableFuture<R>> calls = view.partitions().stream()
                     .map(PartitionView::leader)
@@ -85,16 +86,30 @@ public final class LeaderCalls {
 
     /** Asks the leader of a partition. */
     public <Q, R> R one(int partition, MethodDescriptor<Q, R> method, Q request) {
-        return one(partition, method, request, runtime.config().requestTimeout());
+        return one(partition, method, request, runtime.config().requestTimeout(), GqException::retriable);
     }
 
-    /** Like {@link #one}, for a request that scans a partition and may need the whole timeout. */
+    /** Like {@link #one}, for a request that is safe to repeat after a late or lost response. */
+    public <Q, R> R repeatable(int partition, MethodDescriptor<Q, R> method, Q request) {
+        return one(partition, method, request, runtime.config().requestTimeout(), LeaderCalls::mayRepeat);
+    }
+
+    /** Like {@link #one}, for a request that scans a partition or must not be repeated, and so gets the whole timeout. */
     public <Q, R> R slow(int partition, MethodDescriptor<Q, R> method, Q request) {
-        return one(partition, method, request, timeout);
+        return one(partition, method, request, timeout, GqException::retriable);
     }
 
-    private <Q, R> R one(int partition, MethodDescriptor<Q, R> method, Q request, Duration requestTimeout) {
-        return runtime.retry(timeout, () -> {
+    private static boolean mayRepeat(GqException failure) {
+        return failure.retriable() || failure.outcomeUnknown();
+    }
+
+    private <Q, R> R one(
+            int partition,
+            MethodDescriptor<Q, R> method,
+            Q request,
+            Duration requestTimeout,
+            Predicate<GqException> retryIf) {
+        return runtime.retry(timeout, retryIf, () -> {
             TopicView view = view();
             if (partition < 0 || partition >= view.partitions().size()) {
                 throw new GqException(

@@ -32,11 +32,11 @@ public record ScheduleCalls(ClientRuntime runtime, Duration timeout) {
     }
 
     public PutScheduleResponse put(PutScheduleRequest request) {
-        return leaders(request.getTopic()).one(NAMES_PARTITION, SchedulesGrpc.getPutMethod(), request);
+        return leaders(request.getTopic()).repeatable(NAMES_PARTITION, SchedulesGrpc.getPutMethod(), request);
     }
 
     public ListNamedSchedulesResponse named(ListNamedSchedulesRequest request) {
-        return leaders(request.getTopic()).one(NAMES_PARTITION, SchedulesGrpc.getListNamedMethod(), request);
+        return leaders(request.getTopic()).repeatable(NAMES_PARTITION, SchedulesGrpc.getListNamedMethod(), request);
     }
 
     public ReadNamedSchedulesResponse stored(ReadNamedSchedulesRequest request) {
@@ -48,20 +48,20 @@ public record ScheduleCalls(ClientRuntime runtime, Duration timeout) {
     }
 
     public void delete(DeleteScheduleRequest request) {
-        var unused = leaders(request.getTopic()).one(NAMES_PARTITION, SchedulesGrpc.getDeleteMethod(), request);
+        var unused = leaders(request.getTopic()).slow(NAMES_PARTITION, SchedulesGrpc.getDeleteMethod(), request);
     }
 
     public void cancel(CancelScheduledRequest request) {
-        var unused = leaders(request.getTopic()).one(request.getPartition(), SchedulesGrpc.getCancelMethod(), request);
+        var unused = leaders(request.getTopic()).slow(request.getPartition(), SchedulesGrpc.getCancelMethod(), request);
     }
 
     public CancelByKeyResponse cancelByKey(CancelByKeyRequest request) {
-        return leaders(request.getTopic()).one(request.getPartition(), SchedulesGrpc.getCancelByKeyMethod(), request);
+        return leaders(request.getTopic()).slow(request.getPartition(), SchedulesGrpc.getCancelByKeyMethod(), request);
     }
 
     public void deliverNow(DeliverNowRequest request) {
         var unused =
-                leaders(request.getTopic()).one(request.getPartition(), SchedulesGrpc.getDeliverNowMethod(), request);
+                leaders(request.getTopic()).slow(request.getPartition(), SchedulesGrpc.getDeliverNowMethod(), request);
     }
 
     public int partitions(String topic) {

@@ -80,7 +80,7 @@ public final class Schedules {
      * A named schedule that was saved. Its partition and offset identify it as in {@link Scheduled}.
      *
      * @param due the time of the next firing
-     * @param replaced whether the name already existed
+     * @param replaced whether the name already existed, if only from an earlier attempt of the same call
      */
     public record Saved(int partition, long offset, Instant due, boolean replaced) {}
 

@@ -97,7 +97,7 @@ public final class Transactions {
                 .setPartition(partition.partition())
                 .build();
         return new LeaderCalls(runtime, partition.topic(), timeout)
-                        .one(partition.partition(), TransactionsGrpc.getListInPartitionMethod(), request)
+                        .repeatable(partition.partition(), TransactionsGrpc.getListInPartitionMethod(), request)
                         .getTransactionsList()
                         .stream()
                         .map(open -> new PartitionTransaction(

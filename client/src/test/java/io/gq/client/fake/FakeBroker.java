@@ -3,7 +3,6 @@ package io.gq.client.fake;
 import io.gq.client.internal.Errors;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
-import io.gq.proto.v1.SchedulesGrpc;
 import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.ServerCall;
@@ -31,6 +30,7 @@ public final class FakeBroker {
     private final FakeCluster cluster;
     private final int node;
     private final FakeGroupService groups = new FakeGroupService();
+    private final FakeScheduleService schedules = new FakeScheduleService();
     private final ExecutorService threads = Executors.newCachedThreadPool(task -> {
         Thread thread = new Thread(task, "fake-broker");
         thread.setDaemon(true);
@@ -57,6 +57,10 @@ public final class FakeBroker {
 
     public FakeGroupService groups() {
         return groups;
+    }
+
+    public FakeScheduleService schedules() {
+        return schedules;
     }
 
     public int port() {
@@ -90,7 +94,7 @@ public final class FakeBroker {
                     .intercept(new CallLog())
                     .addService(new FakeBrokerService(cluster, this))
                     .addService(admin)
-                    .addService(new SchedulesGrpc.SchedulesImplBase() {})
+                    .addService(schedules)
                     .addService(groups)
                     .addService(new FakeQueueService(cluster, admin))
                     .build()

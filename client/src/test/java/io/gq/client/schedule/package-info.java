@@ -1,0 +1,4 @@
+@NullMarked
+package io.gq.client.schedule;
+
+import org.jspecify.annotations.NullMarked;
