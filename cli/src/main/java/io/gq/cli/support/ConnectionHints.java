@@ -71,6 +71,12 @@ final class ConnectionHints {
             return Optional.of(
                     "omit --tls-ca, --tls-cert and --tls-key, and unset GQ_TLS_CA, GQ_TLS_CERT and GQ_TLS_KEY");
         }
+        if (message.contains("does not speak gRPC")) {
+            return Optional.of("give the broker's gRPC port, usually 9092, in --bootstrap (GQ_BOOTSTRAP)");
+        }
+        if (message.contains("certificate is not valid at this time")) {
+            return Optional.of("renew the broker's certificate, or correct this machine's clock");
+        }
         if (message.contains("No subject alternative") || message.contains("No name matching")) {
             return Optional.of("use a host name from the broker's certificate in --bootstrap (GQ_BOOTSTRAP)");
         }

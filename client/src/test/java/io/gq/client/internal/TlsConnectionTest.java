@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import com.sun.net.httpserver.HttpServer;
 import io.gq.client.BrokerAddress;
 import io.gq.client.ClientConfig;
 import io.gq.client.ClientTls;
@@ -21,6 +22,7 @@ import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
 import io.grpc.stub.StreamObserver;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -86,7 +88,21 @@ class TlsConnectionTest {
                         .isInstanceOfSatisfying(
                                 GqException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.BROKER_UNAVAILABLE)));
         assertThat(connect(refused.get(0))).hasMessageContaining("whether the listener requires TLS");
-        assertThat(connect(refused.get(2))).hasMessageContaining("certification path");
+        assertThat(connect(refused.get(2)))
+                .hasMessageEndingWith(": the broker's certificate is not signed by a CA that the client trusts");
+        assertThat(connect(refused.get(1))).hasMessageNotContainingAny("UNAVAILABLE", "exception", "OPENSSL");
+    }
+
+    @Test
+    void shouldSayThatAnHttpPortDoesNotSpeakGrpc() throws IOException {
+        HttpServer http = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        http.start();
+        try {
+            assertThat(connect(http.getAddress().getPort(), Optional.empty()))
+                    .hasMessageEndingWith(": the listener does not speak gRPC; this may be an HTTP port");
+        } finally {
+            http.stop(0);
+        }
     }
 
     @Test
