@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gq.cli.support.ExitCodes;
 import io.gq.cli.support.Terminal;
+import io.gq.client.fake.FakeBroker;
 import io.gq.client.fake.FakeCluster;
 import io.gq.client.fake.Trouble;
 import io.gq.core.TopicPartition;
@@ -41,6 +42,15 @@ class GqTest {
     @AfterEach
     void stop() {
         cluster.close();
+    }
+
+    @Test
+    @Timeout(30)
+    void shouldGiveUpOnAnUnreachableClusterAlsoInAGroup() {
+        cluster.brokers().forEach(FakeBroker::kill);
+
+        assertThat(cli.gq("consume", "logs", "--group", "billing", "--timeout", "200ms"))
+                .isEqualTo(ExitCodes.TIMEOUT);
     }
 
     @ParameterizedTest

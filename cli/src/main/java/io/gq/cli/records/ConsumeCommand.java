@@ -284,6 +284,7 @@ public final class ConsumeCommand implements ClusterCommand, Callable<Integer> {
 
     private void consume(Consumer consumer, Start start, RecordWriter writer, AtomicBoolean stop) throws IOException {
         if (group != null) {
+            topics.forEach(topic -> warnIfMissing(consumer, topic));
             consumer.subscribe(group, topics);
             write(consumer, new HashMap<>(), writer, stop);
             consumer.commit(); // all is written
@@ -302,6 +303,18 @@ public final class ConsumeCommand implements ClusterCommand, Callable<Integer> {
         }
         start.seek(consumer, partitions, level);
         write(consumer, ends, writer, stop);
+    }
+
+    /** A group waits without a limit, both for a mistyped topic and for a cluster that it has never reached. */
+    private void warnIfMissing(Consumer consumer, String topic) {
+        try {
+            var unused = consumer.partitionsOf(topic);
+        } catch (GqException e) {
+            if (e.code() != ErrorCode.UNKNOWN_TOPIC) {
+                throw e;
+            }
+            common.remark(terminal, "warning: topic '" + topic + "' does not exist; waiting for it to be created");
+        }
     }
 
     private void write(Consumer consumer, Map<TopicPartition, Long> ends, RecordWriter writer, AtomicBoolean stop)

@@ -38,7 +38,7 @@ import picocli.CommandLine.Parameters;
         sortOptions = false,
         description = {
             "Delete a topic's oldest records, or empty it.",
-            "Offsets are not reused. Nothing is deleted if a queue, route, open transaction, delayed record or half message needs one of the records. Consumer groups do not protect records."
+            "Offsets are not reused. Nothing is deleted if a queue, route, open transaction, delayed record or half message needs one of the records. Dead letters, and records that a consumer group has not read, are not protected."
         })
 @CommandHelp(
         subject = Subject.TOPICS,
@@ -102,15 +102,27 @@ public final class DeleteRecordsCommand extends ClientCommand {
                 .sum();
         String amount = Amounts.count(total, "offset") + " of topic " + topic;
         if (dryRun.requested()) {
-            reply(json(plans, total), table(plans) + "\nThis would delete " + amount + ". Nothing was changed.\n");
+            reply(
+                    json(plans, total),
+                    table(plans) + "\nThis would delete " + amount + "." + deadLetters(client, limit)
+                            + " Nothing was changed.\n");
             return ExitCodes.OK;
         }
-        if (total > 0) {
-            confirmation.require(terminal, "This deletes " + amount + " and cannot be undone.");
+        if (total > 0 && confirmation.asks(terminal)) {
+            confirmation.require(
+                    terminal, "This deletes " + amount + " and cannot be undone." + deadLetters(client, limit));
         }
         delete(deletions, plans);
         done(json(plans, total), "deleted " + amount);
         return ExitCodes.OK;
+    }
+
+    /** Unlike waiting records, dead letters are not protected by their queue. */
+    private String deadLetters(GqClient client, Duration limit) {
+        return client.queues().within(limit).list().stream()
+                .filter(queue -> queue.deadLetterTopic().equals(topic))
+                .map(queue -> " The deleted dead letters of queue " + queue.name() + " can no longer be redriven.")
+                .collect(Collectors.joining());
     }
 
     /** Returns the first offset to keep in each partition, or empty to keep none. */

@@ -411,6 +411,11 @@ final class GroupMembership implements OffsetCommits.Member {
         return gone;
     }
 
+    /** Whether the coordinator has confirmed the membership. */
+    synchronized boolean admitted() {
+        return epoch > 0;
+    }
+
     /** As names in messages. */
     @Override
     public String toString() {

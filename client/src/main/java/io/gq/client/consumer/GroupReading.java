@@ -317,7 +317,8 @@ final class GroupReading {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
             GqException reason = Errors.fromCall("leave", e);
-            if (reason.code() != ErrorCode.UNKNOWN_MEMBER) { // it was out before
+            // If the join failed, the caller already has that error, and there is no session.
+            if (membership.admitted() && reason.code() != ErrorCode.UNKNOWN_MEMBER) {
                 LOG.warn(
                         "could not leave the group, the session will expire instead group={} cause={}",
                         membership,

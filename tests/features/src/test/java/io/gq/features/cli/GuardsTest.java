@@ -121,6 +121,27 @@ class GuardsTest {
     }
 
     @Test
+    void shouldSayWhoseDeadLettersADeletionOfRecordsDestroys() {
+        broker.ok("gq-admin create-queue parcels", "gq produce parcels-dead <<< lost");
+
+        assertThat(broker.answering("no", "gq-admin delete-records parcels-dead --all")
+                        .err())
+                .contains("dead letters of queue parcels can no longer be redriven");
+        assertThat(broker.ok("gq-admin delete-records parcels-dead --all --dry-run"))
+                .contains("dead letters of queue parcels");
+    }
+
+    @Test
+    void shouldWarnOfATopicThatAGroupWaitsFor() {
+        broker.ok("gq-admin create-topic letters --partitions 1", "gq produce letters <<< a");
+
+        Tool.Run run = broker.run("gq consume letters leters --group readers --from-beginning --max 1");
+
+        assertThat(run.out()).isEqualTo("a\n");
+        assertThat(run.err()).contains("topic 'leters' does not exist").doesNotContain("'letters'");
+    }
+
+    @Test
     void shouldWriteASecretToANewPrivateFile() throws IOException {
         Path password = folder.resolve("shop.password");
         Path token = folder.resolve("shop.token");
