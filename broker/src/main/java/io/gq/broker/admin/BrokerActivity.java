@@ -14,6 +14,7 @@ import io.gq.core.activity.AuditSlice;
 import io.gq.core.activity.ConnectionDescription;
 import io.gq.core.activity.FlowSample;
 import io.gq.core.route.Route;
+import io.gq.core.security.AccessDeniedException;
 import io.gq.core.security.Authorizer;
 import io.gq.core.security.Operation;
 import io.gq.core.security.Resource;
@@ -75,7 +76,17 @@ public record BrokerActivity(
                 Resource.topic(
                         image.route(name).orElseThrow(() -> Route.unknown(name)).source());
         };
-        authorizer.check(principal, Operation.DESCRIBE, resource);
+        try {
+            authorizer.check(principal, Operation.DESCRIBE, resource);
+        } catch (AccessDeniedException e) {
+            // The caller may not know which topic a route reads.
+            throw subject == FlowSample.Subject.ROUTE
+                    ? new AccessDeniedException(
+                            e.resourceType(),
+                            "Principal " + principal + " is not allowed to describe the source of route '" + name
+                                    + "'.")
+                    : e;
+        }
         Optional<?> id = switch (subject) {
             case TOPIC -> image.topic(name).map(TopicImage::id);
             case QUEUE -> image.queue(name).map(placed -> placed.queue().id());
