@@ -4,6 +4,9 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import io.gq.console.cluster.Async;
 import io.gq.console.cluster.Call;
 import io.gq.console.cluster.Cluster;
+import io.gq.console.http.Failures;
+import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
 import io.gq.core.record.Compression;
 import io.gq.core.record.RecordBatch;
 import io.gq.core.record.RecordBatchBuilder;
@@ -36,9 +39,10 @@ final class BulkWriter {
         append = cluster.defineWrite("records.append-all", Append.class, new TypeReference<>() {}, this::localAppend);
     }
 
-    /** Returns the indexes of the records that deduplication already knew. Writes nothing if one of the records is too large. */
+    /** Returns the indexes of the records that deduplication already knew. Writes nothing if one of the records is too large or lacks a required key. */
     CompletableFuture<Set<Integer>> write(Principal principal, String name, List<RecordDraft> records) {
         TopicDescription topic = cluster.topic(principal, name);
+        requireKeys(topic, records);
         Map<Integer, List<Integer>> byPartition = new TreeMap<>();
         int keyless = RecordWriter.anyPartition(cluster, topic);
         for (int i = 0; i < records.size(); i++) {
@@ -65,6 +69,22 @@ final class BulkWriter {
                                     });
                         }))
                 .thenApply(done -> known);
+    }
+
+    /** Each leader would reject only its own batch, after the others have stored theirs. */
+    private static void requireKeys(TopicDescription topic, List<RecordDraft> records) {
+        if (!topic.config().getOrDefault("cleanup_policy", "").contains("compact")) {
+            return;
+        }
+        for (int i = 0; i < records.size(); i++) {
+            if (records.get(i).key() == null) {
+                throw Failures.inItem(
+                        i,
+                        new BrokerException(
+                                ErrorCode.KEY_REQUIRED,
+                                "Topic '" + topic.name() + "' is compacted, but the record has no key."));
+            }
+        }
     }
 
     private Deque<Part> pack(
