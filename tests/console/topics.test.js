@@ -128,3 +128,26 @@ scenario('records are deleted as the plan showed, and deleting the topic lists w
   await submit(`Delete topic ${topic}`, confirm);
   await eventually(async () => assert.equal((await api('get', '/queues', { q: 'visits' })).total, 0));
 });
+
+scenario('a topic shows the routes and queues that write to it, also before it is deleted', async () => {
+  for (const topic of ['clicks', 'click-copies']) await api('put', '/topics/{topic}', { topic }, { partitions: 1 });
+  await api('post', '/routes', {}, { name: 'copy-clicks', source: 'clicks', default_target: 'click-copies' });
+  await api('put', '/queues/{queue}', { queue: 'click-work' }, { topic: 'clicks' });
+
+  await open('topics/click-copies?tab=readers');
+  await seeColumn('Writers', 'Writer', ['copy-clicks']);
+  await follow('Settings');
+  await click('Delete topic');
+  await see('cannot be deleted while routes write to it', dialog);
+  await fill({ 'Type click-copies to confirm': 'click-copies' });
+  assert.ok(await button('Delete topic click-copies').isDisabled());
+  await click('Cancel', dialog);
+
+  await open('topics/click-work-dead?tab=settings');
+  await click('Delete topic');
+  await see('The dead letters of queue click-work', dialog);
+  await click('Cancel', dialog);
+  for (const topic of ['clicks', 'click-copies', 'click-work-dead', 'copy-clicks-dead']) {
+    await api('delete', '/topics/{topic}', { topic });
+  }
+});

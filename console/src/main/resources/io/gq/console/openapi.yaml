@@ -320,8 +320,8 @@ paths:
       summary: Write up to 1,000 records
       description: >-
         Records without a key or partition share one partition, and each partition keeps the order of the items. Nothing is written
-        if an item is invalid. After another error, some records may have been written, so a retry can duplicate them unless the
-        topic deduplicates.
+        if an item is malformed, too large, or lacks the key that a compacted topic needs. After another error, such as an invalid
+        cron expression in a header, some records may have been written, so a retry can duplicate them unless the topic deduplicates.
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/NewRecords"}}}
@@ -355,7 +355,7 @@ paths:
     get:
       operationId: listReaders
       tags: [Topics]
-      summary: List who reads a topic, and what holds back its retention
+      summary: List who reads a topic, the routes and queues that write to it, and what holds back its retention
       responses:
         "200":
           description: OK
@@ -1975,7 +1975,7 @@ components:
       type: object
       required: [kind, message, advice]
       properties:
-        kind: {type: string, enum: [broker_down, no_controller, leaderless, disk_full, upgrade_pending]}
+        kind: {type: string, enum: [broker_down, no_controller, leaderless, disk_full, replica_corrupt, upgrade_pending]}
         message: {type: string}
         advice: {type: string}
         broker: {type: integer}
@@ -2869,9 +2869,10 @@ components:
         end_offset: {type: integer, format: int64, description: The first offset that is kept.}
     Readers:
       type: object
-      required: [readers, retention_holds, unavailable_brokers]
+      required: [readers, writers, retention_holds, unavailable_brokers]
       properties:
         readers: {type: array, items: {$ref: "#/components/schemas/Reader"}, description: A group is listed once it has committed an offset.}
+        writers: {type: array, items: {$ref: "#/components/schemas/Writer"}, description: A topic cannot be deleted while a route writes to it.}
         retention_holds: {type: array, items: {$ref: "#/components/schemas/RetentionHold"}}
         unavailable_brokers: {type: array, items: {type: integer}}
     Reader:
@@ -2881,6 +2882,13 @@ components:
         kind: {type: string, enum: [group, queue, route]}
         name: {type: string}
         backlog: {type: integer, format: int64}
+    Writer:
+      type: object
+      required: [kind, name, dead_letters]
+      properties:
+        kind: {type: string, enum: [queue, route]}
+        name: {type: string}
+        dead_letters: {type: boolean, description: Whether it writes only its dead letters to the topic.}
     RetentionHold:
       type: object
       required: [kind, partitions, records]

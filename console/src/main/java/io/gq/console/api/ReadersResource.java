@@ -10,6 +10,8 @@ import io.gq.console.http.Routes;
 import io.gq.core.activity.RetentionHold;
 import io.gq.core.service.ActivityService;
 import io.gq.core.service.Principal;
+import io.gq.core.service.QueueService.Queue;
+import io.gq.core.service.RouteService;
 import io.gq.core.service.TopicDescription;
 import java.util.Collection;
 import java.util.EnumMap;
@@ -20,14 +22,18 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** Shows who reads a topic, and what keeps retention from deleting its records. */
+/** Shows who reads a topic, which routes and queues write to it, and what keeps retention from deleting its records. */
 final class ReadersResource {
 
     private record Reader(String kind, String name, long backlog) {}
 
     private record Hold(String kind, long partitions, long records) {}
 
-    private record Readers(List<Reader> readers, List<Hold> retentionHolds, List<Integer> unavailableBrokers) {}
+    /** @param deadLetters whether it writes only its dead letters there */
+    private record Writer(String kind, String name, boolean deadLetters) {}
+
+    private record Readers(
+            List<Reader> readers, List<Writer> writers, List<Hold> retentionHolds, List<Integer> unavailableBrokers) {}
 
     /** The groups that a broker coordinates, and the holds in the partitions that it leads. */
     private record Local(Map<String, Long> groups, List<ActivityService.Hold> holds) {}
@@ -55,21 +61,26 @@ final class ReadersResource {
     private CompletableFuture<Readers> describe(Request request) {
         Principal principal = request.principal();
         TopicDescription topic = cluster.topic(principal, request.path("topic"));
-        return queues(principal, topic)
-                .thenCombine(routes(principal, topic), Stream::concat)
-                .thenCombine(
-                        cluster.gather(principal, local, topic.name()),
-                        (attached, gathered) -> new Readers(
-                                Stream.concat(groups(gathered.results().values()), attached)
+        List<Queue> allQueues = cluster.local().queues().list(principal);
+        CompletableFuture<List<RouteService.Status>> allRoutes =
+                cluster.onWorker(cluster.local().routes().list(principal));
+        CompletableFuture<Stream<Reader>> attached = queues(principal, allQueues, topic)
+                .thenCombine(allRoutes, (own, routes) -> Stream.concat(own, routes(routes, topic)));
+        return cluster.gather(principal, local, topic.name())
+                .thenCompose(gathered -> attached.thenCombine(
+                        allRoutes,
+                        (readers, routes) -> new Readers(
+                                Stream.concat(groups(gathered.results().values()), readers)
                                         .toList(),
+                                writers(allQueues, routes, topic.name()),
                                 holds(gathered.results().values()),
-                                gathered.unavailable()));
+                                gathered.unavailable())));
     }
 
-    private CompletableFuture<Stream<Reader>> queues(Principal principal, TopicDescription topic) {
+    private CompletableFuture<Stream<Reader>> queues(Principal principal, List<Queue> all, TopicDescription topic) {
         return queues.views(
                         principal,
-                        cluster.local().queues().list(principal).stream()
+                        all.stream()
                                 .filter(queue -> queue.topicId().equals(topic.id()))
                                 .toList())
                 .thenApply(views -> views.stream()
@@ -81,11 +92,27 @@ final class ReadersResource {
                                         + queue.depth().retrying())));
     }
 
-    private CompletableFuture<Stream<Reader>> routes(Principal principal, TopicDescription topic) {
-        return cluster.onWorker(cluster.local().routes().list(principal))
-                .thenApply(all -> all.stream()
-                        .filter(status -> status.route().source().equals(topic.name()))
-                        .map(status -> new Reader("route", status.route().name(), status.lag())));
+    private static Stream<Reader> routes(List<RouteService.Status> all, TopicDescription topic) {
+        return all.stream()
+                .filter(status -> status.route().source().equals(topic.name()))
+                .map(status -> new Reader("route", status.route().name(), status.lag()));
+    }
+
+    private static List<Writer> writers(List<Queue> queues, List<RouteService.Status> routes, String topic) {
+        return Stream.concat(
+                        queues.stream()
+                                .filter(queue ->
+                                        queue.policy().deadLetterTopic().equals(topic))
+                                .map(queue -> new Writer("queue", queue.name(), true)),
+                        routes.stream()
+                                .map(RouteService.Status::route)
+                                .filter(route ->
+                                        route.definition().destinations().contains(topic))
+                                .map(route -> new Writer(
+                                        "route",
+                                        route.name(),
+                                        !route.definition().targets().contains(topic))))
+                .toList();
     }
 
     private static Stream<Reader> groups(Collection<Local> brokers) {

@@ -33,7 +33,7 @@ export const deleteRecords = ({ name: topic, partitions }) =>
   openAction({
     title: `Delete records of ${topic}`,
     about:
-      'Permanently deletes the oldest records, even if a group has not read them. Records that arrive after the preview are kept, and offsets are not reused.',
+      'Permanently deletes the oldest records, even if a group has not read them or they are dead letters. Records that arrive after the preview are kept, and offsets are not reused.',
     destructive: true,
     confirm: topic,
     fields: {
@@ -82,6 +82,8 @@ async function findDependents(topic) {
   ]);
   return {
     readers: readers?.readers ?? [],
+    feeders: readers?.writers.filter(({ kind }) => kind === 'route') ?? [],
+    letterOwners: readers?.writers.filter(({ kind }) => kind === 'queue') ?? [],
     halfMessages: !!readers?.retention_holds.some(({ kind }) => kind === 'half_message'),
     scheduled: scheduled?.total ?? 0,
     complete: readers?.unavailable_brokers.length === 0 && scheduled?.unavailable_partitions.length === 0,
@@ -91,13 +93,23 @@ async function findDependents(topic) {
 const LOSSES = { queue: 'Queue ', route: 'Route ', group: 'The committed offsets of group ' };
 
 /** @param {Api['Topic']} topic @param {Awaited<ReturnType<typeof findDependents>>} dependents */
-function lossesView(topic, { readers, halfMessages, scheduled, complete }) {
+function lossesView(topic, { readers, feeders, letterOwners, halfMessages, scheduled, complete }) {
+  if (feeders.length) {
+    return notice('bad', 'The topic cannot be deleted while routes write to it. Change or delete them first:', [
+      html`<ul class="list">${feeders.map((route) => html`<li>${readerLink(route)}</li>`)}</ul>`,
+    ]);
+  }
   const losses = [
     topic.records == null ? 'All records' : `${plural(topic.records, 'record')} (${bytes(topic.bytes)})`,
     ...readers.map((reader) => [
       LOSSES[reader.kind],
       readerLink(reader),
       reader.backlog > 0 && `, with a backlog of ${count(reader.backlog)}`,
+    ]),
+    ...letterOwners.map((queue) => [
+      'The dead letters of queue ',
+      readerLink(queue),
+      ', which can then not be redriven',
     ]),
     scheduled > 0 && `Schedules and delayed records: ${count(scheduled)}`,
     halfMessages && 'Undecided half messages',
@@ -119,6 +131,7 @@ export const deleteTopic = (topic) =>
     command: () => cli('gq-admin delete-topic', [topic.name]),
     plan: () => findDependents(topic.name),
     review: (dependents) => lossesView(topic, dependents),
+    isEmpty: ({ feeders }) => feeders.length > 0,
     async run() {
       await api('delete', '/topics/{topic}', { topic: topic.name });
       navigate(['topics']);

@@ -9,7 +9,7 @@ import { table } from '../../ui/table.js';
 import { component } from '../../vendor/vendor.js';
 import { createRoute } from '../routes/editor.js';
 
-/** @param {Api['Reader']} reader */
+/** @param {Api['Reader'] | Api['Writer']} reader */
 export const readerLink = ({ kind, name }) => link(name, [`${kind}s`, name]);
 
 /** @param {string} topic @returns {Record<Api['RetentionHold']['kind'], [holder: View, release: string]>} */
@@ -44,6 +44,19 @@ const readerTable = (topic, rows) =>
     ),
   });
 
+/** @param {Api['Writer'][]} rows */
+const writerTable = (rows) =>
+  table({
+    label: 'Writers',
+    rows,
+    id: ({ kind, name }) => `${kind} ${name}`,
+    columns: [
+      ['Writer', readerLink, 'fill'],
+      ['Kind', ({ kind }) => words(kind)],
+      ['Writes', ({ dead_letters }) => (dead_letters ? 'Dead letters' : 'Copies')],
+    ],
+  });
+
 /** @param {string} topic @param {Api['RetentionHold'][]} rows */
 const holdTable = (topic, rows) =>
   table({
@@ -61,13 +74,17 @@ const holdTable = (topic, rows) =>
 export const Readers = component(
   /** @param {{ topic: string }} props */
   ({ topic }) =>
-    loaded(useApi('/topics/{topic}/readers', { topic }, 5000), ({ readers, retention_holds, unavailable_brokers }) => [
-      incomplete('brokers', unavailable_brokers),
-      panel(
-        'Readers',
-        readerTable(topic, readers),
-        actionButton('Create route', () => createRoute(topic)),
-      ),
-      panel('Retention holds', holdTable(topic, retention_holds)),
-    ]),
+    loaded(
+      useApi('/topics/{topic}/readers', { topic }, 5000),
+      ({ readers, writers, retention_holds, unavailable_brokers }) => [
+        incomplete('brokers', unavailable_brokers),
+        panel(
+          'Readers',
+          readerTable(topic, readers),
+          actionButton('Create route', () => createRoute(topic)),
+        ),
+        writers.length > 0 && panel('Routes and queues that write here', writerTable(writers)),
+        panel('Retention holds', holdTable(topic, retention_holds)),
+      ],
+    ),
 );
