@@ -23,6 +23,7 @@ final class NodeLoad {
     private final ByteRate produceRate;
     private final int replicasMax;
     private volatile long storedBytesLately; // a beat tells it, and there may be dozens of beats a second
+    private volatile int corruptLately;
 
     NodeLoad(BrokerRuntime runtime, NodeState state, DiskGuard disk) {
         this.runtime = runtime;
@@ -37,6 +38,7 @@ final class NodeLoad {
         runtime.scheduler().every(RATE_INTERVAL, () -> {
             produceRate.sample();
             storedBytesLately = storedBytes();
+            corruptLately = state.hosted().corrupt().size();
         });
     }
 
@@ -53,6 +55,10 @@ final class NodeLoad {
         return node.equals(runtime.node()) ? disk.full() : state.peers().diskFull(node);
     }
 
+    int corruptReplicas(NodeId node) {
+        return node.equals(runtime.node()) ? corruptLately : state.peers().corruptReplicas(node);
+    }
+
     /** What this node tells the others. */
     io.gq.proto.v1.BrokerLoad told() {
         return io.gq.proto.v1.BrokerLoad.newBuilder()
@@ -61,6 +67,7 @@ final class NodeLoad {
                 .setDiskFreeBytes(disk.freeBytes())
                 .setDiskFull(disk.full())
                 .setReplicasMax(replicasMax)
+                .setReplicasCorrupt(corruptLately)
                 .build();
     }
 

@@ -128,6 +128,7 @@ final class NodeServices {
                 state.peers(),
                 state::heardLately,
                 load::diskFull,
+                load::corruptReplicas,
                 versions,
                 proposals::configInForce);
         controller = new ControllerClient(

@@ -3,6 +3,7 @@ package io.gq.broker.admin;
 import io.gq.broker.wire.ErrorMapping;
 import io.gq.core.TopicPartition;
 import io.gq.core.doctor.Inspection;
+import io.gq.core.doctor.ReplicaDigests;
 import io.gq.core.security.Authorizer;
 import io.gq.core.service.MaintenanceService;
 import io.gq.core.service.Principal;
@@ -15,12 +16,8 @@ import io.gq.proto.v1.ReplicaVerification;
 import io.gq.proto.v1.TrustedReplica;
 import io.gq.proto.v1.VerifyPartitionRequest;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -47,7 +44,6 @@ public record BrokerMaintenance(
     }
 
     private static Inspection inspection(InspectBrokerResponse report) {
-
         return new Inspection(
                 report.getNodeId(),
                 new Inspection.ClockOffset(0, 0),
@@ -64,7 +60,8 @@ public record BrokerMaintenance(
                 report.getUnreachableList().stream()
                         .map(failed -> new Inspection.FailedConnection(
                                 failed.getNodeId(), failed.getListener(), failed.getAddress(), failed.getCause()))
-                        .toList());
+                        .toList(),
+                report.getCorruptReplicasList());
     }
 
     @Override
@@ -80,26 +77,23 @@ public record BrokerMaintenance(
 
     static List<String> problems(List<ReplicaVerification> replicas) {
         List<String> problems = new ArrayList<>();
-        Set<String> digests = new HashSet<>();
-        Map<Long, Set<String>> tableDigests = new HashMap<>();
+        List<ReplicaDigests> digests = new ArrayList<>();
         for (ReplicaVerification replica : replicas) {
             String subject = "The replica on broker " + replica.getNodeId();
             replica.getDamageList().forEach(damage -> problems.add(subject + " is corrupt: " + damage));
             if (!replica.getError().isEmpty()) {
                 problems.add(subject + " was not verified: " + replica.getError());
-            } else if (replica.getDamageCount() == 0) {
-                digests.add(replica.getDigest());
             }
-            if (!replica.getTableDigest().isEmpty()) {
-                tableDigests
-                        .computeIfAbsent(replica.getTableIndex(), index -> new HashSet<>())
-                        .add(replica.getTableDigest());
-            }
+            digests.add(new ReplicaDigests(
+                    replica.getError().isEmpty() && replica.getDamageCount() == 0,
+                    replica.getDigest(),
+                    replica.getTableDigest(),
+                    replica.getTableIndex()));
         }
-        if (digests.size() > 1) {
+        if (!ReplicaDigests.recordsEqual(digests)) {
             problems.add("The replicas have different records.");
         }
-        if (tableDigests.values().stream().anyMatch(atIndex -> atIndex.size() > 1)) {
+        if (!ReplicaDigests.tablesEqual(digests)) {
             problems.add("The replicas have different tables.");
         }
         return problems;

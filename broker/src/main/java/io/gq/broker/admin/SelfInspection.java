@@ -5,6 +5,7 @@ import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.config.LiveConfig;
 import io.gq.broker.data.DiskGuard;
 import io.gq.broker.host.HostedPartitions;
+import io.gq.core.TopicPartition;
 import io.gq.proto.v1.InspectBrokerResponse;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -50,7 +51,11 @@ public record SelfInspection(
                 .setReplicasRebuilding((int) hosted.all().stream()
                         .filter(replica -> !replica.serving())
                         .count())
-                .setReplicasDistrusted(distrusted.getAsInt());
+                .setReplicasDistrusted(distrusted.getAsInt())
+                .addAllCorruptReplicas(hosted.corrupt().stream()
+                        .map(TopicPartition::toString)
+                        .sorted()
+                        .toList());
         if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system) {
             report.setFilesOpen(system.getOpenFileDescriptorCount()).setFilesMax(system.getMaxFileDescriptorCount());
         }

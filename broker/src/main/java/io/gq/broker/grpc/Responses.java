@@ -83,7 +83,8 @@ public final class Responses {
                 .setLeaders(broker.leaders())
                 .setVersion(broker.version())
                 .setFeatureLevel(broker.featureLevel())
-                .setDiskFull(broker.diskFull());
+                .setDiskFull(broker.diskFull())
+                .setCorruptReplicas(broker.corruptReplicas());
         broker.listeners().forEach((name, address) -> info.putListeners(name, endpoint(address)));
         return info.build();
     }

@@ -1,6 +1,7 @@
 package io.gq.broker.host;
 
 import io.gq.core.GroupId;
+import io.gq.core.TopicPartition;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -43,5 +44,13 @@ public final class HostedPartitions {
 
     Optional<HostedPartition> remove(GroupId group) {
         return Optional.ofNullable(partitions.remove(group));
+    }
+
+    /** Returns the partitions whose replica here was found corrupt, and is not being rebuilt yet. */
+    public List<TopicPartition> corrupt() {
+        return all().stream()
+                .filter(replica -> replica.group().condemned())
+                .map(HostedPartition::name)
+                .toList();
     }
 }

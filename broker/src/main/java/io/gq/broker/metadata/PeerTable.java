@@ -151,6 +151,12 @@ public final class PeerTable {
         return Map.copyOf(addresses);
     }
 
+    /** Returns the number of corrupt replicas that the node last reported. */
+    public int corruptReplicas(NodeId node) {
+        PeerState state = states.get(node);
+        return state == null ? 0 : state.load().getReplicasCorrupt();
+    }
+
     /** True where the node last said that its disk takes no more appends. */
     public boolean diskFull(NodeId node) {
         PeerState state = states.get(node);

@@ -53,7 +53,8 @@ record AuthorizedCluster(Permissions permissions, ClusterService service) implem
                         b.leaders(),
                         b.version(),
                         b.featureLevel(),
-                        b.diskFull()))
+                        b.diskFull(),
+                        b.corruptReplicas()))
                 .toList();
     }
 

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Topics and brokers as callers are told of them: the image and the soft state beside it in one. Safe for use by many threads. */
@@ -34,6 +35,7 @@ public final class Descriptions {
     private final PeerTable peers;
     private final Predicate<NodeId> heard;
     private final Predicate<NodeId> diskFull;
+    private final ToIntFunction<NodeId> corruptReplicas;
     private final BrokerVersions versions;
     private final Function<TopicImage, TopicConfig> configInForce;
 
@@ -47,6 +49,7 @@ public final class Descriptions {
             PeerTable peers,
             Predicate<NodeId> heard,
             Predicate<NodeId> diskFull,
+            ToIntFunction<NodeId> corruptReplicas,
             BrokerVersions versions,
             Function<TopicImage, TopicConfig> configInForce) {
         this.leaders = leaders;
@@ -54,6 +57,7 @@ public final class Descriptions {
         this.peers = peers;
         this.heard = heard;
         this.diskFull = diskFull;
+        this.corruptReplicas = corruptReplicas;
         this.versions = versions;
         this.configInForce = configInForce;
     }
@@ -117,7 +121,8 @@ public final class Descriptions {
                 (int) leaders.ledBy(node, image::knowsGroup),
                 version.map(Known::version).orElse(""),
                 version.map(Known::featureLevel).orElse(0),
-                alive && diskFull.test(node));
+                alive && diskFull.test(node),
+                alive ? corruptReplicas.applyAsInt(node) : 0);
     }
 
     /** Where clients of that listener reach the node; null if that is not known. */

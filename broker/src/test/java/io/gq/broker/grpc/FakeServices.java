@@ -118,7 +118,7 @@ final class FakeServices implements ProduceService, FetchService, ClusterService
                 null,
                 1,
                 List.of(new BrokerDescription(
-                        new NodeId(3), "", reachedBy(listener), Map.of(), "", true, 0, 0, "0.1", 1, false)),
+                        new NodeId(3), "", reachedBy(listener), Map.of(), "", true, 0, 0, "0.1", 1, false, 0)),
                 topics.stream()
                         .map(name -> new TopicMetadata(name, FakeTopics.topic(name), null))
                         .toList());

@@ -35,6 +35,7 @@ class DescriptionsTest {
             peers,
             node -> true,
             NODE::equals,
+            node -> 0,
             new BrokerVersions(new NodeId(9), "9.9", peers, node -> true),
             topic -> {
                 throw new AssertionError("no topic is asked for");

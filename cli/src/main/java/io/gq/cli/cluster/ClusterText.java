@@ -45,7 +45,8 @@ final class ClusterText {
                 .with("leaders", broker.leaders())
                 .with("version", broker.version())
                 .with("feature_level", broker.featureLevel())
-                .with("disk_full", broker.diskFull());
+                .with("disk_full", broker.diskFull())
+                .with("corrupt_replicas", broker.corruptReplicas());
     }
 
     private static JsonObject json(MeshPeerDescription peer) {
@@ -100,6 +101,10 @@ final class ClusterText {
             } else if (broker.diskFull()) {
                 text.append("The disk of broker " + broker.node()
                         + " is full. Free disk space or shorten retention; writes resume automatically.\n");
+            }
+            if (broker.corruptReplicas() > 0) {
+                text.append("Corrupt replicas on broker " + broker.node() + ": " + broker.corruptReplicas()
+                        + ". Run gq-admin doctor for their partitions.\n");
             }
         }
         int leaderless = cluster.offlinePartitions();

@@ -131,7 +131,8 @@ final class ClientSurvey {
                 report.unreachable().stream()
                         .map(failed -> new Inspection.FailedConnection(
                                 failed.node(), failed.listener(), failed.address(), failed.cause()))
-                        .toList());
+                        .toList(),
+                report.corruptReplicas());
     }
 
     /** Before 0.3.0, a full disk shows only in the status of a replica. */

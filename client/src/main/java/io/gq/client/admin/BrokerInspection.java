@@ -4,6 +4,7 @@ import io.gq.client.BrokerAddress;
 import io.gq.client.internal.Calls;
 import io.gq.client.internal.ClientRuntime;
 import io.gq.client.internal.Errors;
+import io.gq.core.doctor.Inspection;
 import io.gq.proto.v1.DiagnosticsGrpc;
 import io.gq.proto.v1.InspectBrokerRequest;
 import io.gq.proto.v1.InspectBrokerResponse;
@@ -17,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param filesMax its limit on open files, or 0 if unknown
  * @param unreachable the listeners of other brokers to which it could not connect
+ * @param corruptReplicas the partitions whose replica on it was found corrupt, and is not being rebuilt yet
  */
 public record BrokerInspection(
         int node,
@@ -26,10 +28,25 @@ public record BrokerInspection(
         long filesMax,
         int replicasRebuilding,
         int replicasDistrusted,
-        List<FailedConnection> unreachable) {
+        List<FailedConnection> unreachable,
+        List<String> corruptReplicas) {
 
     public BrokerInspection {
         unreachable = List.copyOf(unreachable);
+        corruptReplicas = List.copyOf(corruptReplicas);
+    }
+
+    /** Creates a report without corrupt replicas. */
+    public BrokerInspection(
+            int node,
+            ClockOffset clock,
+            Disk disk,
+            long filesOpen,
+            long filesMax,
+            int replicasRebuilding,
+            int replicasDistrusted,
+            List<FailedConnection> unreachable) {
+        this(node, clock, disk, filesOpen, filesMax, replicasRebuilding, replicasDistrusted, unreachable, List.of());
     }
 
     /** How far the broker's wall clock is ahead of the client's, give or take {@code uncertaintyMs} of network delay. */
@@ -64,11 +81,11 @@ public record BrokerInspection(
     }
 
     private static BrokerInspection of(InspectBrokerResponse response, long sentMs, long receivedMs) {
-        long aheadAtMostMs = response.getReceivedMs() - sentMs;
-        long aheadAtLeastMs = response.getRespondedMs() - receivedMs;
+        Inspection.ClockOffset clock = Inspection.ClockOffset.measured(
+                sentMs, response.getReceivedMs(), response.getRespondedMs(), receivedMs);
         return new BrokerInspection(
                 response.getNodeId(),
-                new ClockOffset((aheadAtMostMs + aheadAtLeastMs) / 2, Math.abs(aheadAtMostMs - aheadAtLeastMs) / 2),
+                new ClockOffset(clock.aheadMs(), clock.uncertaintyMs()),
                 new Disk(
                         response.getDiskState(),
                         response.getDiskFreeBytes(),
@@ -81,6 +98,7 @@ public record BrokerInspection(
                 response.getReplicasDistrusted(),
                 response.getUnreachableList().stream()
                         .map(u -> new FailedConnection(u.getNodeId(), u.getListener(), u.getAddress(), u.getCause()))
-                        .toList());
+                        .toList(),
+                response.getCorruptReplicasList());
     }
 }

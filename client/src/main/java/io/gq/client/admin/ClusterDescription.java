@@ -64,10 +64,11 @@ public record ClusterDescription(
         return leaderlessPartitions - startingPartitions;
     }
 
-    /** Returns true if the controller has a leader, no partition is offline, and every broker is alive and has disk space. */
+    /** Returns true if the controller has a leader, no partition is offline, and every broker is alive, with disk space and no corrupt replica. */
     public boolean healthy() {
         return controller != 0
                 && offlinePartitions() == 0
-                && brokers.stream().allMatch(broker -> broker.alive() && !broker.diskFull());
+                && brokers.stream()
+                        .allMatch(broker -> broker.alive() && !broker.diskFull() && broker.corruptReplicas() == 0);
     }
 }

@@ -114,7 +114,8 @@ final class Descriptions {
                 info.getLeaders(),
                 info.getVersion(),
                 info.getFeatureLevel(),
-                info.getDiskFull());
+                info.getDiskFull(),
+                info.getCorruptReplicas());
     }
 
     static UpgradePlan upgrade(FinalizeUpgradeResponse answer) {

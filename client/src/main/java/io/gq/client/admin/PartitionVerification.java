@@ -1,9 +1,8 @@
 package io.gq.client.admin;
 
 import io.gq.core.TopicPartition;
-import java.util.HashMap;
+import io.gq.core.doctor.ReplicaDigests;
 import java.util.List;
-import java.util.Map;
 
 /**
  * The result of verifying all replicas of a partition.
@@ -33,25 +32,19 @@ public record PartitionVerification(
 
     /** Returns false if two replicas reported different table digests at the same log index. */
     public boolean tablesEqual() {
-        Map<Long, String> digests = new HashMap<>();
-        for (ReplicaVerification replica : replicas) {
-            String digest = replica.tableDigest();
-            if (!digest.isEmpty() && !digest.equals(digests.computeIfAbsent(replica.tableIndex(), index -> digest))) {
-                return false;
-            }
-        }
-        return true;
+        return ReplicaDigests.tablesEqual(digests());
     }
 
     /** Returns true if all intact replicas have the same digest, and no tables differ. */
     public boolean equal() {
-        return tablesEqual()
-                && replicas.stream()
-                                .filter(ReplicaVerification::clean)
-                                .map(ReplicaVerification::digest)
-                                .distinct()
-                                .count()
-                        <= 1;
+        return tablesEqual() && ReplicaDigests.recordsEqual(digests());
+    }
+
+    private List<ReplicaDigests> digests() {
+        return replicas.stream()
+                .map(replica -> new ReplicaDigests(
+                        replica.clean(), replica.digest(), replica.tableDigest(), replica.tableIndex()))
+                .toList();
     }
 
     /** Returns true if every replica was verified, is intact and has the same digest. */

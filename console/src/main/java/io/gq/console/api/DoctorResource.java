@@ -89,14 +89,13 @@ final class DoctorResource {
 
     private CompletableFuture<Inspection> inspect(Principal principal, NodeId node) {
         long sentMs = cluster.backend().clock().millis();
-        return cluster.at(node, principal, inspect, null).thenApply(found -> {
-            long aheadAtMostMs = found.receivedMs() - sentMs;
-            long aheadAtLeastMs =
-                    found.respondedMs() - cluster.backend().clock().millis();
-            return found.report()
-                    .withClock(new Inspection.ClockOffset(
-                            (aheadAtMostMs + aheadAtLeastMs) / 2, Math.abs(aheadAtMostMs - aheadAtLeastMs) / 2));
-        });
+        return cluster.at(node, principal, inspect, null)
+                .thenApply(found -> found.report()
+                        .withClock(Inspection.ClockOffset.measured(
+                                sentMs,
+                                found.receivedMs(),
+                                found.respondedMs(),
+                                cluster.backend().clock().millis())));
     }
 
     private static String address(BrokerDescription broker) {

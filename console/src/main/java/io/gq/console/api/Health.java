@@ -62,6 +62,13 @@ record Health(String status, String summary, List<Finding> problems) {
                         "Free disk space or lower the retention. Writes resume automatically.",
                         id));
             }
+            if (broker.corruptReplicas() > 0) {
+                problems.add(new Finding(
+                        "replica_corrupt",
+                        "Corrupt replicas on broker " + id + ": " + broker.corruptReplicas() + ".",
+                        "Run the doctor for their partitions. A replica is rebuilt only if the others are a majority.",
+                        id));
+            }
         }
         if (cluster.brokers().stream().anyMatch(broker -> broker.featureLevel() > cluster.featureLevel())) {
             problems.add(new Finding(

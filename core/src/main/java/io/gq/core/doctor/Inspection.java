@@ -7,6 +7,7 @@ import java.util.List;
  *
  * @param filesMax its limit on open files, or 0 if unknown
  * @param unreachable the listeners of other brokers to which it could not connect
+ * @param corruptReplicas the partitions whose replica on it was found corrupt, and is not being rebuilt yet
  */
 public record Inspection(
         int node,
@@ -16,10 +17,19 @@ public record Inspection(
         long filesMax,
         int replicasRebuilding,
         int replicasDistrusted,
-        List<FailedConnection> unreachable) {
+        List<FailedConnection> unreachable,
+        List<String> corruptReplicas) {
 
     /** How far the broker's wall clock is ahead of the observer's, give or take {@code uncertaintyMs}. */
-    public record ClockOffset(long aheadMs, long uncertaintyMs) {}
+    public record ClockOffset(long aheadMs, long uncertaintyMs) {
+
+        /** Takes the times of one call in their order: the first and the last on the observer's clock, the others on the broker's. */
+        public static ClockOffset measured(long sentMs, long receivedMs, long respondedMs, long returnedMs) {
+            long aheadAtMostMs = receivedMs - sentMs;
+            long aheadAtLeastMs = respondedMs - returnedMs;
+            return new ClockOffset((aheadAtMostMs + aheadAtLeastMs) / 2, Math.abs(aheadAtMostMs - aheadAtLeastMs) / 2);
+        }
+    }
 
     /** @param state OK, FULL or UNWRITABLE */
     public record Disk(String state, long freeBytes, long totalBytes, long reserveBytes, String fileSystem) {}
@@ -28,6 +38,14 @@ public record Inspection(
 
     public Inspection withClock(ClockOffset offset) {
         return new Inspection(
-                node, offset, disk, filesOpen, filesMax, replicasRebuilding, replicasDistrusted, unreachable);
+                node,
+                offset,
+                disk,
+                filesOpen,
+                filesMax,
+                replicasRebuilding,
+                replicasDistrusted,
+                unreachable,
+                corruptReplicas);
     }
 }

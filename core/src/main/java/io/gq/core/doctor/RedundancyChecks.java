@@ -58,6 +58,13 @@ final class RedundancyChecks {
         List<Finding> findings = new ArrayList<>(
                 survey.partitions().map(all -> placement(survey, all)).orElseGet(Survey::missingMetadata));
         survey.inspected().forEach((node, report) -> {
+            if (!report.corruptReplicas().isEmpty()) {
+                findings.add(
+                        Finding.error(
+                                "Corrupt replicas on broker " + node + ": " + Finding.list(report.corruptReplicas())
+                                        + ".",
+                                "They are rebuilt once the other replicas are a majority. If there are none, restore the topic from a backup."));
+            }
             if (report.replicasDistrusted() > 0) {
                 findings.add(Finding.error(
                         "Distrusted replicas on broker " + node + ": " + report.replicasDistrusted() + ".",

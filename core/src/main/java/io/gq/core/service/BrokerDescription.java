@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param version of its gq; empty if it was not heard of lately
  * @param featureLevel the highest it knows; 0 if it was not heard of lately
  * @param diskFull whether it is rejecting appends for lack of disk space; false if it is down
+ * @param corruptReplicas how many of its replicas were found corrupt and are not being rebuilt yet; 0 if it is down
  */
 public record BrokerDescription(
         NodeId node,
@@ -28,7 +29,8 @@ public record BrokerDescription(
         int leaders,
         String version,
         int featureLevel,
-        boolean diskFull) {
+        boolean diskFull,
+        int corruptReplicas) {
     public BrokerDescription {
         listeners = Map.copyOf(listeners);
     }

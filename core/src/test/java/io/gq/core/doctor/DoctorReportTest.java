@@ -195,7 +195,8 @@ class DoctorReportTest {
                                 node.filesMax,
                                 node.repairs,
                                 node.repairs,
-                                node.unreachable));
+                                node.unreachable,
+                                List.of()));
                 settings.put(
                         node.id,
                         List.of(

@@ -158,6 +158,7 @@ class RestApiBenchmark {
                 peers,
                 NODE::equals,
                 node -> false,
+                node -> 0,
                 new BrokerVersions(NODE, Version.NUMBER, peers, NODE::equals),
                 proposals::configInForce);
         TopicService topics =

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gq.client.GqClient;
+import io.gq.client.GqException;
 import io.gq.client.admin.Deletions;
 import io.gq.client.half.Decision;
 import io.gq.client.half.HalfMessage;
@@ -13,11 +14,16 @@ import io.gq.client.half.HalfMessageProducer;
 import io.gq.client.producer.Producer;
 import io.gq.client.producer.ProducerRecord;
 import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
 import io.gq.core.Feature;
 import io.gq.core.TopicPartition;
+import io.gq.it.cluster.BrokerProcess;
 import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.DataFiles;
 import io.gq.it.cluster.SharedCluster;
 import io.gq.it.cluster.Topics;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -74,6 +80,79 @@ class RestOperatorTest {
         });
         assertThat(api.all("/topics?q=cut&dead_letter_topics=false&sort=-records&limit=1", "/name"))
                 .containsExactly("cut");
+    }
+
+    @Test
+    void shouldWriteNothingToACompactedTopicIfAKeyIsMissing(ClusterFixture cluster) {
+        Api api = new Api(cluster.node(1));
+        api.send(201, "PUT", "/topics/keyed", "{'partitions':2,'config':{'cleanup_policy':'compact'}}");
+
+        JsonNode rejected =
+                api.post(400, "/topics/keyed/produce", "{'items':[{'key':'a','partition':0},{'partition':1}]}");
+
+        assertThat(rejected.get("name").asText()).isEqualTo("KEY_REQUIRED");
+        assertThat(rejected.get("detail").asText()).startsWith("item 1: ");
+        assertThat(api.post(201, "/topics/keyed/records", "{'key':'b','partition':0}")
+                        .get("offset")
+                        .asInt())
+                .isZero();
+    }
+
+    @Test
+    void shouldRejectAScheduleWithoutAKeyForACompactedTopic(ClusterFixture cluster) {
+        Api api = new Api(cluster.node(1));
+        api.send(201, "PUT", "/topics/ticks", "{'partitions':1,'config':{'cleanup_policy':'compact'}}");
+        try (GqClient client = cluster.connect()) {
+            ProducerRecord tick = ProducerRecord.ofText("ticks", "tick").every(Duration.ofDays(1));
+
+            assertThatThrownBy(() -> client.schedules().put("tick", tick))
+                    .isInstanceOfSatisfying(
+                            GqException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.KEY_REQUIRED));
+        }
+    }
+
+    @Test
+    void shouldListTheRoutesAndQueuesThatWriteToATopic(ClusterFixture cluster) {
+        Api api = new Api(cluster.node(1));
+        List.of("fed-from", "fed").forEach(topic -> api.send(201, "PUT", "/topics/" + topic, "{'partitions':1}"));
+        api.post(201, "/routes", "{'name':'feeder','source':'fed-from','default_target':'fed'}");
+        api.send(201, "PUT", "/queues/fed-work", "{'topic':'fed-from','dead_letter_topic':'feeder-dead'}");
+
+        assertThat(api.get("/topics/fed/readers").get("writers"))
+                .containsExactly(Api.parse("{\"kind\":\"route\",\"name\":\"feeder\",\"dead_letters\":false}"));
+        assertThat(api.get("/topics/feeder-dead/readers").get("writers"))
+                .map(writer -> writer.get("name").asText() + " " + writer.get("dead_letters"))
+                .containsExactly("fed-work true", "feeder true");
+        assertThat(api.get("/topics/fed-from/readers").get("writers")).isEmpty();
+        api.send(204, "DELETE", "/routes/feeder", "");
+    }
+
+    @Test
+    void shouldReportACorruptReplicaThatCannotBeRebuilt(ClusterFixture cluster) {
+        Topics topics = new Topics(cluster);
+        topics.create("sole", 1, 1);
+        topics.append("sole", 0, Topics.bytes("the only copy"));
+        topics.writeSegments("sole");
+        BrokerProcess holder = topics.leader("sole", 0);
+        Path segment =
+                DataFiles.segments(holder.dataDir(), topics.groupId("sole", 0)).get(0);
+        DataFiles.flip(segment, DataFiles.indexOf(DataFiles.read(segment), Topics.bytes("only copy"), 0));
+        Api api = new Api(topics.leader("sole", 0) == cluster.node(1) ? cluster.node(2) : cluster.node(1));
+        try (GqClient client = cluster.connect()) {
+            assertThat(client.admin().verify(new TopicPartition("sole", 0)).clean())
+                    .isFalse();
+
+            assertThat(api.get("/doctor").findValuesAsText("problem"))
+                    .anyMatch(problem -> problem.matches("Corrupt replicas on broker .: sole-0."));
+            eventually(
+                    () -> assertThat(api.get("/cluster").at("/health/problems").findValuesAsText("kind"))
+                            .contains("replica_corrupt"));
+            eventually(
+                    () -> assertThat(client.admin().describeCluster().healthy()).isFalse());
+
+            topics.delete("sole");
+            api.awaitValue("/cluster", "/health/status", "healthy");
+        }
     }
 
     @Test
