@@ -65,12 +65,19 @@ final class YamlInput {
             text = decode(bytes);
             return DocumentReader.read(new YamlInput().parse(text));
         } catch (InvalidDefinitionsException e) {
-            String line = text.lines().skip(e.line() - 1L).findFirst().orElse("");
-            throw new UsageException(source + ": " + e.getMessage()
-                    + (line.chars().anyMatch(c -> NO_BREAK_SPACES.indexOf(c) >= 0)
-                            ? "\nThis line contains a no-break space; replace it with an ordinary one."
-                            : ""));
+            throw new UsageException(source + ": " + e.getMessage() + noBreakSpaceNear(text, e.line()));
         }
+    }
+
+    /** One after a colon joins the next line to the value, so YAML reports that line. */
+    private static String noBreakSpaceNear(String text, int line) {
+        List<String> lines = text.lines().limit(line).toList();
+        for (int number = lines.size(); number >= Math.max(1, line - 1); number--) {
+            if (lines.get(number - 1).chars().anyMatch(c -> NO_BREAK_SPACES.indexOf(c) >= 0)) {
+                return "\nLine " + number + " contains a no-break space; replace it with an ordinary one.";
+            }
+        }
+        return "";
     }
 
     private static String decode(byte[] bytes) {

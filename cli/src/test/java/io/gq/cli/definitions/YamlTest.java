@@ -88,6 +88,7 @@ class YamlTest {
                 arguments("topics:\n  - name: 'a\n  - name: b\n", 2, "quoted scalar"),
                 arguments("topics:\n  - name: a: b\n", 2, "in quotes"),
                 arguments("topics:\n  - name:\u00a0a\n", 2, "no-break space"),
+                arguments("topics:\n  - name:\u00a0a\n    partitions: 3\n", 3, "Line 2 contains a no-break space"),
                 arguments("topics:\n\u00a0\u00a0- name: a\n", 2, "no-break space"),
                 arguments("acls:\n  - name: orders\u00a0\n", 2, "no-break space"),
                 arguments("acls:\n  - name: \u201c*\u201d\n", 2, "typographic quote"),
