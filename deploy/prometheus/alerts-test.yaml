@@ -619,3 +619,21 @@ tests:
     input_series:
       - {series: 'gq_audit_dropped_total{job="gq", node="1"}', values: '7x60'}
     alert_rule_test: [{alertname: GqAuditEventsDropped, eval_time: 1h, exp_alerts: []}]
+
+  - name: GqIssuerKeysUnavailable fires
+    interval: 1m
+    input_series:
+      - {series: 'gq_oidc_fetch_failing{job="gq", node="1", issuer="corp"}', values: '1x60'}
+    alert_rule_test:
+      - alertname: GqIssuerKeysUnavailable
+        eval_time: 1h
+        exp_alerts:
+          - exp_labels: {severity: warning, job: "gq", node: "1", issuer: corp}
+            exp_annotations:
+              summary: "Broker 1 cannot fetch the signing keys of issuer corp."
+              runbook: docs/operate/troubleshooting.md#an-identity-provider-is-unreachable
+  - name: GqIssuerKeysUnavailable does not fire
+    interval: 1m
+    input_series:
+      - {series: 'gq_oidc_fetch_failing{job="gq", node="1", issuer="corp"}', values: '0x50 1x10'}
+    alert_rule_test: [{alertname: GqIssuerKeysUnavailable, eval_time: 1h, exp_alerts: []}]

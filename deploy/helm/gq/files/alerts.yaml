@@ -262,3 +262,11 @@ groups:
         annotations:
           summary: "Broker {{ $labels.node }} is dropping audit events."
           runbook: docs/operate/troubleshooting.md#audit-events-are-dropped
+
+      - alert: GqIssuerKeysUnavailable
+        expr: gq_oidc_fetch_failing == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Broker {{ $labels.node }} cannot fetch the signing keys of issuer {{ $labels.issuer }}."
+          runbook: docs/operate/troubleshooting.md#an-identity-provider-is-unreachable

@@ -33,11 +33,12 @@ final class NodeIssuers {
     NodeIssuers(BrokerRuntime runtime, SecurityState state) {
         this.state = state;
         OidcConfig config = runtime.config().security().oidc();
-        ProviderHttp http = new ProviderHttp(config.caFile(), REQUEST_TIMEOUT);
+
         ProviderClient providers = new ProviderClient(
-                http,
+                new ProviderHttp(config.caFile(), REQUEST_TIMEOUT),
                 config.bearerFile().map(file -> new ProviderClient.Bearer(file, URI.create(config.bearerUrl()))),
-                runtime.threads().calls());
+                runtime.threads().calls(),
+                runtime.scheduler());
         IssuerKeysFile file =
                 new IssuerKeysFile(runtime.disk().files(), runtime.config().dataDir());
         keys = new IssuerKeys(
@@ -54,7 +55,7 @@ final class NodeIssuers {
                 Optional.of(config.console()).filter(SignInConfig::enabled).map(NodeIssuers::client);
         verifier = new TokenVerifier(state::image, keys, runtime.clock(), console);
         CodeFlow.Environment flows = new CodeFlow.Environment(
-                runtime.clock(), runtime.random(), runtime.threads().calls(), http, providers);
+                runtime.clock(), runtime.random(), runtime.threads().calls(), providers);
         codeFlow = console.map(client -> new CodeFlow(flows, verifier, client));
         runtime.metrics()
                 .gauges(

@@ -16,7 +16,7 @@ class CommandTreeTest {
 
     /** Each of these only reads, works on local files, or is a client whose purpose is to receive records or to put load on a cluster. */
     private static final Pattern WITHOUT_DRY_RUN = Pattern.compile("(gq|gq-admin) (help|generate-completion|profile .*)"
-            + "|gq-admin (list-.*|describe-.*|doctor|why-no-leader|verify|verify-backup|backup|export|audit)"
+            + "|gq-admin (list-.*|describe-.*|doctor|why-no-leader|verify|verify-backup|backup|export|audit|check-token)"
             + "|gq (consume|search|dev|bench|jobs (run|status|list|wait|workers|batch status|batch wait))");
 
     private static final Pattern DESTRUCTIVE =

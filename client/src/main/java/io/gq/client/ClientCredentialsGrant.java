@@ -2,8 +2,10 @@ package io.gq.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.gq.client.internal.Errors;
-import io.gq.client.internal.JsonFields;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import com.google.gson.JsonPrimitive;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.security.ProviderHttp;
@@ -18,7 +20,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 
 /**
@@ -88,16 +89,18 @@ public final class ClientCredentialsGrant implements Supplier<String> {
     @Override
     public String get() {
         ProviderHttp.Response response = send();
-        JsonFields body = JsonFields.parse(response.body());
+        String body = response.body();
         if (response.status() == 200) {
-            return body.text("access_token").orElseThrow(() -> unavailable(tokenUrl + " returned no access_token"));
+            return field(body, "access_token").orElseThrow(() -> unavailable(tokenUrl + " returned no access_token"));
         }
-        Optional<String> error = body.text("error");
+        Optional<String> error = field(body, "error");
         if (!REJECTIONS.contains(response.status()) || error.isEmpty()) {
             throw unavailable(tokenUrl + " responded with HTTP status " + response.status());
         }
         String reason = error.get()
-                + body.text("error_description").map(text -> " (" + text + ")").orElse("");
+                + field(body, "error_description")
+                        .map(text -> " (" + text + ")")
+                        .orElse("");
         throw new GqException(
                 ErrorCode.UNAUTHENTICATED, "The identity provider rejected the token request: " + sanitized(reason));
     }
@@ -117,16 +120,25 @@ public final class ClientCredentialsGrant implements Supplier<String> {
 
     private ProviderHttp.Response send() {
         try {
-            return http.send(HttpRequest.newBuilder(tokenUrl)
-                            .header("Authorization", "Basic " + login())
-                            .header("Content-Type", "application/x-www-form-urlencoded")
-                            .header("Accept", "application/json")
-                            .POST(HttpRequest.BodyPublishers.ofString(form)))
-                    .join();
-        } catch (CompletionException e) {
-            throw unavailable(String.valueOf(Errors.unwrap(e).getMessage()));
+            return http.sendAndWait(HttpRequest.newBuilder(tokenUrl)
+                    .header("Authorization", "Basic " + login())
+                    .header("Content-Type", "application/x-www-form-urlencoded")
+                    .header("Accept", "application/json")
+                    .POST(HttpRequest.BodyPublishers.ofString(form)));
         } catch (BrokerException e) {
-            throw new GqException(e.code(), String.valueOf(e.getMessage()), e);
+            String message = String.valueOf(e.getMessage());
+            throw e.code() == ErrorCode.NOT_READY ? unavailable(message) : new GqException(e.code(), message, e);
+        }
+    }
+
+    private static Optional<String> field(String json, String name) {
+        try {
+            return JsonParser.parseString(json) instanceof JsonObject body
+                            && body.get(name) instanceof JsonPrimitive value
+                    ? Optional.of(value.getAsString())
+                    : Optional.empty();
+        } catch (JsonParseException e) {
+            return Optional.empty();
         }
     }
 

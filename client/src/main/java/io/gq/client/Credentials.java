@@ -24,7 +24,8 @@ public sealed interface Credentials {
      * at first use and after 70 to 85 percent of each JWT's remaining lifetime, and renews its connections without interrupting their calls.
      *
      * <p>If the source throws, the client retries it and keeps the previous token. Once that has expired, calls retry until their timeouts,
-     * unless the source threw a {@link GqException} that is not retriable.
+     * unless the source threw a {@link GqException} that is not retriable. The source needs a timeout of its own, because it is not called
+     * again until it has returned.
      */
     static Credentials bearer(Supplier<String> source) {
         return new Renewed(source, Duration.ofHours(1));

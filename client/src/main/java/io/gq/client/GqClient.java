@@ -275,18 +275,17 @@ public final class GqClient implements AutoCloseable {
                     defaults.retryBackoff(),
                     defaults.retryBackoffMax(),
                     tls);
+            ClientRuntime.Outside outside = new ClientRuntime.Outside(
+                    InstantSource.system(),
+                    System::nanoTime,
+                    new Random(),
+                    Builder::daemons,
+                    TimeUnit.NANOSECONDS::sleep);
             return new GqClient(new ClientRuntime(
                     config,
-                    new ClientRuntime.Outside(
-                            InstantSource.system(),
-                            System::nanoTime,
-                            new Random(),
-                            Builder::daemons,
-                            TimeUnit.NANOSECONDS::sleep),
+                    outside,
                     interceptor,
-                    credentials == null
-                            ? null
-                            : new ClientLogin(credentials, new SecureRandom(), daemons("gq-client-login"))));
+                    credentials == null ? null : new ClientLogin(credentials, new SecureRandom(), outside)));
         }
 
         private static ThreadFactory daemons(String name) {

@@ -26,8 +26,15 @@ record AuditLine(Instant time, AuditEvent event, long count) {
         putUnlessEmpty(json, "listener", principal.origin().listener());
         putUnlessEmpty(json, "operation", event.operation());
         putUnlessEmpty(json, "resource", event.resource());
-        putUnlessEmpty(json, "detail", event.detail());
+        putUnlessEmpty(json, "detail", detail());
         return json.put("count", count).toString();
+    }
+
+    private String detail() {
+        if (!event.principal().origin().dryRun()) {
+            return event.detail();
+        }
+        return event.detail().isEmpty() ? "dry run" : "dry run; " + event.detail();
     }
 
     private static void putUnlessEmpty(ObjectNode json, String name, String value) {

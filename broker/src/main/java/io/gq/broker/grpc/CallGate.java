@@ -7,6 +7,7 @@ import io.gq.core.ErrorCode;
 import io.gq.core.security.Authorizer;
 import io.gq.core.security.Operation;
 import io.gq.core.security.Resource;
+import io.gq.core.service.DryRunNames;
 import io.gq.core.service.Principal;
 import io.gq.proto.v1.AdminGrpc;
 import io.gq.proto.v1.BrokerGrpc;
@@ -95,8 +96,12 @@ final class CallGate implements ServerInterceptor {
             Metadata headers,
             ServerCallHandler<Q, A> next) {
         try {
-            Principal caller = shared.principal();
-            connection.client().identify(caller, headers.get(USER_AGENT));
+            Principal user = shared.principal();
+            String method = call.getMethodDescriptor().getFullMethodName();
+            Principal caller = DryRunNames.real(method).equals(method)
+                    ? user
+                    : user.at(user.origin().forDryRun());
+            connection.client().identify(user, headers.get(USER_AGENT));
             authorizer.admit(caller);
             if (access == MethodTable.Access.OPERATOR) {
                 authorizer.check(caller, Operation.ALTER, Resource.CLUSTER);

@@ -71,6 +71,7 @@ public final class Descriptions {
         this.peers = current.peers;
         this.heard = node -> true;
         this.diskFull = current.diskFull;
+        this.corruptReplicas = current.corruptReplicas;
         this.versions = current.versions;
         this.configInForce = current.configInForce;
     }

@@ -21,6 +21,7 @@ import io.gq.core.security.SignInException;
 import io.gq.core.security.SignInException.Reason;
 import io.gq.core.security.SignInService;
 import io.gq.core.security.SignInService.Started;
+import io.gq.testing.ManualScheduler;
 import io.gq.testing.TestProvider;
 import java.io.IOException;
 import java.net.URI;
@@ -250,8 +251,7 @@ class ConsoleSignInTest {
                         security.scheduler.clock(),
                         random,
                         task -> files.execute(task),
-                        http,
-                        new ProviderClient(http, Optional.empty(), Runnable::run)),
+                        new ProviderClient(http, Optional.empty(), Runnable::run, new ManualScheduler())),
                 verifier,
                 client);
     }

@@ -58,7 +58,7 @@ final class SdkAccess implements ClusterAccess, AutoCloseable {
     private final Queues queues;
     private final Schedules schedules;
     private final Security security;
-    private final Duration timeout;
+
     private final boolean dryRun;
 
     /** @param timeout of each call */
@@ -73,7 +73,6 @@ final class SdkAccess implements ClusterAccess, AutoCloseable {
         queues = client.queues().within(timeout);
         schedules = client.schedules().within(timeout);
         security = client.security().within(timeout);
-        this.timeout = timeout;
     }
 
     private <T> CompletableFuture<T> call(Supplier<T> blocking) {
@@ -92,22 +91,6 @@ final class SdkAccess implements ClusterAccess, AutoCloseable {
                 throw e;
             }
         }
-    }
-
-    /** For a call that is safe to repeat. The SDK stops after one slow response of a partition's leader, however long the timeout is. */
-    private <T> CompletableFuture<T> repeatable(Supplier<T> blocking) {
-        return call(() -> {
-            long started = System.nanoTime();
-            while (true) {
-                try {
-                    return blocking.get();
-                } catch (GqException e) {
-                    if (e.code() != ErrorCode.TIMEOUT || System.nanoTime() - started >= timeout.toNanos()) {
-                        throw e;
-                    }
-                }
-            }
-        });
     }
 
     private CompletableFuture<?> run(Runnable blocking) {
@@ -186,7 +169,7 @@ final class SdkAccess implements ClusterAccess, AutoCloseable {
 
     @Override
     public CompletableFuture<List<ScheduleEntry>> schedules(String topic) {
-        return repeatable(() -> schedules
+        return call(() -> schedules
                 .stored(topic)
                 .map(stored -> ScheduleEntry.existing(topic, stored))
                 .toList());
@@ -334,7 +317,7 @@ final class SdkAccess implements ClusterAccess, AutoCloseable {
                 schedule.headersWithTiming(),
                 Optional.empty());
         Schedules.Overlap overlap = schedule.skipIfOpen() ? Schedules.Overlap.SKIP : Schedules.Overlap.ALLOW;
-        return repeatable(() -> {
+        return call(() -> {
             // No other change of the plan affects whether a schedule's timing is valid.
             attempt(
                     () -> schedules.put(schedule.name(), record, overlap),

@@ -3,6 +3,7 @@ package io.gq.cli.security;
 import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
 import io.gq.cli.support.JsonObject;
+import io.gq.cli.support.SecretFile;
 import io.gq.cli.support.Subject;
 import io.gq.cli.support.Terminal;
 import io.gq.cli.support.UsageException;
@@ -13,7 +14,9 @@ import io.gq.core.security.Tokens;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** {@code gq-admin check-token}. */
 @Command(
@@ -22,10 +25,14 @@ import picocli.CommandLine.Command;
         sortOptions = false,
         description = {
             "Show whom a JWT logs in as, or why it is rejected.",
-            "Reads the token from standard input. Exits with 1 if the cluster rejects it."
+            "Reads the token from standard input, or from a file. Exits with 1 if the cluster rejects it."
         })
 @CommandHelp(subject = Subject.SECURITY, examples = "gq-admin check-token < alice.jwt")
 public final class CheckTokenCommand extends SecurityCommand {
+
+    @Option(names = "--file", paramLabel = "FILE", description = "Read the token from this file.")
+    @Nullable
+    String file;
 
     public CheckTokenCommand(Terminal terminal) {
         super(terminal);
@@ -33,7 +40,7 @@ public final class CheckTokenCommand extends SecurityCommand {
 
     @Override
     int run(Security security) {
-        TokenCheck check = security.issuers().check(token());
+        TokenCheck check = security.issuers().check(token().replaceFirst("(?i)^Bearer +", ""));
         reply(
                 JsonObject.of("accepted", check.accepted())
                         .with("user", check.user())
@@ -45,11 +52,14 @@ public final class CheckTokenCommand extends SecurityCommand {
     }
 
     private String token() {
+        if (file != null) {
+            return SecretFile.readToken(file);
+        }
         if (terminal.answering()) {
             terminal.say("Paste the token, and press Enter and Ctrl-D.");
         }
         try {
-            return Tokens.read(terminal.in()).replaceFirst("(?i)^Bearer +", "");
+            return Tokens.read(terminal.in());
         } catch (IOException e) {
             throw new UsageException("Cannot read a token from standard input: " + e.getMessage() + ".");
         }

@@ -88,11 +88,12 @@ public final class CreateUserCommand extends SecurityCommand {
                 return planned(
                         new Change("create " + (superuser ? "superuser " : "user ") + name).withNames("role", roles));
             }
-            create.accept(security);
             String created = "Created user " + name + ".";
             if (hasPassword && password.generated()) {
+                output.set(secret, terminal, () -> create.accept(security));
                 output.deliver(terminal, common, Map.of("user", name), "password", secret, created);
             } else {
+                create.accept(security);
                 done(Map.of("user", name), created);
             }
             return ExitCodes.OK;

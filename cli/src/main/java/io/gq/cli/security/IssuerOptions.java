@@ -59,7 +59,8 @@ final class IssuerOptions {
     @Option(
             names = "--require",
             paramLabel = "CLAIM=VALUE",
-            description = "Accept only tokens with this value in a claim. Repeatable; '' for none.")
+            description =
+                    "Accept only tokens with this value in a claim, such as email_verified=true. Repeatable; '' for none.")
     @Nullable
     List<String> required;
 

@@ -6,6 +6,7 @@ import io.gq.cli.support.PrivateFile;
 import io.gq.cli.support.Reply;
 import io.gq.cli.support.Terminal;
 import io.gq.cli.support.UsageException;
+import io.gq.client.GqException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileAlreadyExistsException;
@@ -19,6 +20,7 @@ final class SecretOutput implements AutoCloseable {
 
     private final @Nullable Path path;
     private final @Nullable PrivateFile file;
+    private boolean saved;
 
     private SecretOutput(@Nullable Path path, @Nullable PrivateFile file) {
         this.path = path;
@@ -37,6 +39,27 @@ final class SecretOutput implements AutoCloseable {
         }
     }
 
+    /** Makes the change that sets a generated password. The password is kept unless the cluster has certainly not adopted it. */
+    void set(String password, Terminal terminal, Runnable change) {
+        try {
+            if (file != null) {
+                file.write(password + "\n");
+                saved = true;
+            }
+            change.run();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } catch (GqException e) {
+            if (e.outcomeUnknown()) {
+                terminal.say("warning: The change may have been made. The new password is "
+                        + (saved ? "in " + path + "." : password));
+            } else if (file != null) {
+                file.abandon();
+            }
+            throw e;
+        }
+    }
+
     /**
      * Delivers the secret and reports the change.
      *
@@ -50,7 +73,7 @@ final class SecretOutput implements AutoCloseable {
             String secret,
             String message) {
         Map<String, Object> result = new TreeMap<>(json);
-        boolean saved = file != null && save(file, secret, terminal);
+        saved = saved || (file != null && save(file, secret, terminal));
         result.put(saved ? field + "_file" : field, saved ? String.valueOf(path) : secret);
         if (common.json()) {
             Reply.json(terminal, result);

@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
         sortOptions = false,
         description = {
             "Accept the JWTs of an OpenID Connect provider.",
-            "Its users are named ALIAS:SUBJECT, and their roles ALIAS:GROUP. They get the permissions of User:*. Settings that you omit stay as they are."
+            "In ACLs, its users are User:ALIAS:SUBJECT, and their roles Role:ALIAS:GROUP. They get the permissions of User:*. Settings that you omit stay as they are."
         })
 @CommandHelp(
         subject = Subject.SECURITY,

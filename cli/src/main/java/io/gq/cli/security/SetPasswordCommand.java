@@ -52,11 +52,12 @@ public final class SetPasswordCommand extends SecurityCommand {
                 return planned(change());
             }
             confirmation.require(terminal, this::change);
-            security.setPassword(name, secret);
             String changed = "Changed the password of " + name + ".";
             if (password.generated()) {
+                output.set(secret, terminal, () -> security.setPassword(name, secret));
                 output.deliver(terminal, common, Map.of("user", name), "password", secret, changed);
             } else {
+                security.setPassword(name, secret);
                 done(Map.of("user", name), changed);
             }
             return ExitCodes.OK;

@@ -46,6 +46,11 @@ public final class PrivateFile implements AutoCloseable {
         written = true;
     }
 
+    /** Lets {@link #close} remove the file although it was written. */
+    public synchronized void abandon() {
+        written = false;
+    }
+
     @Override
     public void close() throws IOException {
         try {

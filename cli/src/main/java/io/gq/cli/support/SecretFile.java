@@ -32,7 +32,8 @@ public final class SecretFile {
         return read(what, file, Passwords::read);
     }
 
-    static String readToken(String file) {
+    /** As {@link #read}, for a token or a JWT. */
+    public static String readToken(String file) {
         return read("token", file, Tokens::read);
     }
 

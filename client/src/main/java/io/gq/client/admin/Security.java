@@ -2,6 +2,7 @@ package io.gq.client.admin;
 
 import com.google.protobuf.ByteString;
 import io.gq.client.GqException;
+import io.gq.client.internal.AnyBroker.CallFailed;
 import io.gq.client.internal.ClientRuntime;
 import io.gq.client.internal.SecurityCodec;
 import io.gq.core.ErrorCode;
@@ -38,6 +39,7 @@ import io.gq.proto.v1.SecurityGrpc;
 import io.gq.proto.v1.SetPasswordRequest;
 import io.gq.proto.v1.SetSecurityModeRequest;
 import io.gq.proto.v1.TenantInfo;
+import io.grpc.MethodDescriptor;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collections;
@@ -104,7 +106,7 @@ public final class Security {
     /** Creates a user with a password of 8 to 1,024 printable ASCII characters. It needs TLS or loopback. */
     public void createUser(User user, String password) {
         requireConfidential();
-        admin.plain(
+        sendPassword(
                 SecurityGrpc.getCreateUserMethod(),
                 creation(user).setPassword(password).build());
     }
@@ -117,7 +119,7 @@ public final class Security {
     /** Replaces a password, and ends the sessions that used the old one. It needs TLS or loopback. */
     public void setPassword(String name, String password) {
         requireConfidential();
-        admin.plain(
+        sendPassword(
                 SecurityGrpc.getSetPasswordMethod(),
                 SetPasswordRequest.newBuilder()
                         .setName(name)
@@ -258,6 +260,21 @@ public final class Security {
                 RestoreSecurityRequest.newBuilder()
                         .setEntries(ByteString.copyFrom(entries.duplicate()))
                         .build());
+    }
+
+    /** A retry can be rejected because the first attempt took effect, and the caller must then keep the password. */
+    private <Q, R> void sendPassword(MethodDescriptor<Q, R> method, Q request) {
+        try {
+            var unused = admin.call(method, request);
+        } catch (CallFailed e) {
+            GqException last = e.reason();
+            if (!e.uncertain() || last.outcomeUnknown()) {
+                throw last;
+            }
+            GqException uncertain = new GqException(
+                    last.code(), String.valueOf(last.getMessage()), false, true, last.hint(), last.retryAfter(), last);
+            throw last.deadlineOver() ? uncertain.atDeadline() : uncertain;
+        }
     }
 
     private static CreateUserRequest.Builder creation(User user) {

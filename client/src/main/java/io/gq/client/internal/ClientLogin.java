@@ -35,14 +35,14 @@ public final class ClientLogin {
 
     /**
      * @param random a secure generator
-     * @param threads hash the password or obtain tokens, which would stall a transport thread
+     * @param outside its threads hash the password or obtain tokens, which would stall a transport thread
      */
-    public ClientLogin(Credentials credentials, RandomGenerator random, ThreadFactory threads) {
+    public ClientLogin(Credentials credentials, RandomGenerator random, ClientRuntime.Outside outside) {
         this.credentials = credentials;
         this.random = random;
-        this.threads = threads;
+        this.threads = outside.threads().named("gq-client-login");
         this.renewed =
-                credentials instanceof Credentials.Renewed source ? new RenewedLogin(source, random, threads) : null;
+                credentials instanceof Credentials.Renewed source ? new RenewedLogin(source, random, outside) : null;
     }
 
     /**

@@ -8,12 +8,9 @@ import io.gq.proto.v1.BrokerGrpc;
 import io.gq.proto.v1.HelloRequest;
 import io.grpc.ClientInterceptors;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.HexFormat;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
@@ -38,34 +35,35 @@ final class RenewedLogin implements AutoCloseable {
     private final TokenRefresher tokens;
 
     /** @param random a secure generator */
-    RenewedLogin(Credentials.Renewed credentials, RandomGenerator random, ThreadFactory threads) {
+    RenewedLogin(Credentials.Renewed credentials, RandomGenerator random, ClientRuntime.Outside outside) {
+        ThreadFactory threads = outside.threads().named("gq-client-login");
         byte[] id = new byte[LOGIN_ID_BYTES];
         random.nextBytes(id);
         loginId = HexFormat.of().formatHex(id);
         source = new LoopThread(threads);
         checks = new LoopThread(threads);
         tokens = new TokenRefresher(
-                new TokenRefresher.Environment(InstantSource.system(), System::nanoTime, random, source), credentials);
+                new TokenRefresher.Environment(outside.clock(), outside.nanoTime(), random, source), credentials);
     }
 
     /** @param onExpired called when the broker no longer accepts the connection's token */
     CompletableFuture<BearerInterceptor> logIn(
             BrokerConnection connection, Duration timeout, Consumer<GqException> onExpired) {
-        return tokens.token()
-                .orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
-                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                        Errors.unwrap(failure) instanceof TimeoutException
-                                ? new GqException(
-                                        ErrorCode.LOGIN_EXPIRED, "The token source has not returned a token yet.")
-                                : failure))
-                .thenApply(token -> {
-                    BearerInterceptor bearer = new BearerInterceptor(token, loginId, (expired, reason) -> {
-                        tokens.expired(expired);
-                        onExpired.accept(reason);
-                    });
-                    checks.after(CHECK_INTERVAL, () -> check(connection, bearer, timeout));
-                    return bearer;
-                });
+        CompletableFuture<String> awaited = tokens.token();
+        if (!awaited.isDone()) {
+            checks.after(
+                    timeout,
+                    () -> awaited.completeExceptionally(new GqException(
+                            ErrorCode.LOGIN_EXPIRED, "The token source has not returned a token yet.")));
+        }
+        return awaited.thenApply(token -> {
+            BearerInterceptor bearer = new BearerInterceptor(token, loginId, (expired, reason) -> {
+                tokens.expired(expired);
+                onExpired.accept(reason);
+            });
+            checks.after(CHECK_INTERVAL, () -> check(connection, bearer, timeout));
+            return bearer;
+        });
     }
 
     private void check(BrokerConnection connection, BearerInterceptor bearer, Duration timeout) {

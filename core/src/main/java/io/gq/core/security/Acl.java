@@ -39,7 +39,10 @@ public record Acl(
             throw SecurityNames.invalid("pattern", pattern.label(), "literal or prefixed");
         }
         if (!(principal.startsWith(USER) || principal.startsWith(ROLE)) || principal.length() == USER.length()) {
-            throw SecurityNames.invalid("principal", principal, "User:NAME, User:* or Role:NAME");
+            throw SecurityNames.invalid(
+                    "principal",
+                    principal,
+                    "User:NAME, User:* or Role:NAME; an identity provider's user is User:ALIAS:SUBJECT");
         }
         if (resourceType == ResourceType.CLUSTER && !name.equals(Resource.CLUSTER.name())) {
             throw SecurityNames.invalid("cluster name", name, Resource.CLUSTER.name());

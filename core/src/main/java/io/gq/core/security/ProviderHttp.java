@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
+import io.gq.core.time.Scheduler;
 import io.gq.core.tls.Trust;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -51,16 +53,48 @@ public final class ProviderHttp {
     }
 
     /** Fails with NOT_READY if no complete response arrives, and throws INVALID_CONFIG if the CA file is unusable. */
-    public CompletableFuture<Response> send(HttpRequest.Builder builder) {
+    public CompletableFuture<Response> send(HttpRequest.Builder builder, Scheduler timer) {
         HttpRequest request = builder.timeout(timeout).build();
-        CompletableFuture<HttpResponse<String>> exchange = client().sendAsync(request, info -> new LimitedBody());
+        CompletableFuture<Response> response = start(request);
         // The request's own timeout ends with the response's headers.
-        return exchange.thenApply(response -> new Response(response.statusCode(), response.body()))
-                .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
-                .exceptionally(failure -> {
-                    exchange.cancel(true);
-                    throw new BrokerException(ErrorCode.NOT_READY, explain(request.uri(), failure), failure);
-                });
+        Scheduler.Cancellable limit =
+                timer.after(timeout, () -> response.completeExceptionally(new TimeoutException()));
+        return response.handle((complete, failure) -> {
+            limit.cancel();
+            if (failure != null) {
+                throw unanswered(request, failure);
+            }
+            return complete;
+        });
+    }
+
+    /** Blocks, and throws what {@link #send} reports. */
+    public Response sendAndWait(HttpRequest.Builder builder) {
+        HttpRequest request = builder.timeout(timeout).build();
+        CompletableFuture<Response> response = start(request);
+        try {
+            return response.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw unanswered(request, e);
+        } catch (ExecutionException | TimeoutException e) {
+            throw unanswered(request, e);
+        } finally {
+            response.cancel(false);
+        }
+    }
+
+    /** Failing the result closes the connection. */
+    private CompletableFuture<Response> start(HttpRequest request) {
+        CompletableFuture<HttpResponse<String>> exchange = client().sendAsync(request, info -> new LimitedBody());
+        CompletableFuture<Response> response =
+                exchange.thenApply(received -> new Response(received.statusCode(), received.body()));
+        var unused = response.whenComplete((complete, failure) -> exchange.cancel(true));
+        return response;
+    }
+
+    private BrokerException unanswered(HttpRequest request, Throwable failure) {
+        return new BrokerException(ErrorCode.NOT_READY, explain(request.uri(), failure), failure);
     }
 
     private synchronized HttpClient client() {

@@ -15,14 +15,23 @@ import org.jspecify.annotations.Nullable;
  *
  * @param address the client's IP address, in the form of {@link #canonicalAddress}; empty if unknown
  * @param encrypted whether the connection uses TLS
+ * @param dryRun whether the call only checks a change, which the audit log notes
  */
-public record Origin(String listener, String address, boolean encrypted) {
+public record Origin(String listener, String address, boolean encrypted, boolean dryRun) {
 
     public static final Origin UNKNOWN = new Origin("", "", false);
 
     private static final String OCTET = "(25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)";
     private static final Pattern IPV4 = Pattern.compile(OCTET + "(\\." + OCTET + "){3}");
     private static final Pattern IPV6 = Pattern.compile("[0-9a-fA-F]*:[0-9a-fA-F:.]+");
+
+    public Origin(String listener, String address, boolean encrypted) {
+        this(listener, address, encrypted, false);
+    }
+
+    public Origin forDryRun() {
+        return new Origin(listener, address, encrypted, true);
+    }
 
     public static Origin of(String listener, @Nullable SocketAddress remote, boolean encrypted) {
         String address = remote instanceof InetSocketAddress socket && socket.getAddress() != null

@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.gq.broker.security.oidc.PendingSignIns.Pending;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
-import io.gq.core.security.ProviderHttp;
 import io.gq.core.security.SignInException;
 import io.gq.core.security.SignInException.Reason;
 import io.gq.core.security.SignInService.Started;
@@ -33,8 +32,7 @@ public final class CodeFlow {
     public static final int REDEMPTIONS_MAX = 32;
 
     /** @param files reads the client secret for each sign-in, because it is renewed */
-    public record Environment(
-            InstantSource clock, RandomGenerator random, Executor files, ProviderHttp http, ProviderClient providers) {}
+    public record Environment(InstantSource clock, RandomGenerator random, Executor files, ProviderClient providers) {}
 
     private final Environment env;
     private final TokenVerifier verifier;
@@ -78,7 +76,7 @@ public final class CodeFlow {
         }
         return secret().thenCompose(secret ->
                         discover().thenApply(document -> messages.tokenRequest(document, pending, code, secret)))
-                .thenComposeAsync(env.http()::send, env.files())
+                .thenComposeAsync(env.providers()::send, env.files())
                 .whenComplete((response, failure) -> redemptions.release())
                 .thenApply(messages::idToken);
     }

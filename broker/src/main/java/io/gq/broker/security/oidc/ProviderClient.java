@@ -9,6 +9,7 @@ import io.gq.core.ErrorCode;
 import io.gq.core.security.Issuer;
 import io.gq.core.security.ProviderHttp;
 import io.gq.core.security.ProviderUrls;
+import io.gq.core.time.Scheduler;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpRequest;
@@ -31,12 +32,14 @@ public final class ProviderClient {
     private final ProviderHttp http;
     private final Optional<Bearer> bearer;
     private final Executor files;
+    private final Scheduler timer;
 
     /** @param files reads the files of the settings before each request, because they are renewed */
-    public ProviderClient(ProviderHttp http, Optional<Bearer> bearer, Executor files) {
+    public ProviderClient(ProviderHttp http, Optional<Bearer> bearer, Executor files, Scheduler timer) {
         this.http = http;
         this.bearer = bearer;
         this.files = files;
+        this.timer = timer;
     }
 
     public CompletableFuture<SigningKeys> keys(Issuer issuer) {
@@ -74,9 +77,14 @@ public final class ProviderClient {
         return endpoint;
     }
 
+    /** May read the CA file. */
+    CompletableFuture<ProviderHttp.Response> send(HttpRequest.Builder request) {
+        return http.send(request, timer);
+    }
+
     private CompletableFuture<String> get(URI location) {
         return CompletableFuture.completedFuture(location)
-                .thenComposeAsync(same -> http.send(request(location)), files)
+                .thenComposeAsync(same -> send(request(location)), files)
                 .thenApply(response -> {
                     if (response.status() != 200) {
                         throw failure(location + " responded with HTTP status " + response.status()

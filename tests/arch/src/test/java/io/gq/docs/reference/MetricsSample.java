@@ -21,6 +21,7 @@ import io.gq.core.security.QuotaEntity;
 import io.gq.core.security.Tenant;
 import io.gq.docs.Words;
 import io.gq.testing.TestCertificates;
+import io.gq.testing.TestProvider;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -31,6 +32,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -120,6 +122,9 @@ final class MetricsSample {
                 client.security()
                         .alterQuota(QuotaEntity.ofUser(QuotaEntity.DEFAULT), Map.of("request_rate", 1e6), Set.of());
                 client.security().putTenant(new Tenant("sample", 1, 0, 0));
+                try (TestProvider provider = new TestProvider(InstantSource.system())) {
+                    client.security().issuers().put(provider.issuer("sample").withKeys(provider.publicKeys()));
+                }
             }
         });
     }

@@ -10,6 +10,7 @@ import io.gq.client.ClientCredentialsGrant;
 import io.gq.client.Credentials;
 import io.gq.client.GqClient;
 import io.gq.client.GqException;
+import io.gq.client.admin.NewTopic;
 import io.gq.core.ErrorCode;
 import io.gq.core.security.Issuer;
 import io.gq.core.security.Operation;
@@ -103,7 +104,8 @@ class TokenExpiryTest {
     void shouldCauseNoDuplicateAttemptOrRebalanceAcrossTenExpiriesAndAKeyRotation() {
         try (GqClient client = cluster.connect(grant("steady"));
                 ExpiryWorkload workload = new ExpiryWorkload(client, "steady")) {
-            client.dryRun(PATIENCE, dry -> dry.admin().deleteTopic("ledger"));
+            client.admin().within(PATIENCE).createTopic(NewTopic.of("spare", 1, 1));
+            client.dryRun(PATIENCE, dry -> dry.admin().deleteTopic("spare"));
             // These tokens would expire while a broker waits until it may fetch keys again.
             Instant mayFetch = Instant.now().plusSeconds(10);
             workload.produceUntil(() -> Instant.now().isAfter(mayFetch));
@@ -112,6 +114,10 @@ class TokenExpiryTest {
 
             workload.assertEachRecordOnce();
             assertThat(workload.assignments()).isOne();
+            assertThat((audit(1) + audit(2)).lines())
+                    .filteredOn(line -> line.contains("\"delete\"") && line.contains("spare"))
+                    .isNotEmpty()
+                    .allMatch(line -> line.contains("dry run"));
         }
     }
 
@@ -130,7 +136,7 @@ class TokenExpiryTest {
             produceForTokens(workload, 2);
 
             workload.assertEachRecordOnce();
-            assertThat(audit()).contains("the issuer was changed");
+            assertThat(audit(1)).contains("the issuer was changed");
         }
     }
 
@@ -164,9 +170,9 @@ class TokenExpiryTest {
         return Credentials.bearer(ClientCredentialsGrant.of(provider.tokenUrl(), client, TestProvider.SECRET));
     }
 
-    private static String audit() {
+    private static String audit(int node) {
         try {
-            return Files.readString(cluster.broker(1).dataDir().resolve("audit.log"));
+            return Files.readString(cluster.broker(node).dataDir().resolve("audit.log"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
