@@ -81,7 +81,9 @@ class Container:
         with PRINTING:
             if template not in PRINTED:
                 command = [self._localize(ENTRYPOINT), "--print-config", "--set", "rack_required=false"]
-                PRINTED[template] = subprocess.run(command, env={**env, **overrides}, capture_output=True, text=True).stdout
+                PRINTED[template] = subprocess.run(
+                    command, env={**env, **overrides}, capture_output=True, text=True
+                ).stdout
         for key, value in ADDRESS.findall(PRINTED[template]):
             address = shift_ports(value).replace("0.0.0.0", loopback(self._pod["status"]["podIP"]))
             overrides["GQ_" + key.upper().replace(".", "_")] = address
