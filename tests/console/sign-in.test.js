@@ -42,6 +42,7 @@ async function startBoth(t) {
     Object.entries(settings).map(([name, value]) => `security.oidc.console.${name}=${value}`),
   );
   t.after(broker.kill);
+  await context.clearCookies(); // Browsers share cookies between the ports of a host.
   t.after(() => context.clearCookies());
   return { provider, ...broker };
 }

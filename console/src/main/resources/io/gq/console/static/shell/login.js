@@ -45,7 +45,7 @@ const SignIn = component(() => {
     );
   }
   const error = state.error ?? signInFailure.value;
-  return html`<section class="card stack padded sign-in" aria-busy=${!!state.busy}>
+  return html`<section class="card stack padded" aria-busy=${!!state.busy}>
     ${button(state.busy ? 'Signing in…' : `Sign in with ${identityProvider.value}`, start, { kind: 'primary' })}
     ${error && notice('bad', error)}
   </section>`;

@@ -1,12 +1,15 @@
 package io.gq.features.rest;
 
 import static io.gq.features.rest.Api.eventually;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.testing.TestProvider;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -150,12 +153,25 @@ class RestOidcTest {
     }
 
     @Test
+    void shouldServeTheHostOfTheRedirectUrl() throws IOException {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), cluster.node(1).ports().http())) {
+            socket.getOutputStream()
+                    .write(("POST /api/v1/session/oidc HTTP/1.0\r\nHost: gq.test\r\nOrigin: " + SITE
+                                    + "\r\nContent-Type: application/json\r\nContent-Length: 0\r\n\r\n")
+                            .getBytes(UTF_8));
+
+            assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8))
+                    .contains(" 200 OK", provider.url() + "/authorize");
+        }
+    }
+
+    @Test
     void shouldPlanTheChangesOfIssuersAndThenApplyThem() {
         String acl = "{'principal':'%s','operation':'read','resource_type':'topic','name':'news'}";
         List<String> acls =
                 List.of(acl.formatted("User:*"), acl.formatted("Role:corp:staff"), acl.formatted("User:bo"));
         json(204, "POST", "/acls", "{'items':" + acls + "}", admin);
-        json(204, "PATCH", "/quotas", "{'user':'corp:ann','set':{'request_rate':1000}}", admin);
+        json(204, "PATCH", "/quotas", "{'user':'corp:ann','set':{'request_rate':1000.0}}", admin);
 
         JsonNode deletion = json(200, "DELETE", CORP + "?dry_run=true", "", admin);
         assertThat(deletion.get("acls").findValuesAsText("principal")).containsExactly("Role:corp:staff");

@@ -1,7 +1,8 @@
 import { ownName, session } from '../../lib/session.js';
 import { actionButton } from '../../ui/action.js';
 import { code } from '../../ui/inline.js';
-import { card, facts, Heading } from '../../ui/layout.js';
+import { card, Heading } from '../../ui/layout.js';
+import { table } from '../../ui/table.js';
 import { credentialsDenied, loginRequired } from './denied.js';
 import { UserTokens } from './tokens.js';
 import { changePassword } from './user-actions.js';
@@ -10,12 +11,13 @@ import { changePassword } from './user-actions.js';
 const providerAccount = (name, { roles }) => [
   Heading({
     title: 'Your account',
-    about: 'Your identity provider manages it. An administrator grants access to these names.',
+    about: 'Your identity provider manages it. An administrator grants access to your user or your roles.',
   }),
   card(
-    facts({
-      Principal: code(`User:${name}`),
-      Roles: roles.length ? roles.map((role, i) => [i > 0 && ', ', code(`Role:${role}`)]) : 'None',
+    table({
+      label: 'Your principals',
+      rows: [`User:${name}`, ...roles.map((role) => `Role:${role}`)],
+      columns: [['Principal', code, 'wrap']],
     }),
   ),
 ];
