@@ -154,7 +154,8 @@ class RestOidcTest {
 
     @Test
     void shouldServeTheHostOfTheRedirectUrl() throws IOException {
-        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), cluster.node(1).ports().http())) {
+        try (Socket socket = new Socket(
+                InetAddress.getLoopbackAddress(), cluster.node(1).ports().http())) {
             socket.getOutputStream()
                     .write(("POST /api/v1/session/oidc HTTP/1.0\r\nHost: gq.test\r\nOrigin: " + SITE
                                     + "\r\nContent-Type: application/json\r\nContent-Length: 0\r\n\r\n")
