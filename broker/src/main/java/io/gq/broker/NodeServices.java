@@ -77,6 +77,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** What a node does for clients and operators, put together from its storage and from what it knows. Nothing here has to be stopped. */
 final class NodeServices {
@@ -207,13 +208,15 @@ final class NodeServices {
                         serve(transactions.wire(produce(RunMode.REAL))),
                         serve(NodeRoutes.wire(node, authorizedTopics, dryRunTopics)),
                         node.budgets()));
+        // Allocating a producer id could change the metadata. No partition sees these, but a producer needs another
+        // after each rejection.
+        AtomicLong dryRunIds = new AtomicLong();
         dryRunServices = AuthorizingServices.replacing(
                 services,
                 node.permissions(),
                 produce(RunMode.DRY),
                 topics(changes.dryRun()),
-                // No partition sees this id, and allocating one could change the metadata.
-                caller -> CompletableFuture.completedFuture(new ProducerIdentity(0, 0)),
+                caller -> CompletableFuture.completedFuture(new ProducerIdentity(dryRunIds.incrementAndGet(), 0)),
                 new DryRunGroups(groups, state.images()));
     }
 
