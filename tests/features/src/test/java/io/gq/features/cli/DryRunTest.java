@@ -173,7 +173,7 @@ class DryRunTest {
             gq-admin resume-route copy
             gq-admin delete-route copy
             gq-admin abort-transaction --topic logs --partition 0 --producer-id 7
-            gq-admin apply <<< topics: [{name: logs, config: {retention_ms: 1h}}]
+            gq-admin apply <<< topics: [{name: logs, config: {retention_ms: 30d}}]
             gq produce logs <<< one
             gq dead redrive mail
             gq dead discard mail
