@@ -48,7 +48,7 @@ public final class TrainingServer implements AutoCloseable {
     private final Server server;
 
     public TrainingServer() throws IOException {
-        server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getByName(HOST), 0))
+        server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getAllByName(HOST)[0], 0))
                 .directExecutor()
                 .addService(broker())
                 .addService(admin())
