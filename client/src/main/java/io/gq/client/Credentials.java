@@ -28,7 +28,7 @@ public sealed interface Credentials {
      * again until it has returned.
      */
     static Credentials bearer(Supplier<String> source) {
-        return new Renewed(source, Duration.ofHours(1));
+        return new Renewed(source, Duration.ofDays(366));
     }
 
     /** Logs in with the token in a file that is rewritten before the token expires, as Kubernetes does. It is read at least every 5 seconds. */

@@ -45,13 +45,13 @@ public final class FakeLogins implements AuthenticationService {
         }
 
         public void end() {
- end(new BrokerException(ErrorCode.UNAUTHENTICATED, "The user was disabled."));
- }
+            end(new BrokerException(ErrorCode.UNAUTHENTICATED, "The user was disabled."));
+        }
 
- public void end(BrokerException cause) {
- reason = cause;
- listeners.forEach(listener -> listener.accept(cause));
- }
+        public void end(BrokerException cause) {
+            reason = cause;
+            listeners.forEach(listener -> listener.accept(cause));
+        }
 
         @Override
         public Principal principal() {
@@ -103,8 +103,11 @@ public final class FakeLogins implements AuthenticationService {
 
     @Override
     public CompletableFuture<Session> token(Origin origin, String token) {
- String user = "corp:" + token.replace("." + PASSWORD, "");
- return token.endsWith("." + PASSWORD) ? CompletableFuture.completedFuture(new FakeSession(new Principal(Principal.USER, user, LoginMethod.OIDC, "", origin))) : CompletableFuture.failedFuture(rejected());
+        String user = "corp:" + token.replace("." + PASSWORD, "");
+        return token.endsWith("." + PASSWORD)
+                ? CompletableFuture.completedFuture(
+                        new FakeSession(new Principal(Principal.USER, user, LoginMethod.OIDC, "", origin)))
+                : CompletableFuture.failedFuture(rejected());
     }
 
     @Override

@@ -356,6 +356,10 @@ class JwtLoginsTest {
         assertThat(first.ended()).get().isNotInstanceOf(LoginLapsedException.class);
         assertThat(second.ended()).isEmpty();
         assertThat(failure(old)).isEqualTo(ErrorCode.LOGIN_EXPIRED);
+
+        security.fetch = issuer -> CompletableFuture.completedFuture(SigningKeys.published("{\"keys\":[]}"));
+        security.scheduler.advance(Duration.ofMinutes(5));
+        assertThat(second.ended()).isPresent();
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.gq.proto.v1.DiagnosticsGrpc;
 import io.gq.proto.v1.ForwardingGrpc;
 import io.gq.proto.v1.GroupsGrpc;
 import io.gq.proto.v1.HalfMessagesGrpc;
+import io.gq.proto.v1.IssuersGrpc;
 import io.gq.proto.v1.LoadsGrpc;
 import io.gq.proto.v1.LoginGrpc;
 import io.gq.proto.v1.MovesGrpc;
@@ -54,6 +55,7 @@ class MethodTableTest {
                         RoutesGrpc.getServiceDescriptor(),
                         LoginGrpc.getServiceDescriptor(),
                         SecurityGrpc.getServiceDescriptor(),
+                        IssuersGrpc.getServiceDescriptor(),
                         PeerGrpc.getServiceDescriptor(),
                         ForwardingGrpc.getServiceDescriptor(),
                         TransactionPeerGrpc.getServiceDescriptor(),

@@ -77,7 +77,14 @@ record SecurityRestore(Security security, Admin admin, BackupSecurity saved) {
                         + RestorePlanner.names(added) + ". Use --no-security to leave them out.");
             }
         }
-        notices.addAll(issuerNotices());
+        List<Issuer> issuers = saved.decodeIssuers();
+        if (!issuers.isEmpty()) {
+            notices.addAll(issuerNotices(
+                    issuers,
+                    security.issuers().list().stream()
+                            .map(IssuerDescription::issuer)
+                            .toList()));
+        }
         if (saved.enforced() && security.status().mode() != SecurityMode.ENFORCED) {
             notices.add(
                     "The backed-up cluster enforced its ACLs, but this one does not, so anyone can read the restored"
@@ -86,24 +93,25 @@ record SecurityRestore(Security security, Admin admin, BackupSecurity saved) {
         return notices;
     }
 
-    private List<String> issuerNotices() {
-        List<Issuer> issuers = saved.decodeIssuers();
-        List<IssuerDescription> present =
-                issuers.isEmpty() ? List.of() : security.issuers().list();
+    /** Fails if the backup's ACLs would apply to the users of another provider, or to no provider's. */
+    static List<String> issuerNotices(List<Issuer> saved, List<Issuer> present) {
         List<String> notices = new ArrayList<>();
-        for (Issuer issuer : issuers) {
-            Optional<Issuer> kept = present.stream()
-                    .map(IssuerDescription::issuer)
-                    .filter(other ->
-                            other.alias().equals(issuer.alias()) || other.url().equals(issuer.url()))
-                    .findFirst();
-            if (kept.isEmpty()) {
+        for (Issuer issuer : saved) {
+            for (Issuer other : present) {
+                if (other.alias().equals(issuer.alias()) != other.url().equals(issuer.url())) {
+                    throw RestorePlanner.failure(
+                            ErrorCode.SECURITY_CHANGE_REJECTED,
+                            "The backup has the issuer " + issuer.alias() + " for " + issuer.url()
+                                    + ", but the cluster has " + other.alias() + " for " + other.url() + ".",
+                            "change or delete the cluster's issuer, or use --no-security");
+                }
+            }
+            if (present.stream().noneMatch(other -> other.alias().equals(issuer.alias()))) {
                 notices.add("The restore adds the issuer " + issuer.alias() + ", so the users of " + issuer.url()
                         + " can log in.");
-            } else if (!kept.get().equals(issuer)) {
-                notices.add("The issuer " + kept.get().alias() + " of "
-                        + kept.get().url() + " keeps its settings, which differ from those of " + issuer.alias()
-                        + " in the backup.");
+            } else if (!present.contains(issuer)) {
+                notices.add(
+                        "The issuer " + issuer.alias() + " keeps its settings, which differ from those in the backup.");
             }
         }
         return notices;

@@ -112,17 +112,21 @@ class ConnectionOptionsTest {
     }
 
     @Test
- void shouldPreferTheTokenToATokenFileAndThatToTheUser(@TempDir Path tokens) throws IOException {
- Path file = Files.writeString(tokens.resolve("token"), TOKEN);
- Map<String, String> both = Map.of("GQ_USER", "ann", "GQ_PASSWORD_FILE", password, "GQ_TOKEN_FILE", file.toString());
+    void shouldPreferTheTokenToATokenFileAndThatToTheUser(@TempDir Path tokens) throws IOException {
+        Path file = Files.writeString(tokens.resolve("token"), TOKEN);
+        Map<String, String> both =
+                Map.of("GQ_USER", "ann", "GQ_PASSWORD_FILE", password, "GQ_TOKEN_FILE", file.toString());
 
- assertThat(resolve(both).credentials()).contains(Credentials.tokenFile(file));
- assertThat(resolve(both, "--login-user", "bob").credentials()).contains(Credentials.password("bob", "open sesame"));
- assertThat(resolve(Map.of("GQ_TOKEN", TOKEN, "GQ_TOKEN_FILE", "missing")).credentials()).contains(Credentials.token(TOKEN));
- }
+        assertThat(resolve(both).credentials()).contains(Credentials.tokenFile(file));
+        assertThat(resolve(both, "--login-user", "bob").credentials())
+                .contains(Credentials.password("bob", "open sesame"));
+        assertThat(resolve(Map.of("GQ_TOKEN", TOKEN, "GQ_TOKEN_FILE", "missing"))
+                        .credentials())
+                .contains(Credentials.token(TOKEN));
+    }
 
- @Test
- void shouldNameTheMistakeWithoutRepeatingASecret() {
+    @Test
+    void shouldNameTheMistakeWithoutRepeatingASecret() {
         assertThatThrownBy(() -> resolve(Map.of("GQ_USER", "ann")).credentials())
                 .hasMessageContaining("GQ_PASSWORD_FILE");
         assertThatThrownBy(() -> resolve(Map.of("GQ_USER", "ann", "GQ_PASSWORD_FILE", "sesame"))

@@ -268,7 +268,8 @@ public final class Security {
             var unused = admin.call(method, request);
         } catch (CallFailed e) {
             GqException last = e.reason();
-            if (!e.uncertain() || last.outcomeUnknown()) {
+            // A change of the caller's own password ends its session, possibly before the response.
+            if (last.outcomeUnknown() || !(e.uncertain() || last.code() == ErrorCode.UNAUTHENTICATED)) {
                 throw last;
             }
             GqException uncertain = new GqException(

@@ -71,7 +71,12 @@ final class BearerInterceptor implements ClientInterceptor {
                         onExpired.accept(value(), reason);
                     }
                 }
-                super.onClose(status, trailers);
+                if (status.getCode() == Status.Code.UNAUTHENTICATED && !sent.equals(header)) {
+                    // Callers treat this as a broken connection, and repeat the call with the new value.
+                    super.onClose(Status.UNAVAILABLE.withDescription("the previous token was revoked"), new Metadata());
+                } else {
+                    super.onClose(status, trailers);
+                }
             }
         };
     }

@@ -51,7 +51,7 @@ final class TokenRefresher {
         this.backoff = new Backoff(env.random(), INTERVAL_MIN, BACKOFF_MAX);
     }
 
-    /** The token for a new connection. It is awaited only at first use, and after a broker has rejected the previous one. */
+    /** The token for a new connection. It is awaited only at first use, and after a broker has rejected the expired previous one. */
     synchronized CompletableFuture<String> token() {
         if (!started) {
             started = true;
@@ -65,14 +65,25 @@ final class TokenRefresher {
         return latest;
     }
 
-    /** Requests another token soon, unless this one has already been replaced. */
+    /**
+     * Requests another token soon, unless this one has already been replaced. A broker also asks for a new login when its issuer is
+     * changed, so a token that has not expired stays in use.
+     */
     synchronized void expired(String token) {
-        if (token.equals(latest) && usable.isDone() && !usable.isCompletedExceptionally()) {
-            usable = new CompletableFuture<>();
-            if (!calling) {
-                schedule(calledNs + INTERVAL_MIN.toNanos() - env.nanoTime().getAsLong());
-            }
+        if (!token.equals(latest) || !isUsable()) {
+            return;
         }
+        boolean lapsed = env.nanoTime().getAsLong() - expiresNs >= 0;
+        if (lapsed) {
+            usable = new CompletableFuture<>();
+        }
+        if (!calling && (lapsed || problem.isEmpty())) {
+            schedule(calledNs + INTERVAL_MIN.toNanos() - env.nanoTime().getAsLong());
+        }
+    }
+
+    private boolean isUsable() {
+        return usable.isDone() && !usable.isCompletedExceptionally();
     }
 
     private void schedule(long delayNs) {
@@ -125,10 +136,7 @@ final class TokenRefresher {
             problem = String.valueOf(failure.getMessage());
             LOG.warn("cannot refresh the token cause={}", problem);
         }
-        boolean accepted = usable.isDone() && !usable.isCompletedExceptionally();
-        // A broker also asks for a new login when its issuer is changed, and may then accept the same token.
-        boolean unexpired = !latest.isEmpty() && env.nanoTime().getAsLong() - expiresNs < 0;
-        return conclude(accepted || unexpired ? Optional.empty() : Optional.of(failure), backoff.nextNanos());
+        return conclude(isUsable() ? Optional.empty() : Optional.of(failure), backoff.nextNanos());
     }
 
     private Runnable conclude(Optional<GqException> failure, long delayNs) {

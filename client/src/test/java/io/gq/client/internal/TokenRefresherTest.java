@@ -27,8 +27,10 @@ class TokenRefresherTest {
 
     private final ManualScheduler scheduler = new ManualScheduler();
     private Duration providerAhead = Duration.ZERO;
-    private final TestProvider provider = new TestProvider(() -> scheduler.clock().instant().plus(providerAhead));
-    private final Credentials grant = Credentials.bearer(ClientCredentialsGrant.of(provider.tokenUrl(), "app", TestProvider.SECRET));
+    private final TestProvider provider =
+            new TestProvider(() -> scheduler.clock().instant().plus(providerAhead));
+    private final Credentials grant =
+            Credentials.bearer(ClientCredentialsGrant.of(provider.tokenUrl(), "app", TestProvider.SECRET));
 
     @AfterEach
     void stop() {
@@ -72,27 +74,31 @@ class TokenRefresherTest {
     }
 
     @Test
-    void shouldOfferAnUnexpiredTokenAgainIfItCannotObtainAnother() {
+    void shouldNotWaitForItsSourceIfABrokerAsksForANewLoginBeforeTheExpiry() {
         TokenRefresher tokens = started(grant);
-        provider.setDown(true);
+        String first = tokens.latest();
 
-        tokens.expired(tokens.latest());
-        CompletableFuture<String> awaited = tokens.token();
+        tokens.expired(first);
+        assertThat(tokens.token()).isCompletedWithValue(first);
+
         scheduler.advance(Duration.ofSeconds(1));
-
-        assertThat(awaited).isCompletedWithValue(tokens.latest());
+        assertThat(tokens.token().join()).isNotEqualTo(first);
     }
 
     @Test
     void shouldFailForAWrongSecretWithoutRevealingIt() {
-        TokenRefresher tokens = started(Credentials.bearer(ClientCredentialsGrant.of(provider.tokenUrl(), "app", "guess")));
+        TokenRefresher tokens =
+                started(Credentials.bearer(ClientCredentialsGrant.of(provider.tokenUrl(), "app", "guess")));
 
         assertThat(failure(tokens.token()))
                 .matches(failure -> failure.code() == ErrorCode.UNAUTHENTICATED)
                 .hasMessageContaining("invalid_client")
                 .hasMessageNotContaining("guess");
-        assertThat(failure(started(Credentials.bearer(() -> "opaque-secret")).token())).hasMessageContaining("signed JWT").hasMessageNotContaining("opaque-secret");
-        assertThatThrownBy(() -> ClientCredentialsGrant.of("http://example.com/token", "app", "secret")).hasMessageContaining("https");
+        assertThat(failure(started(Credentials.bearer(() -> "opaque-secret")).token()))
+                .hasMessageContaining("signed JWT")
+                .hasMessageNotContaining("opaque-secret");
+        assertThatThrownBy(() -> ClientCredentialsGrant.of("http://example.com/token", "app", "secret"))
+                .hasMessageContaining("https");
     }
 
     @Test
@@ -116,7 +122,11 @@ class TokenRefresherTest {
 
     private TokenRefresher started(Credentials credentials) {
         TokenRefresher tokens = new TokenRefresher(
-                new TokenRefresher.Environment(scheduler.clock(), () -> TimeUnit.MILLISECONDS.toNanos(scheduler.clock().millis()), new Random(56), scheduler),
+                new TokenRefresher.Environment(
+                        scheduler.clock(),
+                        () -> TimeUnit.MILLISECONDS.toNanos(scheduler.clock().millis()),
+                        new Random(56),
+                        scheduler),
                 (Credentials.Renewed) credentials);
         assertThat(tokens.token()).isNotDone();
         scheduler.runDue();
@@ -125,6 +135,7 @@ class TokenRefresherTest {
 
     private static GqException failure(CompletableFuture<String> token) {
         assertThat(token).isCompletedExceptionally();
-        return token.handle((value, failure) -> Errors.fromCall("token", failure)).join();
+        return token.handle((value, failure) -> Errors.fromCall("token", failure))
+                .join();
     }
 }

@@ -220,7 +220,7 @@ class SecurityControlTest {
                         .setEntity(SecurityWire.entity(QuotaEntity.ofUser("ann")))
                         .putSet("request_rate", 5)));
         accept(command().setPutTenant(SecurityWire.tenant(new Tenant("acme", 1, 2, 3))));
- accept(command().setSetMode("enforced"));
+        accept(command().setSetMode("enforced"));
     }
 
     private SecurityCommand.Builder command() {

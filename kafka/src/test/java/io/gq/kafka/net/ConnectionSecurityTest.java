@@ -1,14 +1,12 @@
 package io.gq.kafka.net;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gq.core.security.LoginLapsedException;
-import org.junit.jupiter.params.provider.CsvSource;
 import io.gq.core.activity.ClientConnections;
 import io.gq.core.quota.QuotaKey;
 import io.gq.core.quota.Quotas;
+import io.gq.core.security.LoginLapsedException;
 import io.gq.core.security.Quota;
 import io.gq.core.security.QuotaEntity;
 import io.gq.core.security.SecurityMode;
@@ -59,6 +57,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Logins and quotas on in-memory channels, with manual time. */
@@ -73,7 +72,7 @@ class ConnectionSecurityTest {
             new ProcessBudgets(new ByteBudget(1 << 20), new PartitionBudgets(1 << 20), new ByteBudget(1 << 20));
     private final List<Client> clients = new ArrayList<>();
     private final List<RequestContext> served = new ArrayList<>();
-private CompletableFuture<Void> responses = CompletableFuture.completedFuture(null);
+    private CompletableFuture<Void> responses = CompletableFuture.completedFuture(null);
 
     @BeforeEach
     void enforce() {
@@ -192,47 +191,53 @@ private CompletableFuture<Void> responses = CompletableFuture.completedFuture(nu
     }
 
     @ParameterizedTest
- @CsvSource(delimiter = '|', value = {
- "n,,^auth=Bearer ann.correct^^|true",
- "n,a=ann,^host=broker^auth=bearer ann.correct^traceId=1^^|true",
- "n,a=corp:ann,^auth=Bearer ann.correct^^|true",
- "n,a=bob,^auth=Bearer ann.correct^^|false",
- "n,,^auth=Bearer ann.wrong^^|false",
- "n,,^auth=Basic ann.correct^^|false",
- "p=tls-unique,,^auth=Bearer ann.correct^^|false",
- "^|false"})
- void shouldLogInWithABearerTokenOnlyAsItsUser(String message, boolean accepted) {
- Client client = new Client("127.0.0.1");
- client.handshake("OAUTHBEARER");
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "n,,^auth=Bearer ann.correct^^|true",
+                "n,a=ann,^host=broker^auth=bearer ann.correct^traceId=1^^|true",
+                "n,a=corp:ann,^auth=Bearer ann.correct^^|true",
+                "n,a=bob,^auth=Bearer ann.correct^^|false",
+                "n,,^auth=Bearer ann.wrong^^|false",
+                "n,,^auth=Basic ann.correct^^|false",
+                "p=tls-unique,,^auth=Bearer ann.correct^^|false",
+                "^|false"
+            })
+    void shouldLogInWithABearerTokenOnlyAsItsUser(String message, boolean accepted) {
+        Client client = new Client("127.0.0.1");
+        client.handshake("OAUTHBEARER");
 
- assertThat(client.authenticate(message.replace('^', '\u0001')).errorCode()).isEqualTo((accepted ? Errors.NONE : Errors.SASL_AUTHENTICATION_FAILED).code());
- assertThat(client.isOpen()).isEqualTo(accepted);
- assertThat(new Client("192.0.2.1").handshake("OAUTHBEARER").errorCode()).isEqualTo(Errors.UNSUPPORTED_SASL_MECHANISM.code());
- }
+        assertThat(client.authenticate(message.replace('^', '\u0001')).errorCode())
+                .isEqualTo((accepted ? Errors.NONE : Errors.SASL_AUTHENTICATION_FAILED).code());
+        assertThat(client.isOpen()).isEqualTo(accepted);
+        assertThat(new Client("192.0.2.1").handshake("OAUTHBEARER").errorCode())
+                .isEqualTo(Errors.UNSUPPORTED_SASL_MECHANISM.code());
+    }
 
- @Test
- void shouldFinishARequestAtTheExpiryOfAJwtAndThenAcceptOnlyANewLogin() {
- Client renewing = loggedIn();
- Client careless = loggedIn();
- responses = new CompletableFuture<>();
- clients.forEach(client -> client.send(new HeartbeatRequestData(), 1));
+    @Test
+    void shouldFinishARequestAtTheExpiryOfAJwtAndThenAcceptOnlyANewLogin() {
+        Client renewing = loggedIn();
+        Client careless = loggedIn();
+        responses = new CompletableFuture<>();
+        clients.forEach(client -> client.send(new HeartbeatRequestData(), 1));
 
- List.copyOf(logins.sessions).forEach(session -> session.end(new LoginLapsedException()));
- advance(Duration.ofMillis(100));
- responses.complete(null);
- advance(Duration.ofMillis(100));
+        List.copyOf(logins.sessions).forEach(session -> session.end(new LoginLapsedException()));
+        advance(Duration.ofMillis(100));
+        responses.complete(null);
+        advance(Duration.ofMillis(100));
 
- clients.forEach(client -> assertThat(client.receive(ApiKeys.HEARTBEAT, 1)).isNotNull());
- renewing.handshake("PLAIN");
- renewing.authenticate("\0alice\0correct");
- clients.forEach(client -> client.send(new MetadataRequestData(), 1));
- assertThat(served).hasSize(3);
- assertThat(renewing.isOpen()).isTrue();
- assertThat(careless.isOpen()).isFalse();
- }
+        clients.forEach(
+                client -> assertThat(client.receive(ApiKeys.HEARTBEAT, 1)).isNotNull());
+        renewing.handshake("PLAIN");
+        renewing.authenticate("\0alice\0correct");
+        clients.forEach(client -> client.send(new MetadataRequestData(), 1));
+        assertThat(served).hasSize(3);
+        assertThat(renewing.isOpen()).isTrue();
+        assertThat(careless.isOpen()).isFalse();
+    }
 
- @Test
- void shouldLimitTheSizeTimeAndNumberOfPendingLogins() {
+    @Test
+    void shouldLimitTheSizeTimeAndNumberOfPendingLogins() {
         Client large = new Client("127.0.0.1");
         large.send(new SaslAuthenticateRequestData().setAuthBytes(new byte[LoginGate.REQUEST_BYTES_MAX]), 1);
         assertThat(large.isOpen()).isFalse();
@@ -326,7 +331,8 @@ private CompletableFuture<Void> responses = CompletableFuture.completedFuture(nu
 
     private CompletableFuture<ApiMessage> serve(RequestContext context, ApiMessage request) {
         served.add(context);
-        return responses.thenApply(due -> ApiKeys.forId(request.apiKey()).messageType.newResponse());
+        return responses.thenApply(
+                due -> ApiKeys.forId(request.apiKey()).messageType.newResponse());
     }
 
     private final class Client extends EmbeddedChannel {

@@ -3,8 +3,6 @@ package io.gq.features;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import java.time.InstantSource;
-import io.gq.testing.TestProvider;
 import io.gq.cli.Tool;
 import io.gq.client.Credentials;
 import io.gq.client.GqClient;
@@ -23,11 +21,13 @@ import io.gq.core.security.QuotaEntity;
 import io.gq.it.cluster.AdminTool;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.RawKafkaClient;
+import io.gq.testing.TestProvider;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -199,10 +199,10 @@ class RestoreTest {
         ok(admin(source, "create-user ann --password-file", password.toString()));
         ok(admin(source, "grant ann --operation read --topic logs"));
         token = before.security().createToken("ann", "", Duration.ZERO).text();
- try (TestProvider provider = new TestProvider(InstantSource.system())) {
- before.security().issuers().put(provider.issuer("corp").withKeys(provider.publicKeys()));
- jwt = provider.token("bob");
- }
+        try (TestProvider provider = new TestProvider(InstantSource.system())) {
+            before.security().issuers().put(provider.issuer("corp").withKeys(provider.publicKeys()));
+            jwt = provider.token("bob");
+        }
     }
 
     @Test
@@ -281,10 +281,14 @@ class RestoreTest {
     @Test
     void shouldRestoreLoginsAndAclsButKeepAnExistingUser() {
         Map<Credentials, String> logins = Map.of(
-                Credentials.password("ann", "password of ann"), "user:ann",
-                Credentials.token(token), "user:ann",
-Credentials.token(jwt), "user:corp:bob",
-                Credentials.password("admin", "password of " + target.name()), "user:admin");
+                Credentials.password("ann", "password of ann"),
+                "user:ann",
+                Credentials.token(token),
+                "user:ann",
+                Credentials.token(jwt),
+                "user:corp:bob",
+                Credentials.password("admin", "password of " + target.name()),
+                "user:admin");
         logins.forEach((login, principal) -> {
             try (GqClient client = connect(target, login)) {
                 assertThat(client.security().status().principal()).isEqualTo(principal);

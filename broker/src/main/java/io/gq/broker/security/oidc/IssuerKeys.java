@@ -70,7 +70,10 @@ public final class IssuerKeys {
                                 : env.fetch())
                 .handle((keys, failure) -> failure == null
                         ? new IssuerDescription(
-                                issuer, keys.ids(), fixed ? 0 : env.clock().millis(), "")
+                                issuer,
+                                keys.ids(),
+                                fixed ? 0 : env.clock().millis(),
+                                keys.ids().isEmpty() ? SigningKeys.NONE_USABLE : "")
                         : new IssuerDescription(issuer, List.of(), 0, ProviderClient.describe(failure)));
     }
 

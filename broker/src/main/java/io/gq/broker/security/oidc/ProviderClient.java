@@ -46,7 +46,7 @@ public final class ProviderClient {
         CompletableFuture<URI> location = issuer.keysUrl().isEmpty()
                 ? discover(issuer.url()).thenApply(document -> endpoint(issuer.url(), document, "jwks_uri"))
                 : CompletableFuture.completedFuture(URI.create(issuer.keysUrl()));
-        return location.thenCompose(this::get).thenApply(SigningKeys::parse);
+        return location.thenCompose(this::get).thenApply(SigningKeys::published);
     }
 
     /** Returns the discovery document of the issuer with this URL. */

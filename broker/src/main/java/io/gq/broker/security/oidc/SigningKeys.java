@@ -24,6 +24,10 @@ public final class SigningKeys {
     static final SigningKeys NONE = new SigningKeys(List.of());
 
     private static final int RSA_BITS_MIN = 2048;
+
+    static final String NONE_USABLE =
+            "The JWK set has no EC key, and no RSA key of at least " + RSA_BITS_MIN + " bits.";
+
     /** A token without a key id is tried with each. */
     private static final int COUNT_MAX = 100;
 
@@ -52,6 +56,15 @@ public final class SigningKeys {
 
     /** @throws BrokerException INVALID_REQUEST if the set is malformed, has a private or symmetric key, or has no usable key */
     public static SigningKeys parse(String jwkSet) {
+        SigningKeys parsed = published(jwkSet);
+        if (parsed.keys.isEmpty()) {
+            throw unusable(NONE_USABLE);
+        }
+        return parsed;
+    }
+
+    /** As {@link #parse}, but accepts a set without usable keys, with which a provider withdraws its last one. */
+    public static SigningKeys published(String jwkSet) {
         List<JWK> all;
         try {
             all = JWKSet.parse(jwkSet).getKeys();
@@ -62,9 +75,8 @@ public final class SigningKeys {
             throw unusable("The JWK set contains a private or symmetric key. Give only public keys.");
         }
         List<Key> usable = all.stream().flatMap(SigningKeys::usable).toList();
-        if (usable.isEmpty() || usable.size() > COUNT_MAX) {
-            throw unusable("signing keys in the JWK set: " + usable.size() + " (expected: 1 to " + COUNT_MAX
-                    + " EC keys, or RSA keys of at least " + RSA_BITS_MIN + " bits)");
+        if (usable.size() > COUNT_MAX) {
+            throw unusable("signing keys in the JWK set: " + usable.size() + " (expected: <= " + COUNT_MAX + ")");
         }
         return new SigningKeys(usable);
     }

@@ -42,7 +42,7 @@ final class StoredKeys {
                                 entry.path("keys_url").asText(),
                                 ""),
                         new KeyRing.Fetched(
-                                SigningKeys.parse(entry.path("keys").asText()),
+                                SigningKeys.published(entry.path("keys").asText()),
                                 entry.path("fetched_ms").asLong()));
             }
         } catch (IOException | BrokerException e) {

@@ -6,12 +6,8 @@ import static io.gq.features.access.SecuredCluster.VAULT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.gq.core.security.Permission;
-import java.time.InstantSource;
-import io.gq.testing.TestProvider;
 import io.gq.core.security.Operation;
+import io.gq.core.security.Permission;
 import io.gq.core.security.Resource;
 import io.gq.core.security.ResourceType;
 import io.gq.features.access.Door.Call;
@@ -22,8 +18,10 @@ import io.gq.proto.v1.ListQuotasRequest;
 import io.gq.proto.v1.ListTenantsRequest;
 import io.gq.proto.v1.ListTokensRequest;
 import io.gq.proto.v1.ListUsersRequest;
+import io.gq.testing.TestProvider;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -38,6 +36,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Sends every gRPC method, Kafka API and HTTP route to both brokers of an enforced cluster. The calls are discovered, so a new one is
@@ -94,7 +94,7 @@ class AccessControlTest {
     private static final Set<String> DESCRIBING = Set.of(
             "gq.v1.Broker/Metadata",
             "gq.v1.Groups/Committed",
-"gq.v1.Issuers/CheckToken",
+            "gq.v1.Issuers/CheckToken",
             "gq.v1.Queues/Depth",
             "gq.v1.Queues/Workers",
             "AlterReplicaLogDirs", // changes nothing, because a broker has one directory
@@ -105,14 +105,14 @@ class AccessControlTest {
             "OffsetForLeaderEpoch");
 
     private static final TestProvider provider = new TestProvider(InstantSource.system());
-private static SecuredCluster cluster;
+    private static SecuredCluster cluster;
     private static final List<Call> calls = new ArrayList<>();
 
     @BeforeAll
     static void start(@TempDir Path keys) throws Exception {
         cluster = new SecuredCluster(keys);
         cluster.populate();
-cluster.trust(provider, provider.issuer("corp"));
+        cluster.trust(provider, provider.issuer("corp"));
         for (int node = 1; node <= 2; node++) {
             for (Door door : List.of(
                     new GrpcDoor(cluster, cluster.channel(node)),
@@ -126,7 +126,7 @@ cluster.trust(provider, provider.issuer("corp"));
     @AfterAll
     static void stop() {
         cluster.close();
-provider.close();
+        provider.close();
     }
 
     /** Returns the first wrong reply of each call. */
@@ -163,6 +163,7 @@ provider.close();
                         "/queues/vault/jobs/vault",
                         "/groups",
                         "/moves",
+                        "/acls",
                         "/settings")
                 .forEach(path -> state.add(cluster.admin("GET", path, "").replaceAll("_ms\":\\d+", "")));
         return state;
@@ -199,42 +200,48 @@ provider.close();
     }
 
     @Test
- void shouldServeNothingToAUserWithoutPermissions() throws Exception {
- assertServesNothing(cluster.user("stranger"));
- }
+    void shouldServeNothingToAUserWithoutPermissions() throws Exception {
+        assertServesNothing(cluster.user("stranger"));
+    }
 
- @Test
- void shouldServeNothingToAProvidersUserWhoIsNamedLikeLocalOnes() throws Exception {
- cluster.bind("Role:keepers", Permission.ALLOW, Operation.ALL, ResourceType.TOPIC, VAULT);
+    @Test
+    void shouldServeNothingToAProvidersUserWhoIsNamedLikeLocalOnes() throws Exception {
+        cluster.bind("Role:keepers", Permission.ALLOW, Operation.ALL, ResourceType.TOPIC, VAULT);
 
- assertServesNothing(provider.token("admin", claims -> claims.put("groups", List.of("keepers"))));
- }
+        assertServesNothing(provider.token("admin", claims -> claims.put("groups", List.of("keepers"))));
+    }
 
- /** A broker that lost the roles of a forwarded call would apply only the grants. */
- @Test
- void shouldServeNothingToAProvidersUserWhoseRoleIsDenied() throws Exception {
- for (ResourceType type : List.of(ResourceType.TOPIC, ResourceType.GROUP, ResourceType.TRANSACTIONAL_ID, ResourceType.CLUSTER)) {
- String name = type == ResourceType.CLUSTER ? Resource.CLUSTER.name() : "*";
- cluster.bind("Role:corp:suspended", Permission.DENY, Operation.ALL, type, name);
- cluster.grant("corp:mallory", Operation.ALL, type, name);
- }
- await().atMost(PATIENCE).until(() -> cluster.send(2, provider.token("mallory"), "GET", "/cluster", "").startsWith("200"));
+    /** A broker that lost the roles of a forwarded call would apply only the grants. */
+    @Test
+    void shouldServeNothingToAProvidersUserWhoseRoleIsDenied() throws Exception {
+        for (ResourceType type :
+                List.of(ResourceType.TOPIC, ResourceType.GROUP, ResourceType.TRANSACTIONAL_ID, ResourceType.CLUSTER)) {
+            String name = type == ResourceType.CLUSTER ? Resource.CLUSTER.name() : "*";
+            cluster.bind("Role:corp:suspended", Permission.DENY, Operation.ALL, type, name);
+            cluster.grant("corp:mallory", Operation.ALL, type, name);
+        }
+        await().atMost(PATIENCE)
+                .until(() -> cluster.send(2, provider.token("mallory"), "GET", "/cluster", "")
+                        .startsWith("200"));
 
- assertServesNothing(provider.token("mallory", claims -> claims.put("groups", List.of("staff", "suspended"))));
- }
+        assertServesNothing(provider.token("mallory", claims -> claims.put("groups", List.of("staff", "suspended"))));
+    }
 
- @Test
- void shouldApplyAProvidersRolesOnTheBrokerThatLeadsAndOnTheOneThatForwards() {
- cluster.bind("Role:corp:auditors", Permission.ALLOW, Operation.READ, ResourceType.TOPIC, VAULT);
- String token = provider.token("ann", claims -> claims.put("groups", List.of("auditors")));
+    @Test
+    void shouldApplyAProvidersRolesOnTheBrokerThatLeadsAndOnTheOneThatForwards() {
+        cluster.bind("Role:corp:auditors", Permission.ALLOW, Operation.READ, ResourceType.TOPIC, VAULT);
+        String token = provider.token("ann", claims -> claims.put("groups", List.of("auditors")));
 
- for (int node : List.of(1, 2)) {
- await().atMost(PATIENCE).untilAsserted(() -> assertThat(cluster.send(node, token, "GET", "/topics/vault/records", "")).contains(SECRET));
- }
- }
+        for (int node : List.of(1, 2)) {
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(cluster.send(node, token, "GET", "/topics/vault/records", ""))
+                            .contains(SECRET));
+        }
+    }
 
- private static void assertServesNothing(String token) throws Exception {
- assertThat(violations(token,
+    private static void assertServesNothing(String token) throws Exception {
+        assertThat(violations(
+                        token,
                         (name, reply) -> reply.verdict() == Verdict.DENIED
                                 || ANY_USER.contains(name)
                                 || (FILTERED.contains(name) && !reply.text().contains(VAULT))))
@@ -243,9 +250,9 @@ provider.close();
 
     /** A call often describes a resource first, which would hide a missing check from the previous test. */
     @ParameterizedTest
- @ValueSource(strings = {"viewer", "corp:viewer"})
- void shouldNeitherReadNorChangeForAUserWhoMayOnlyDescribe(String user) throws Exception {
- String token = user.equals("viewer") ? cluster.user(user) : provider.token("viewer");
+    @ValueSource(strings = {"viewer", "corp:viewer"})
+    void shouldNeitherReadNorChangeForAUserWhoMayOnlyDescribe(String user) throws Exception {
+        String token = user.equals("viewer") ? cluster.user(user) : provider.token("viewer");
         Stream.of(ResourceType.TOPIC, ResourceType.GROUP, ResourceType.TRANSACTIONAL_ID)
                 .forEach(type -> cluster.grant(user, Operation.DESCRIBE, type, VAULT));
         cluster.grant(user, Operation.DESCRIBE, ResourceType.CLUSTER, Resource.CLUSTER.name());

@@ -41,9 +41,17 @@ final class ExpiryWorkload implements AutoCloseable {
     ExpiryWorkload(GqClient client, String topic) {
         this.topic = topic;
         client.admin().within(PATIENCE).createTopic(NewTopic.of(topic, 4, 1));
-        client.queues().within(PATIENCE).create(NewQueue.builder(topic + "-work").topic(topic).lease(Duration.ofMinutes(2)).build());
+        client.queues()
+                .within(PATIENCE)
+                .create(NewQueue.builder(topic + "-work")
+                        .topic(topic)
+                        .lease(Duration.ofMinutes(2))
+                        .build());
         producer = client.producer().deliveryTimeout(Duration.ofMinutes(2)).build();
-        member = client.consumer().start(OffsetReset.EARLIEST).session(Duration.ofMinutes(2)).build();
+        member = client.consumer()
+                .start(OffsetReset.EARLIEST)
+                .session(Duration.ofMinutes(2))
+                .build();
         worker = client.queueConsumer(topic + "-work").build();
         member.subscribe(topic, List.of(topic), new RebalanceListener() {
             @Override
@@ -53,25 +61,35 @@ final class ExpiryWorkload implements AutoCloseable {
         });
         runs = List.of(
                 inThread(() -> member.run(record -> consumed.add(record.valueText()))),
-                inThread(() -> worker.run(record -> worked.add(record.valueText() + " after " + record.attempts() + " attempts"))));
+                inThread(() -> worker.run(
+                        record -> worked.add(record.valueText() + " after " + record.attempts() + " attempts"))));
         await().atMost(PATIENCE).until(() -> assignments.get() > 0);
     }
 
     void produceUntil(BooleanSupplier done) {
-        await().atMost(PATIENCE.multipliedBy(2)).pollInSameThread().pollInterval(Duration.ofMillis(10)).until(() -> {
-            sent.add(producer.send(ProducerRecord.ofText(topic, Integer.toString(sent.size()))));
-            return done.getAsBoolean();
-        });
+        await().atMost(PATIENCE.multipliedBy(2))
+                .pollInSameThread()
+                .pollInterval(Duration.ofMillis(10))
+                .until(() -> {
+                    sent.add(producer.send(ProducerRecord.ofText(topic, Integer.toString(sent.size()))));
+                    return done.getAsBoolean();
+                });
     }
 
     /** Waits until the group and the queue have received everything, and checks that they did so once. */
     void assertEachRecordOnce() {
         sent.forEach(CompletableFuture::join);
-        await().atMost(PATIENCE).until(() -> runs.stream().anyMatch(CompletableFuture::isDone) || Math.min(consumed.size(), worked.size()) >= sent.size());
+        await().atMost(PATIENCE)
+                .until(() -> runs.stream().anyMatch(CompletableFuture::isDone)
+                        || Math.min(consumed.size(), worked.size()) >= sent.size());
         assertThat(runs).noneMatch(CompletableFuture::isDone);
-        List<String> values = IntStream.range(0, sent.size()).mapToObj(Integer::toString).toList();
+        List<String> values =
+                IntStream.range(0, sent.size()).mapToObj(Integer::toString).toList();
         assertThat(consumed).containsExactlyInAnyOrderElementsOf(values);
-        assertThat(worked).containsExactlyInAnyOrderElementsOf(values.stream().map(value -> value + " after 0 attempts").toList());
+        assertThat(worked)
+                .containsExactlyInAnyOrderElementsOf(values.stream()
+                        .map(value -> value + " after 0 attempts")
+                        .toList());
     }
 
     int assignments() {
@@ -85,7 +103,7 @@ final class ExpiryWorkload implements AutoCloseable {
     @Override
     public void close() {
         producer.close();
-member.close();
-worker.close();
+        member.close();
+        worker.close();
     }
 }

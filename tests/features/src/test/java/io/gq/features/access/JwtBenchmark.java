@@ -45,13 +45,17 @@ class JwtBenchmark {
             String token = cluster.user("local");
             cluster.grant("local", Operation.ALL, ResourceType.TOPIC, TOPIC);
             cluster.bind("Role:corp:group-0", Permission.ALLOW, Operation.ALL, ResourceType.TOPIC, TOPIC);
-            provider.setGroups(IntStream.range(0, GROUPS).mapToObj(i -> "group-" + i).toArray(String[]::new));
+            provider.setGroups(
+                    IntStream.range(0, GROUPS).mapToObj(i -> "group-" + i).toArray(String[]::new));
             cluster.trust(provider, provider.issuer("corp"));
             String jwt = provider.token("app");
             provider.setLifetime(Duration.ofSeconds(30));
             try (GqClient local = cluster.connect(Credentials.token(token));
-                    GqClient federated = cluster.connect(Credentials.bearer(ClientCredentialsGrant.of(provider.tokenUrl(), "app", TestProvider.SECRET)))) {
-                local.admin().within(PATIENCE).createTopic(new NewTopic(TOPIC, 1, 1, Map.of("durability", "replicated")));
+                    GqClient federated = cluster.connect(Credentials.bearer(
+                            ClientCredentialsGrant.of(provider.tokenUrl(), "app", TestProvider.SECRET)))) {
+                local.admin()
+                        .within(PATIENCE)
+                        .createTopic(new NewTopic(TOPIC, 1, 1, Map.of("durability", "replicated")));
                 report("produce, 1,000 records of 100 bytes at a time", produce(local, 1000), produce(federated, 1000));
                 report("produce, one record at a time", produce(local, 1), produce(federated, 1));
                 report("gRPC calls, one at a time", call(local), call(federated));
@@ -73,19 +77,28 @@ class JwtBenchmark {
 
     private static Runnable call(GqClient client) {
         Consumer consumer = client.consumer().build();
-        return () -> assertThat(consumer.endOffsets(List.of(new TopicPartition(TOPIC, 0)))).hasSize(1);
+        return () -> assertThat(consumer.endOffsets(List.of(new TopicPartition(TOPIC, 0))))
+                .hasSize(1);
     }
 
     private static Runnable request(SecuredCluster cluster, String token) {
-        return () -> assertThat(cluster.send(1, token, "GET", "/topics/" + TOPIC, "")).startsWith("200");
+        return () -> assertThat(cluster.send(1, token, "GET", "/topics/" + TOPIC, ""))
+                .startsWith("200");
     }
 
     private static void report(String workload, Runnable withToken, Runnable withJwt) {
         double[] ratios = IntStream.range(-WARM_UP_PAIRS, PAIRS)
-                .mapToDouble(pair -> pair % 2 == 0 ? rate(withJwt) / rate(withToken) : 1 / rate(withToken) * rate(withJwt))
+                .mapToDouble(
+                        pair -> pair % 2 == 0 ? rate(withJwt) / rate(withToken) : 1 / rate(withToken) * rate(withJwt))
                 .toArray();
         double[] measured = Arrays.stream(ratios).skip(WARM_UP_PAIRS).sorted().toArray();
-        System.out.printf(Locale.ROOT, "%s: %.2f (quartiles %.2f to %.2f)%n", workload, measured[PAIRS / 2], measured[PAIRS / 4], measured[PAIRS * 3 / 4]);
+        System.out.printf(
+                Locale.ROOT,
+                "%s: %.2f (quartiles %.2f to %.2f)%n",
+                workload,
+                measured[PAIRS / 2],
+                measured[PAIRS / 4],
+                measured[PAIRS * 3 / 4]);
     }
 
     private static double rate(Runnable operation) {

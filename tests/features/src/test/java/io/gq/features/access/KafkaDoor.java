@@ -123,8 +123,9 @@ final class KafkaDoor implements Door {
         socket.setSoTimeout((int) SecuredCluster.PATIENCE.toMillis());
         if (!token.isEmpty()) {
             boolean jwt = JwtText.matches(token);
- exchange(socket, ApiKeys.SASL_HANDSHAKE, (short) 1, Map.of("mechanism", jwt ? "OAUTHBEARER" : "PLAIN"));
-            ByteBuffer login = UTF_8.encode(jwt ? "n,,\1auth=Bearer " + token + "\1\1" : "\0" + token.split("_", 3)[1] + "\0" + token);
+            exchange(socket, ApiKeys.SASL_HANDSHAKE, (short) 1, Map.of("mechanism", jwt ? "OAUTHBEARER" : "PLAIN"));
+            ByteBuffer login = UTF_8.encode(
+                    jwt ? "n,,\1auth=Bearer " + token + "\1\1" : "\0" + token.split("_", 3)[1] + "\0" + token);
             ByteBuffer response = exchange(socket, ApiKeys.SASL_AUTHENTICATE, (short) 1, Map.of("auth_bytes", login));
             assertThat(read(ApiKeys.SASL_AUTHENTICATE, (short) 1, response).getShort("error_code"))
                     .as("login")

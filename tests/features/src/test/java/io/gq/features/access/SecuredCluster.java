@@ -4,8 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.gq.core.security.Issuer;
-import io.gq.testing.TestProvider;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.gq.broker.grpc.TlsContexts;
@@ -16,6 +14,7 @@ import io.gq.client.admin.NewRoute;
 import io.gq.client.admin.RouteRules;
 import io.gq.client.producer.ProducerRecord;
 import io.gq.client.producer.TransactionalProducer;
+import io.gq.core.security.Issuer;
 import io.gq.core.security.Operation;
 import io.gq.core.security.PatternType;
 import io.gq.core.security.Permission;
@@ -31,6 +30,7 @@ import io.gq.proto.v1.MetadataRequest;
 import io.gq.proto.v1.SecurityGrpc;
 import io.gq.proto.v1.UserInfo;
 import io.gq.testing.TestCertificates;
+import io.gq.testing.TestProvider;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
@@ -144,20 +144,26 @@ final class SecuredCluster implements AutoCloseable {
     }
 
     /** Adds an issuer, and waits until both brokers accept its tokens. */
- void trust(TestProvider provider, Issuer issuer) {
- try (GqClient superuser = connect(Credentials.password("admin", "correct horse battery"))) {
- superuser.security().within(PATIENCE).issuers().put(issuer);
- }
- for (int node : List.of(1, 2)) {
- await().atMost(PATIENCE).until(() -> send(node, provider.token("probe"), "GET", "/session", "").startsWith("200"));
- }
- }
+    void trust(TestProvider provider, Issuer issuer) {
+        try (GqClient superuser = connect(Credentials.password("admin", "correct horse battery"))) {
+            superuser.security().within(PATIENCE).issuers().put(issuer);
+        }
+        for (int node : List.of(1, 2)) {
+            await().atMost(PATIENCE)
+                    .until(() -> send(node, provider.token("probe"), "GET", "/session", "")
+                            .startsWith("200"));
+        }
+    }
 
- GqClient connect(Credentials credentials) {
- return GqClient.builder().bootstrap(cluster.bootstrap()).tls(ClientTls.trusting(certificates.caFile())).credentials(credentials).build();
- }
+    GqClient connect(Credentials credentials) {
+        return GqClient.builder()
+                .bootstrap(cluster.bootstrap())
+                .tls(ClientTls.trusting(certificates.caFile()))
+                .credentials(credentials)
+                .build();
+    }
 
- /** Creates a user without permissions, and returns a token of theirs. */
+    /** Creates a user without permissions, and returns a token of theirs. */
     String user(String name) {
         security.createUser(CreateUserRequest.newBuilder()
                 .setUser(UserInfo.newBuilder().setName(name))
@@ -165,7 +171,7 @@ final class SecuredCluster implements AutoCloseable {
         return token(name);
     }
 
-    private String token(String owner) {
+    String token(String owner) {
         String token = security.createToken(
                         CreateTokenRequest.newBuilder().setOwner(owner).build())
                 .getText();
@@ -175,10 +181,10 @@ final class SecuredCluster implements AutoCloseable {
     }
 
     void grant(String user, Operation operation, ResourceType type, String name) {
- bind("User:" + user, Permission.ALLOW, operation, type, name);
- }
+        bind("User:" + user, Permission.ALLOW, operation, type, name);
+    }
 
- void bind(String principal, Permission permission, Operation operation, ResourceType type, String name) {
+    void bind(String principal, Permission permission, Operation operation, ResourceType type, String name) {
         security.createAcls(AclList.newBuilder()
                 .addAcls(AclBinding.newBuilder()
                         .setPrincipal(principal)

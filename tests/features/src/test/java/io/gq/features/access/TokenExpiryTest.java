@@ -35,7 +35,9 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -107,8 +109,7 @@ class TokenExpiryTest {
             client.admin().within(PATIENCE).createTopic(NewTopic.of("spare", 1, 1));
             client.dryRun(PATIENCE, dry -> dry.admin().deleteTopic("spare"));
             // These tokens would expire while a broker waits until it may fetch keys again.
-            Instant mayFetch = Instant.now().plusSeconds(10);
-            workload.produceUntil(() -> Instant.now().isAfter(mayFetch));
+            produceFor(workload, Duration.ofSeconds(10));
             provider.rotate();
             produceForTokens(workload, 10);
 
@@ -128,8 +129,7 @@ class TokenExpiryTest {
             provider.setGroups("apps", "promoted");
             produceForTokens(workload, 6);
             provider.setDown(true);
-            Instant expired = Instant.now().plusSeconds(7);
-            workload.produceUntil(() -> Instant.now().isAfter(expired));
+            produceFor(workload, Duration.ofSeconds(7));
             provider.setDown(false);
             produceForTokens(workload, 2);
             cluster.trust(provider, ISSUER.withTimes(Duration.ofHours(3), ISSUER.clockSkew()));
@@ -159,6 +159,40 @@ class TokenExpiryTest {
             assertThat(client.security().within(PATIENCE).status().principal()).isEqualTo("user:corp:joiner");
         }
         assertThat(cluster.send(1, token, "GET", "/session", "")).startsWith("200");
+    }
+
+    @Test
+    void shouldKeepItsStreamsWorkingWhenOneOfTheClustersOwnTokensIsReplacedAndRevoked() {
+        String first = cluster.user("rotating");
+        String second = cluster.token("rotating");
+        for (ResourceType type : List.of(ResourceType.TOPIC, ResourceType.GROUP)) {
+            cluster.grant("rotating", Operation.ALL, type, "*");
+        }
+        await().atMost(PATIENCE)
+                .until(() -> cluster.send(2, second, "GET", "/queues/vault", "").startsWith("200"));
+        AtomicReference<String> current = new AtomicReference<>(first);
+        try (GqClient client = cluster.connect(new Credentials.Renewed(current::get, Duration.ofMillis(500)));
+                ExpiryWorkload workload = new ExpiryWorkload(client, "rotating")) {
+            produceFor(workload, Duration.ofSeconds(1));
+            current.set(second);
+            workload.produceUntil(() -> Stream.of(audit(1), audit(2))
+                    .allMatch(log ->
+                            log.lines().anyMatch(line -> line.contains(id(second)) && line.contains("\"grpc\""))));
+            produceFor(workload, Duration.ofSeconds(2));
+            cluster.admin("DELETE", "/tokens/" + id(first), "");
+            produceFor(workload, Duration.ofSeconds(2));
+
+            workload.assertEachRecordOnce();
+        }
+    }
+
+    private static String id(String token) {
+        return token.split("_", 3)[1];
+    }
+
+    private static void produceFor(ExpiryWorkload workload, Duration time) {
+        Instant end = Instant.now().plus(time);
+        workload.produceUntil(() -> Instant.now().isAfter(end));
     }
 
     private static void produceForTokens(ExpiryWorkload workload, int tokens) {

@@ -3,8 +3,6 @@ package io.gq.features.released;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import java.time.InstantSource;
-import io.gq.testing.TestProvider;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gq.broker.EmbeddedBroker;
 import io.gq.cli.Gq;
@@ -15,12 +13,14 @@ import io.gq.client.GqClient;
 import io.gq.client.consumer.Consumer;
 import io.gq.client.queue.QueueConsumer;
 import io.gq.it.cluster.ClusterFixture;
+import io.gq.testing.TestProvider;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -70,19 +70,26 @@ class CommandJsonTest {
                 EmbeddedBroker standby = EmbeddedBroker.start(
                         folder.resolve("standby"), List.of("groups.shards=1", "storage.disk_reserve_bytes=16MB"));
                 TestProvider provider = new TestProvider(InstantSource.system());
-GqClient client = SampleState.connect(cluster.bootstrap(), 3)) {
+                GqClient client = SampleState.connect(cluster.bootstrap(), 3)) {
             Shell anonymous = Shell.ofThisVersion(folder, cluster.bootstrap());
             String password = anonymous.file(SampleState.PASSWORD);
             anonymous.ok("gq-admin create-user admin --superuser --password-file " + password);
             Shell shell = anonymous.asAdmin();
             variables.putAll(Map.of(
-                    "FOLDER", folder.toString(),
-                    "PASSWORD", password,
-"ISSUER", provider.url(),
-"JWT", provider.token("ann", claims -> claims.put("groups", List.of("staff"))),
-                    "KAFKA", cluster.kafkaBootstrap(),
-                    "STANDBY", "--bootstrap " + standby.bootstrap(),
-                    "LARGE", anonymous.file(("x".repeat(999) + "\n").repeat(8_000))));
+                    "FOLDER",
+                    folder.toString(),
+                    "PASSWORD",
+                    password,
+                    "ISSUER",
+                    provider.url(),
+                    "JWT",
+                    provider.token("ann", claims -> claims.put("groups", List.of("staff"))),
+                    "KAFKA",
+                    cluster.kafkaBootstrap(),
+                    "STANDBY",
+                    "--bootstrap " + standby.bootstrap(),
+                    "LARGE",
+                    anonymous.file(("x".repeat(999) + "\n").repeat(8_000))));
             SampleState state = new SampleState(3, shell, client);
             state.storeLevel2();
             state.storeLevel3();
