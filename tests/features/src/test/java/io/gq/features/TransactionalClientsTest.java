@@ -120,7 +120,7 @@ class TransactionalClientsTest {
         TransactionalProducer producer = client.producer().buildTransactional(id);
         write(producer, "first");
         assertThat(admin("list-transactions")).containsPattern(id + " +open +\\d+s +\\S+ +ledger-\\d, ledger-\\d");
-        assertThat(coordinator().metric("gq_transactions_open")).hasValue(1.0);
+        await().atMost(LONG).untilAsserted(this::assertOneTransactionIsOpen);
         assertThat(admin("abort-transaction", id, "-o", "json")).contains("\"aborted\":true");
         assertThat(admin("abort-transaction", id, "-o", "json")).contains("\"aborted\":false");
         await().atMost(LONG)
@@ -195,6 +195,11 @@ class TransactionalClientsTest {
                     Stream.of(processors).forEach(each -> processed.addAndGet(each.process(Duration.ofMillis(20))));
                     return processed.get() >= goal;
                 });
+    }
+
+    /** The shared cluster may still be moving the shard's leadership back after another test's kill. */
+    private void assertOneTransactionIsOpen() {
+        assertThat(coordinator().metric("gq_transactions_open")).hasValue(1.0);
     }
 
     private BrokerProcess coordinator() {
