@@ -7,8 +7,10 @@ import io.gq.cli.Tool;
 import io.gq.client.GqClient;
 import io.gq.client.admin.Admin;
 import io.gq.client.admin.TopicDescription;
+import io.gq.client.consumer.Consumer;
 import io.gq.client.queue.QueueDepth;
 import io.gq.client.queue.QueueDescription;
+import io.gq.core.TopicPartition;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -26,6 +28,7 @@ final class LocalBroker implements AutoCloseable {
     private final EmbeddedBroker broker;
     private final Path password;
     private final GqClient client;
+    private final Consumer reader;
 
     LocalBroker(Path folder) throws IOException, InterruptedException {
         this.folder = folder;
@@ -35,6 +38,11 @@ final class LocalBroker implements AutoCloseable {
         Tool.Run created = anonymous("gq-admin create-user admin --superuser --password-file " + password);
         assertThat(created.exit()).as(created.err()).isZero();
         client = GqClient.builder().bootstrap(broker.bootstrap()).build();
+        reader = client.consumer().build();
+    }
+
+    private long endOffset(TopicPartition partition) {
+        return reader.endOffsets(List.of(partition)).get(partition);
     }
 
     GqClient client() {
@@ -86,10 +94,10 @@ final class LocalBroker implements AutoCloseable {
         List<Object> state = new ArrayList<>(
                 List.of(admin.describeCluster().imageVersion(), client.groups().list()));
         for (TopicDescription topic : admin.listTopics()) {
-            // A replica that has only just been created reports -1.
-            admin.describeTopic(topic.name())
-                    .replicas()
-                    .forEach(replica -> state.add(Math.max(0, replica.highWatermark())));
+            // A topic's description can lag behind an acknowledged record.
+            for (int partition = 0; partition < topic.partitions().size(); partition++) {
+                state.add(endOffset(new TopicPartition(topic.name(), partition)));
+            }
             client.schedules()
                     .next(topic.name(), 10)
                     .next()
