@@ -77,13 +77,19 @@ final class FollowerCommitsTest {
         }
     }
 
+    /** No heartbeat is sent, and no replica campaigns by itself: a late first election could depose the leader that a test chose. */
+    private static RaftConfig withoutTimers() {
+        return TestCluster.quickConfig()
+                .withElectionTimeout(Duration.ofMinutes(30), Duration.ofMinutes(31))
+                .withFirstElectionTimeout(Duration.ofMinutes(30), Duration.ofMinutes(31));
+    }
+
     /** Nothing carries the last commit, and heartbeats are far apart. */
     @Test
     void shouldHearOfTheLastCommitWithoutAHeartbeat() throws Exception {
-        RaftConfig rare = TestCluster.quickConfig().withElectionTimeout(Duration.ofMinutes(5), Duration.ofMinutes(6));
-        try (TestCluster cluster = new TestCluster(directory, rare, 3)) {
+        try (TestCluster cluster = new TestCluster(directory, withoutTimers(), 3)) {
             GroupId group = cluster.create();
-            cluster.lead(group, 1); // where its first election fails, the next is minutes away
+            cluster.lead(group, 1);
 
             cluster.write(group, "a");
             cluster.awaitWords(group, List.of("a"));
@@ -96,9 +102,7 @@ final class FollowerCommitsTest {
     /** Heartbeats and the commit delay outlast the test, so only an immediate notice can deliver the last commit. */
     @Test
     void shouldNotifyOnlyAFollowerWithReadersImmediately() throws Exception {
-        RaftConfig rare = TestCluster.quickConfig()
-                .withElectionTimeout(Duration.ofMinutes(30), Duration.ofMinutes(31))
-                .withCommitDelay(Duration.ofHours(1));
+        RaftConfig rare = withoutTimers().withCommitDelay(Duration.ofHours(1));
         try (TestCluster cluster = new TestCluster(directory, rare, 3)) {
             GroupId group = cluster.create();
             RatisGroup leader = cluster.lead(group, 1).group(group);
@@ -113,11 +117,12 @@ final class FollowerCommitsTest {
             }
 
             // An append that is sent late can carry its own commit, so one write may not show the difference.
-            await().atMost(TestCluster.LONG).until(() -> {
+            await("node 3 to miss a commit").atMost(TestCluster.LONG).until(() -> {
                 cluster.write(group, "more");
                 long commit = leader.status().commitIndex();
-                await().atMost(TestCluster.LONG)
-                        .until(() -> cluster.host(2).group(group).status().commitIndex() == commit);
+                await("the commit on node 2")
+                        .atMost(TestCluster.LONG.dividedBy(2))
+                        .until(() -> cluster.host(2).group(group).status().commitIndex() >= commit);
                 return cluster.host(3).group(group).status().commitIndex() < commit;
             });
         }

@@ -86,6 +86,7 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
     private @Nullable PartingSearch search;
     private boolean asked;
     private boolean holdingBack;
+    private boolean delayed;
 
     public GroupAppender(
             RaftServer.Division division,
@@ -266,7 +267,11 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // one turn at a time writes it
     private void sendAll() throws IOException {
-        while (isRunning() && window.delayNanos(link.nanoTime()) <= 0) {
+        while (isRunning()) {
+            delayed = window.delayNanos(link.nanoTime()) > 0;
+            if (delayed) {
+                return;
+            }
             boolean ask = (search != null && !asked) || window.isProbeDue();
             boolean more = search == null && !window.isProbing() && hasAppendEntries();
             if (more) {
@@ -581,8 +586,8 @@ public final class GroupAppender extends LogAppenderBase implements PeerLink.Use
     }
 
     private long waitMs() {
-        long delayNanos = window.delayNanos(link.nanoTime());
-        if (delayNanos > 0) {
+        long delayNanos = Math.max(0, window.delayNanos(link.nanoTime()));
+        if (delayed || delayNanos > 0) { // a delay that has expired since it stopped this turn leaves entries to send
             return TimeUnit.NANOSECONDS.toMillis(delayNanos) + 1; // until then nothing is sent, not even a heartbeat
         }
         if (holdingBack) {
