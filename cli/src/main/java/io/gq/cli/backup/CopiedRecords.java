@@ -1,12 +1,12 @@
 package io.gq.cli.backup;
 
-import io.gq.cli.store.ObjectStore;
 import io.gq.cli.store.extent.ObjectReader;
 import io.gq.cli.store.format.BackupLayout;
 import io.gq.cli.store.format.CorruptBackupException;
 import io.gq.cli.store.format.Extent;
 import io.gq.cli.store.format.Manifest;
 import io.gq.cli.store.format.ManifestCodec;
+import io.gq.core.objects.ObjectStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;

@@ -1,12 +1,12 @@
 package io.gq.cli.backup;
 
-import io.gq.cli.store.ObjectStore;
 import io.gq.cli.store.extent.ExtentWriter;
 import io.gq.cli.store.format.BackupLayout;
 import io.gq.cli.store.format.Extent;
 import io.gq.cli.store.format.ObjectRef;
-import io.gq.cli.support.IoConsumer;
 import io.gq.client.backup.RestorePoint;
+import io.gq.core.io.IoConsumer;
+import io.gq.core.objects.ObjectStore;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;

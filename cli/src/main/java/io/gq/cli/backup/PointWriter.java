@@ -1,6 +1,5 @@
 package io.gq.cli.backup;
 
-import io.gq.cli.store.ObjectStore;
 import io.gq.cli.store.extent.ExtentWriter;
 import io.gq.cli.store.extent.ObjectReader;
 import io.gq.cli.store.format.BackupLayout;
@@ -14,6 +13,7 @@ import io.gq.cli.support.UsageException;
 import io.gq.client.GqException;
 import io.gq.client.backup.CapturedPartition;
 import io.gq.client.backup.RestorePoint;
+import io.gq.core.objects.ObjectStore;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;

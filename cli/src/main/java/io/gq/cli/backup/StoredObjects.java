@@ -1,9 +1,9 @@
 package io.gq.cli.backup;
 
-import io.gq.cli.store.ObjectStore;
 import io.gq.cli.store.extent.Inventory;
 import io.gq.cli.store.format.Extent;
-import io.gq.cli.support.IoConsumer;
+import io.gq.core.io.IoConsumer;
+import io.gq.core.objects.ObjectStore;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;

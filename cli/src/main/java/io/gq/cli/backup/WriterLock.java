@@ -1,9 +1,9 @@
 package io.gq.cli.backup;
 
-import io.gq.cli.store.ArchivedObjectException;
-import io.gq.cli.store.ObjectStore;
 import io.gq.cli.store.format.BackupLayout;
 import io.gq.cli.support.Parallel;
+import io.gq.core.objects.ArchivedObjectException;
+import io.gq.core.objects.ObjectStore;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;

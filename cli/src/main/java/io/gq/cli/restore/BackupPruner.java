@@ -1,12 +1,12 @@
 package io.gq.cli.restore;
 
-import io.gq.cli.store.ObjectStore;
 import io.gq.cli.store.extent.Inventory;
 import io.gq.cli.store.format.BackupLayout;
 import io.gq.cli.store.format.CorruptBackupException;
 import io.gq.cli.store.format.Manifest;
 import io.gq.cli.support.Batcher;
 import io.gq.cli.support.Parallel;
+import io.gq.core.objects.ObjectStore;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;

@@ -1,7 +1,5 @@
 package io.gq.cli.restore;
 
-import io.gq.cli.store.ArchivedObjectException;
-import io.gq.cli.store.ObjectStore;
 import io.gq.cli.store.extent.Inventory;
 import io.gq.cli.store.extent.ObjectReader;
 import io.gq.cli.store.format.BackupLayout;
@@ -12,6 +10,8 @@ import io.gq.cli.store.format.Manifest;
 import io.gq.cli.store.format.ManifestCodec;
 import io.gq.cli.store.format.ObjectRef;
 import io.gq.client.load.BackupMetadata;
+import io.gq.core.objects.ArchivedObjectException;
+import io.gq.core.objects.ObjectStore;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;

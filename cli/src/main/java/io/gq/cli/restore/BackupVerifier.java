@@ -1,14 +1,14 @@
 package io.gq.cli.restore;
 
-import io.gq.cli.store.ObjectStore;
 import io.gq.cli.store.extent.ExtentCursor;
 import io.gq.cli.store.format.CorruptBackupException;
 import io.gq.cli.store.format.Extent;
 import io.gq.cli.store.format.Manifest;
 import io.gq.cli.store.format.ObjectRef;
 import io.gq.cli.support.Batcher;
-import io.gq.cli.support.IoConsumer;
 import io.gq.cli.support.Parallel;
+import io.gq.core.io.IoConsumer;
+import io.gq.core.objects.ObjectStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Comparator;

@@ -1,6 +1,5 @@
 package io.gq.cli.restore;
 
-import io.gq.cli.store.ObjectStore;
 import io.gq.cli.store.format.CorruptBackupException;
 import io.gq.cli.store.format.Manifest;
 import io.gq.cli.support.Amounts;
@@ -10,6 +9,7 @@ import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.ListOutput;
 import io.gq.cli.support.Subject;
 import io.gq.cli.support.Terminal;
+import io.gq.core.objects.ObjectStore;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -1,6 +1,5 @@
 package io.gq.cli.restore;
 
-import io.gq.cli.store.ObjectStore;
 import io.gq.cli.support.Amounts;
 import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.Confirmation;
@@ -10,6 +9,7 @@ import io.gq.cli.support.Reply;
 import io.gq.cli.support.Subject;
 import io.gq.cli.support.Terminal;
 import io.gq.cli.support.UsageException;
+import io.gq.core.objects.ObjectStore;
 import java.io.IOException;
 import java.time.Instant;
 import picocli.CommandLine.Command;

@@ -1,6 +1,5 @@
 package io.gq.cli.restore;
 
-import io.gq.cli.store.ObjectStore;
 import io.gq.cli.store.StoreOptions;
 import io.gq.cli.store.format.CorruptBackupException;
 import io.gq.cli.store.format.Manifest;
@@ -18,6 +17,7 @@ import io.gq.client.admin.Admin;
 import io.gq.client.load.BackupMetadata;
 import io.gq.client.load.BackupSecurity;
 import io.gq.client.load.Loads;
+import io.gq.core.objects.ObjectStore;
 import io.gq.core.security.Acl;
 import java.io.IOException;
 import java.io.UncheckedIOException;

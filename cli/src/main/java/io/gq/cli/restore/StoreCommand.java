@@ -1,10 +1,10 @@
 package io.gq.cli.restore;
 
-import io.gq.cli.store.ObjectStore;
 import io.gq.cli.store.StoreOptions;
 import io.gq.cli.support.ClusterCommand;
 import io.gq.cli.support.CommonOptions;
 import io.gq.cli.support.Terminal;
+import io.gq.core.objects.ObjectStore;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Callable;

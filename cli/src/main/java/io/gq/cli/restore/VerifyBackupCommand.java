@@ -1,17 +1,17 @@
 package io.gq.cli.restore;
 
-import io.gq.cli.store.ObjectStore;
 import io.gq.cli.store.format.CorruptBackupException;
 import io.gq.cli.store.format.Manifest;
 import io.gq.cli.support.CommandHelp;
 import io.gq.cli.support.ExitCodes;
-import io.gq.cli.support.IoConsumer;
 import io.gq.cli.support.JsonObject;
 import io.gq.cli.support.ListOutput;
 import io.gq.cli.support.ProgressMeter;
 import io.gq.cli.support.Subject;
 import io.gq.cli.support.Terminal;
 import io.gq.cli.support.UsageException;
+import io.gq.core.io.IoConsumer;
+import io.gq.core.objects.ObjectStore;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,9 @@
 package io.gq.cli.store;
 
 import com.google.errorprone.annotations.MustBeClosed;
-import io.gq.cli.support.IoConsumer;
+import io.gq.core.io.IoConsumer;
+import io.gq.core.objects.ObjectStore;
+import io.gq.core.replication.Entry;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;

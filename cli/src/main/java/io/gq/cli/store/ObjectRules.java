@@ -1,5 +1,7 @@
 package io.gq.cli.store;
 
+import io.gq.core.objects.ObjectStore;
+import io.gq.core.objects.OversizedObjectException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.regex.Pattern;

@@ -1,9 +1,9 @@
 package io.gq.cli.store;
 
-import io.gq.cli.store.ObjectStore.Availability;
-import io.gq.cli.store.ObjectStore.Entry;
-import io.gq.cli.support.IoConsumer;
 import io.gq.cli.support.Parallel;
+import io.gq.core.io.IoConsumer;
+import io.gq.core.objects.ObjectStore.Availability;
+import io.gq.core.objects.ObjectStore.Entry;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

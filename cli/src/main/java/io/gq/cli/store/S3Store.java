@@ -1,6 +1,10 @@
 package io.gq.cli.store;
 
-import io.gq.cli.support.IoConsumer;
+import io.gq.core.io.IoConsumer;
+import io.gq.core.objects.ArchivedObjectException;
+import io.gq.core.objects.ObjectStore;
+import io.gq.core.objects.OversizedObjectException;
+import io.gq.core.replication.Entry;
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;

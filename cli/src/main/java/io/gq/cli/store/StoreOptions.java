@@ -1,6 +1,7 @@
 package io.gq.cli.store;
 
 import io.gq.cli.support.UsageException;
+import io.gq.core.objects.ObjectStore;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.regex.Matcher;

@@ -1,5 +1,6 @@
 package io.gq.cli.support;
 
+import io.gq.core.io.IoConsumer;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

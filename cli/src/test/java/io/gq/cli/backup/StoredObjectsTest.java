@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gq.cli.store.FakeS3;
 import io.gq.cli.store.FakeS3.Storage;
-import io.gq.cli.store.ObjectStore;
 import io.gq.cli.store.format.BackupLayout;
 import io.gq.cli.store.format.Extent;
 import io.gq.cli.store.format.ObjectRef;
+import io.gq.core.objects.ObjectStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.stream.Stream;

@@ -5,12 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.gq.cli.store.DirectoryStore;
-import io.gq.cli.store.ObjectStore;
 import io.gq.cli.store.format.BackupLayout;
 import io.gq.cli.store.format.CorruptBackupException;
 import io.gq.cli.store.format.Manifest;
 import io.gq.cli.store.format.ObjectRef;
-import io.gq.cli.support.IoConsumer;
+import io.gq.core.io.IoConsumer;
+import io.gq.core.objects.ObjectStore;
+import io.gq.core.replication.Entry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -2,7 +2,6 @@ package io.gq.cli.restore;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.gq.cli.store.ObjectStore;
 import io.gq.cli.store.extent.ExtentCursor;
 import io.gq.cli.store.extent.ExtentWriter;
 import io.gq.cli.store.extent.ObjectReader;
@@ -11,6 +10,7 @@ import io.gq.cli.store.format.Extent;
 import io.gq.cli.store.format.Manifest;
 import io.gq.cli.store.format.ManifestCodec;
 import io.gq.cli.store.format.ObjectRef;
+import io.gq.core.objects.ObjectStore;
 import io.gq.core.record.Compression;
 import io.gq.core.record.RecordBatch;
 import io.gq.core.record.RecordBatchBuilder;

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gq.cli.store.DirectoryStore;
-import io.gq.cli.store.ObjectStore;
 import io.gq.cli.store.format.BackupLayout;
 import io.gq.cli.store.format.Extent;
 import io.gq.cli.store.format.Manifest;
 import io.gq.cli.store.format.ObjectRef;
 import io.gq.cli.support.Commands;
 import io.gq.cli.support.Terminal;
+import io.gq.core.objects.ObjectStore;
 import io.gq.core.record.Compression;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

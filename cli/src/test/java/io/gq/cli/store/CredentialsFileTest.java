@@ -2,6 +2,7 @@ package io.gq.cli.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gq.core.objects.ObjectStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

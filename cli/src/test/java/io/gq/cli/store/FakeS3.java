@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.gq.cli.store.LoopbackServer.Request;
 import io.gq.cli.store.LoopbackServer.Response;
+import io.gq.core.objects.ObjectStore;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.time.Instant;

@@ -1,9 +1,9 @@
 package io.gq.cli.store;
 
 import static io.gq.cli.store.FakeS3.error;
-import static io.gq.cli.store.ObjectStore.Availability.ARCHIVED;
-import static io.gq.cli.store.ObjectStore.Availability.ONLINE;
 import static io.gq.cli.store.ObjectStoreContract.text;
+import static io.gq.core.objects.ObjectStore.Availability.ARCHIVED;
+import static io.gq.core.objects.ObjectStore.Availability.ONLINE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
@@ -11,7 +11,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gq.cli.store.FakeS3.Storage;
 import io.gq.cli.store.LoopbackServer.Response;
-import io.gq.cli.store.ObjectStore.Availability;
+import io.gq.core.objects.ArchivedObjectException;
+import io.gq.core.objects.ObjectStore;
+import io.gq.core.objects.ObjectStore.Availability;
+import io.gq.core.objects.OversizedObjectException;
 import io.gq.testing.TestCertificates;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -3,6 +3,7 @@ package io.gq.cli.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.gq.core.objects.ObjectStore;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.gq.cli.store.extent;
 
 import io.gq.cli.support.Commands;
-import io.gq.cli.support.IoConsumer;
+import io.gq.core.io.IoConsumer;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInput;

@@ -1,13 +1,13 @@
 package io.gq.cli.store.extent;
 
-import io.gq.cli.store.ObjectStore;
-import io.gq.cli.store.ObjectStore.Availability;
 import io.gq.cli.store.format.BackupLayout;
 import io.gq.cli.store.format.CorruptBackupException;
 import io.gq.cli.store.format.Extent;
 import io.gq.cli.store.format.ObjectRef;
-import io.gq.cli.support.IoConsumer;
 import io.gq.cli.support.Parallel;
+import io.gq.core.io.IoConsumer;
+import io.gq.core.objects.ObjectStore;
+import io.gq.core.objects.ObjectStore.Availability;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;

@@ -1,12 +1,12 @@
 package io.gq.cli.store.extent;
 
-import io.gq.cli.store.ArchivedObjectException;
-import io.gq.cli.store.ObjectStore;
-import io.gq.cli.store.OversizedObjectException;
 import io.gq.cli.store.format.CorruptBackupException;
 import io.gq.cli.store.format.Extent;
 import io.gq.cli.store.format.ObjectRef;
 import io.gq.cli.store.format.Page;
+import io.gq.core.objects.ArchivedObjectException;
+import io.gq.core.objects.ObjectStore;
+import io.gq.core.objects.OversizedObjectException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,8 @@
 package io.gq.cli.backup;
 
-import io.gq.cli.store.ObjectStore;
-import io.gq.cli.support.IoConsumer;
+import io.gq.core.io.IoConsumer;
+import io.gq.core.objects.ObjectStore;
+import io.gq.core.replication.Entry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;

@@ -1,4 +1,4 @@
-package io.gq.cli.store;
+package io.gq.core.objects;
 
 import java.io.IOException;
 
@@ -7,7 +7,7 @@ public final class OversizedObjectException extends IOException {
 
     private static final long serialVersionUID = 1;
 
-    OversizedObjectException(String location, long bytes) {
+    public OversizedObjectException(String location, long bytes) {
         super(location + " is not a backup object: it has at least " + bytes + " bytes, and the maximum is "
                 + ObjectStore.OBJECT_BYTES_MAX + ".");
     }

@@ -1,4 +1,4 @@
-package io.gq.cli.store;
+package io.gq.core.objects;
 
 import java.io.IOException;
 
@@ -7,7 +7,7 @@ public final class ArchivedObjectException extends IOException {
 
     private static final long serialVersionUID = 1;
 
-    ArchivedObjectException(String location, Throwable cause) {
+    public ArchivedObjectException(String location, Throwable cause) {
         super(location + " is archived. Retrieve it with S3's RestoreObject to read it.", cause);
     }
 }

@@ -1,6 +1,6 @@
-package io.gq.cli.store;
+package io.gq.core.objects;
 
-import io.gq.cli.support.IoConsumer;
+import io.gq.core.io.IoConsumer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -47,6 +47,15 @@ public interface ObjectStore extends AutoCloseable {
      * @throws OversizedObjectException if it is larger than any object that this interface writes
      */
     Optional<byte[]> get(String name) throws IOException;
+
+    /**
+     * Returns a part of the object, which is shorter than {@code length} only if the object ends before it does. The result is empty if
+     * the object does not exist.
+     *
+     * @param length at least 1
+     * @throws ArchivedObjectException if it has to be retrieved from an archive first
+     */
+    Optional<byte[]> get(String name, int position, int length) throws IOException;
 
     /**
      * Streams the objects whose names start with the prefix, in no particular order. Files with invalid names are skipped. Objects

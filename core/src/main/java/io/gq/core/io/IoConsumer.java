@@ -1,4 +1,4 @@
-package io.gq.cli.support;
+package io.gq.core.io;
 
 import java.io.IOException;
 
