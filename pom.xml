@@ -19,6 +19,7 @@
     <module>core</module>
     <module>testing</module>
     <module>store</module>
+    <module>objects</module>
     <module>partition</module>
     <module>kafka</module>
     <module>controller</module>
@@ -111,6 +112,7 @@
       <dependency><groupId>io.gq</groupId><artifactId>gq-core</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.gq</groupId><artifactId>gq-testing</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.gq</groupId><artifactId>gq-store</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.gq</groupId><artifactId>gq-objects</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.gq</groupId><artifactId>gq-partition</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.gq</groupId><artifactId>gq-kafka</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.gq</groupId><artifactId>gq-controller</artifactId><version>${project.version}</version></dependency>

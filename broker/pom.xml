@@ -19,6 +19,7 @@
     <dependency><groupId>io.gq</groupId><artifactId>gq-console</artifactId></dependency>
     <dependency><groupId>io.gq</groupId><artifactId>gq-raft</artifactId></dependency>
     <dependency><groupId>io.gq</groupId><artifactId>gq-store</artifactId></dependency>
+    <dependency><groupId>io.gq</groupId><artifactId>gq-objects</artifactId></dependency>
     <dependency><groupId>io.gq</groupId><artifactId>gq-partition</artifactId></dependency>
     <dependency><groupId>io.gq</groupId><artifactId>gq-kafka</artifactId></dependency>
     <dependency><groupId>io.gq</groupId><artifactId>gq-controller</artifactId></dependency>

@@ -270,6 +270,37 @@ moves:
   # Maximum number of copies that a broker sends or receives at a time. The controller leader's value applies.
   concurrent_max: 4
 
+# The object store that holds the older records of tiered topics.
+tiering:
+  # An existing directory that all brokers share, or s3://bucket/prefix. It must name the same store on every broker, and
+  # no other cluster may use it. Empty disables tiering.
+  location: ""
+  # Size of the file in data_dir that caches records read from the store. At least 32MB.
+  cache_bytes: 1GB
+  # Size of an uploaded object, from 16KB to 32MB.
+  extent_bytes: 32MB
+  # Rate at which this broker uploads records, across all partitions. 0 removes the limit.
+  upload_bytes_per_second: 128MB
+  # How long an object is kept after its records have expired, for lagging replicas and running backups. May be 0s.
+  deletion_delay: 10m
+  # For an s3:// location.
+  s3:
+    # The URL of an S3-compatible server. If empty, AWS_ENDPOINT_URL applies, or else Amazon S3.
+    endpoint: ""
+    # The bucket's region. If empty, AWS_REGION applies, or else us-east-1 with an endpoint.
+    region: ""
+    # Whether requests have the bucket in the path (path) or in the host name (virtual). If empty, it is path with an
+    # endpoint and virtual without one.
+    addressing: ""
+    # Certificates (PEM) of CAs to trust in addition to Java's. If empty, AWS_CA_BUNDLE applies.
+    ca_file: ""
+    # Keys in the format of ~/.aws/credentials; AWS_PROFILE selects the profile. New keys apply without a restart. If empty,
+    # the broker uses the first that is set of AWS_ACCESS_KEY_ID, AWS_SHARED_CREDENTIALS_FILE and AWS_WEB_IDENTITY_TOKEN_FILE.
+    credentials_file: ""
+    # Use the role of the EKS pod or its service account, the ECS task or the EC2 instance. Only this setting lets the broker
+    # contact a metadata service.
+    instance_role: false
+
 # --- Raft and the cluster -------------------------------------------------------------------------------------------------
 
 # Raft timeouts and log sizes. The liveness mesh usually triggers an election long before an election timeout does. The

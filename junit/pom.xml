@@ -47,7 +47,7 @@
             <goals><goal>copy-dependencies</goal></goals>
             <configuration>
               <includeScope>provided</includeScope>
-              <excludeGroupIds>org.junit.jupiter,org.junit.platform,org.opentest4j,org.apiguardian,org.rocksdb</excludeGroupIds>
+              <excludeGroupIds>org.junit.jupiter,org.junit.platform,org.opentest4j,org.apiguardian,org.rocksdb,software.amazon.awssdk</excludeGroupIds>
               <outputDirectory>${project.build.outputDirectory}/META-INF/gq-junit</outputDirectory>
             </configuration>
           </execution>

@@ -164,7 +164,7 @@ if ! $short; then
   check_restored
 
   step "running the store's tests against MinIO"
-  (cd "$GQ_ROOT" && mvn -q -B -pl cli -am -Dsurefire.failIfNoSpecifiedTests=false -Dtest=S3StoreTest "-Dgq.s3.port=$((9000 + OFFSET))" test)
+  (cd "$GQ_ROOT" && mvn -q -B -pl objects -am -Dsurefire.failIfNoSpecifiedTests=false -Dtest=S3StoreTest "-Dgq.s3.port=$((9000 + OFFSET))" test)
 fi
 
 step "corrupting an object"

@@ -48,6 +48,7 @@ public record BrokerConfig(
         ScrubConfig scrub,
         CompactionConfig compaction,
         MovesConfig moves,
+        TieringConfig tiering,
         RaftSettings raft,
         ClusterConfig cluster,
         MeshConfig mesh,

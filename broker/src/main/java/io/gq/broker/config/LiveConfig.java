@@ -54,10 +54,11 @@ public final class LiveConfig {
             "scrub.bytes_per_second",
             "scrub.interval",
             "storage.disk_reserve_bytes",
-            "storage.stored_bytes_max");
+            "storage.stored_bytes_max",
+            "tiering.upload_bytes_per_second");
 
     private static final Logger LOG = LoggerFactory.getLogger(LiveConfig.class);
-    private static final Pattern SECRET = Pattern.compile("(password|secret|token|credentials|key|key_file)$");
+    private static final Pattern SECRET = Pattern.compile("(password|secret|token|credentials|key|key_file|credentials_file)$");
     private static final int ASSIGNMENT_CHARS_MAX = 4096;
     private static final String PEER_IDENTITIES = "peer_identities";
 

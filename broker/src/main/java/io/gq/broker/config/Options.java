@@ -3,6 +3,7 @@ package io.gq.broker.config;
 import io.gq.controller.topic.TopicConfig;
 import io.gq.core.NodeId;
 import io.gq.core.security.SecurityMode;
+import io.gq.objects.S3Options;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -105,6 +106,19 @@ final class Options {
                         s.size("compaction.bytes_per_second", "64MB"), s.size("compaction.key_map_bytes", "128MB"))),
                 s.section(() -> new MovesConfig(
                         s.size("moves.bytes_per_second", "16MB"), s.integer("moves.concurrent_max", 4))),
+                s.section(() -> new TieringConfig(
+                        s.text("tiering.location", ""),
+                        s.size("tiering.cache_bytes", "1GB"),
+                        s.size("tiering.extent_bytes", "32MB"),
+                        s.size("tiering.upload_bytes_per_second", "128MB"),
+                        s.duration("tiering.deletion_delay", "10m"),
+                        new S3Options(
+                                s.text("tiering.s3.endpoint", ""),
+                                s.text("tiering.s3.region", ""),
+                                s.text("tiering.s3.addressing", ""),
+                                s.text("tiering.s3.ca_file", ""),
+                                s.text("tiering.s3.credentials_file", ""),
+                                s.flag("tiering.s3.instance_role", false)))),
                 s.section(() -> new RaftSettings(
                         s.duration("raft.election_timeout_min", "2s"),
                         s.duration("raft.election_timeout_max", "4s"),

@@ -2,17 +2,18 @@ package io.gq.cli.store;
 
 import io.gq.cli.support.UsageException;
 import io.gq.core.objects.ObjectStore;
-import java.nio.file.Path;
+import io.gq.objects.DirectoryStore;
+import io.gq.objects.S3Caller;
+import io.gq.objects.S3Options;
+import io.gq.objects.S3Store;
+import io.gq.objects.StoreLocation;
+import io.gq.objects.StoreSettingsException;
+import java.time.Duration;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import picocli.CommandLine.Option;
 
 /** The options of every command that reads or writes a backup. None takes a secret, because other users can see arguments. */
 public final class StoreOptions {
-
-    private static final Pattern S3 = Pattern.compile("s3://([A-Za-z0-9][A-Za-z0-9._-]{1,254})(?:/+(.*?))?/*");
-    private static final Pattern URL = Pattern.compile("[A-Za-z][A-Za-z0-9+.-]*:/.*|(?i:s3:).*", Pattern.DOTALL);
 
     @Option(
             names = "--s3-endpoint",
@@ -51,27 +52,30 @@ public final class StoreOptions {
             description = "Use the role of the EKS pod or its service account, the ECS task or the EC2 instance.")
     boolean instanceRole;
 
-    S3Clients.Limits limits = S3Clients.Limits.DEFAULT;
-
     /** Opens a directory or {@code s3://bucket/prefix}, without accessing it yet. */
     public ObjectStore open(String location) {
         return open(location, System.getenv());
     }
 
     ObjectStore open(String location, Map<String, String> environment) {
-        Matcher s3 = S3.matcher(location);
-        if (s3.matches()) {
-            String prefix = s3.group(2) == null || s3.group(2).isEmpty() ? "" : s3.group(2) + "/";
-            S3Settings settings = S3Settings.of(this, s3.group(1), environment);
-            return new S3Store(s3.group(1), prefix, settings, S3Credentials.of(this, settings, environment));
+        StoreLocation parsed = StoreLocation.parse(location)
+                .orElseThrow(() -> new UsageException(
+                        "backup location: '" + location + "' (expected: " + StoreLocation.EXPECTED + ")"));
+        S3Options options = new S3Options(endpoint, region, addressing, caFile, credentialsFile, instanceRole);
+        if (parsed instanceof StoreLocation.Directory directory) {
+            if (!options.isEmpty()) {
+                throw new UsageException("The --s3 options need a location that starts with s3://.");
+            }
+            return new DirectoryStore(directory.root());
         }
-        if (location.isBlank() || URL.matcher(location).matches()) {
-            throw new UsageException(
-                    "backup location: '" + location + "' (expected: a directory or s3://bucket/prefix)");
+        try {
+            return S3Store.open((StoreLocation.Bucket) parsed, options, caller(), environment);
+        } catch (StoreSettingsException e) {
+            throw new UsageException(e.getMessage());
         }
-        if (instanceRole || !(endpoint + region + addressing + caFile + credentialsFile).isEmpty()) {
-            throw new UsageException("The --s3 options need a location that starts with s3://.");
-        }
-        return new DirectoryStore(Path.of(location));
+    }
+
+    private static S3Caller caller() {
+        return new S3Caller("gq-admin", option -> "--s3-" + option, 6, Duration.ofSeconds(60), Duration.ofMinutes(10));
     }
 }

@@ -1,4 +1,4 @@
-/** Where backups are stored: a directory or an S3 bucket, behind one interface. */
+/** The options that select the store of a backup. */
 @NullMarked
 package io.gq.cli.store;
 

@@ -1,6 +1,5 @@
 package io.gq.cli.backup;
 
-import io.gq.cli.store.DirectoryStore;
 import io.gq.cli.store.extent.ExtentCursor;
 import io.gq.cli.store.extent.ExtentWriter;
 import io.gq.cli.store.extent.ObjectReader;
@@ -11,6 +10,7 @@ import io.gq.cli.store.format.ManifestCodec;
 import io.gq.cli.store.format.ObjectRef;
 import io.gq.core.record.RecordBatch;
 import io.gq.core.record.RecordBatches;
+import io.gq.objects.DirectoryStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

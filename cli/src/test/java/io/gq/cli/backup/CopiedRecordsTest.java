@@ -2,7 +2,6 @@ package io.gq.cli.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gq.cli.store.DirectoryStore;
 import io.gq.cli.store.extent.ExtentCursor;
 import io.gq.cli.store.extent.ExtentWriter;
 import io.gq.cli.store.extent.ObjectReader;
@@ -11,6 +10,7 @@ import io.gq.cli.store.format.Extent;
 import io.gq.cli.store.format.Manifest;
 import io.gq.cli.store.format.ObjectRef;
 import io.gq.core.objects.ObjectStore;
+import io.gq.objects.DirectoryStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -2,12 +2,12 @@ package io.gq.cli.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gq.cli.store.FakeS3;
-import io.gq.cli.store.FakeS3.Storage;
 import io.gq.cli.store.format.BackupLayout;
 import io.gq.cli.store.format.Extent;
 import io.gq.cli.store.format.ObjectRef;
 import io.gq.core.objects.ObjectStore;
+import io.gq.objects.FakeS3;
+import io.gq.objects.FakeS3.Storage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.stream.Stream;

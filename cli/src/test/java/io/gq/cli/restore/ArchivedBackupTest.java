@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.gq.cli.backup.WriterLock;
-import io.gq.cli.store.FakeS3;
-import io.gq.cli.store.FakeS3.Storage;
 import io.gq.cli.store.format.BackupLayout;
 import io.gq.cli.store.format.CorruptBackupException;
 import io.gq.cli.store.format.Manifest;
 import io.gq.core.objects.ObjectStore;
+import io.gq.objects.FakeS3;
+import io.gq.objects.FakeS3.Storage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;

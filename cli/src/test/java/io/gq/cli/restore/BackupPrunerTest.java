@@ -4,14 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.gq.cli.store.DirectoryStore;
 import io.gq.cli.store.format.BackupLayout;
 import io.gq.cli.store.format.CorruptBackupException;
 import io.gq.cli.store.format.Manifest;
 import io.gq.cli.store.format.ObjectRef;
 import io.gq.core.io.IoConsumer;
 import io.gq.core.objects.ObjectStore;
-import io.gq.core.replication.Entry;
+import io.gq.objects.DirectoryStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -256,6 +255,11 @@ class BackupPrunerTest {
         @Override
         public Optional<byte[]> get(String name) throws IOException {
             return store.get(name);
+        }
+
+        @Override
+        public Optional<byte[]> get(String name, int position, int length) throws IOException {
+            return store.get(name, position, length);
         }
 
         @Override

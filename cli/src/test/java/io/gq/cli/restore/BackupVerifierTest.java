@@ -2,12 +2,12 @@ package io.gq.cli.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gq.cli.store.DirectoryStore;
 import io.gq.cli.store.format.BackupLayout;
 import io.gq.cli.store.format.Extent;
 import io.gq.cli.store.format.Manifest;
 import io.gq.cli.store.format.ObjectRef;
 import io.gq.core.objects.ObjectStore;
+import io.gq.objects.DirectoryStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.gq.cli.store.DirectoryStore;
 import io.gq.cli.store.format.BackupLayout;
 import io.gq.cli.store.format.Extent;
 import io.gq.cli.store.format.Manifest;
@@ -13,6 +12,7 @@ import io.gq.cli.support.Commands;
 import io.gq.cli.support.Terminal;
 import io.gq.core.objects.ObjectStore;
 import io.gq.core.record.Compression;
+import io.gq.objects.DirectoryStore;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

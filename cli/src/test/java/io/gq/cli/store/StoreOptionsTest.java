@@ -5,17 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gq.cli.support.UsageException;
 import io.gq.core.objects.ObjectStore;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 
 /** These tests only resolve settings; they send no request. */
 class StoreOptionsTest {
@@ -52,57 +47,11 @@ class StoreOptionsTest {
         assertThatThrownBy(() -> options.open("backups", KEYS)).hasMessageContaining("--s3");
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "host, http://localhost:1, s3://bucket, (expected: path or virtual)",
-        "virtual, http://127.0.0.1:1, s3://bucket, host name",
-        "virtual, http://localhost:1, s3://my.bucket, bucket name"
-    })
-    void shouldRejectAddressingThatCannotBeApplied(String addressing, String endpoint, String location, String error) {
-        options.addressing = addressing;
-        options.endpoint = endpoint;
-
-        assertThatThrownBy(() -> options.open(location, KEYS))
+    @Test
+    void shouldNameItsFlagsInUsageErrors() {
+        assertThatThrownBy(() -> options.open(BUCKET, Map.of()))
                 .isInstanceOf(UsageException.class)
-                .hasMessageContaining(error);
-    }
-
-    @Test
-    void shouldRejectACaFileWithoutCertificates(@TempDir Path directory) throws IOException {
-        options.caFile = Files.createFile(directory.resolve("ca.crt")).toString();
-
-        assertThatThrownBy(() -> options.open(BUCKET, KEYS))
-                .isInstanceOf(UsageException.class)
-                .hasMessageContainingAll("ca.crt", "PEM certificates");
-    }
-
-    @Test
-    void shouldRejectIncompleteKeys() {
-        assertThatThrownBy(() -> options.open(BUCKET, Map.of("AWS_ACCESS_KEY_ID", "id")))
-                .hasMessageContaining("AWS_SECRET_ACCESS_KEY");
-    }
-
-    @Test
-    void shouldReadAProfileAsWindowsSavesIt(@TempDir Path directory) throws IOException {
-        options.credentialsFile = Files.writeString(
-                        directory.resolve("credentials"),
-                        "\ufeff[default]\r\naws_access_key_id = a\r\naws_secret_access_key = b\r\n")
-                .toString();
-
-        assertThat(S3Credentials.of(options, S3Settings.of(options, "bucket", KEYS), KEYS)
-                        .resolveCredentials())
-                .isEqualTo(AwsBasicCredentials.create("a", "b"));
-        assertThatThrownBy(() -> options.open(BUCKET, Map.of("AWS_PROFILE", "other")))
-                .hasMessageContaining("[other]");
-    }
-
-    @Test
-    void shouldNotRepeatSecretsInErrors(@TempDir Path directory) throws IOException {
-        options.credentialsFile =
-                Files.writeString(directory.resolve("credentials"), "hunter2\n").toString();
-        assertThatThrownBy(() -> options.open(BUCKET, KEYS))
-                .isInstanceOf(UsageException.class)
-                .hasMessageNotContaining("hunter2");
+                .hasMessageEndingWith("or use --s3-credentials-file or --s3-instance-role.");
 
         options.endpoint = "http://id:hunter2@127.0.0.1:1";
         assertThatThrownBy(() -> options.open(BUCKET, KEYS)).hasMessage("--s3-endpoint must not contain credentials.");

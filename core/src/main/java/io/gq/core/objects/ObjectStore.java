@@ -52,7 +52,7 @@ public interface ObjectStore extends AutoCloseable {
      * Returns a part of the object, which is shorter than {@code length} only if the object ends before it does. The result is empty if
      * the object does not exist.
      *
-     * @param length at least 1
+     * @param length 1 to {@link #OBJECT_BYTES_MAX}
      * @throws ArchivedObjectException if it has to be retrieved from an archive first
      */
     Optional<byte[]> get(String name, int position, int length) throws IOException;

@@ -8,7 +8,7 @@ public final class OversizedObjectException extends IOException {
     private static final long serialVersionUID = 1;
 
     public OversizedObjectException(String location, long bytes) {
-        super(location + " is not a backup object: it has at least " + bytes + " bytes, and the maximum is "
+        super(location + " was not written by gq: it has at least " + bytes + " bytes, and the maximum is "
                 + ObjectStore.OBJECT_BYTES_MAX + ".");
     }
 }

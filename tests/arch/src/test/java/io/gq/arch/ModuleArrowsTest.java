@@ -29,6 +29,7 @@ class ModuleArrowsTest {
             Map.entry("core", List.of()),
             Map.entry("console", List.of("core")),
             Map.entry("store", List.of("core")),
+            Map.entry("objects", List.of("core")),
             Map.entry("partition", List.of("core")),
             Map.entry("kafka", List.of("core")),
             Map.entry("raft", List.of("core")),
@@ -41,13 +42,14 @@ class ModuleArrowsTest {
                             "proto",
                             "console",
                             "store",
+                            "objects",
                             "partition",
                             "raft",
                             "controller",
                             "coordinator",
                             "kafka")),
             Map.entry("client", List.of("core", "proto")),
-            Map.entry("cli", List.of("core", "client")),
+            Map.entry("cli", List.of("core", "client", "objects")),
             Map.entry("bench", List.of("core", "client", "cli")));
 
     /** The packages of the broker, from the ground up. The composition of the node, which stands on all of them, has none. */

@@ -2,11 +2,11 @@ package io.gq.cli.store.extent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gq.cli.store.DirectoryStore;
 import io.gq.cli.store.format.BackupLayout;
 import io.gq.cli.store.format.Extent;
 import io.gq.cli.store.format.ObjectRef;
 import io.gq.core.objects.ObjectStore;
+import io.gq.objects.DirectoryStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.gq.cli.Tool;
 import io.gq.cli.restore.BackupVerifier;
-import io.gq.cli.store.DirectoryStore;
 import io.gq.cli.store.extent.ExtentCursor;
 import io.gq.cli.store.extent.ExtentWriter;
 import io.gq.cli.store.extent.ObjectReader;
@@ -30,6 +29,7 @@ import io.gq.it.cluster.AdminTool;
 import io.gq.it.cluster.ClusterFixture;
 import io.gq.it.cluster.SharedCluster;
 import io.gq.it.cluster.Topics;
+import io.gq.objects.DirectoryStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

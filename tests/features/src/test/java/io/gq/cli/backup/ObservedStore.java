@@ -2,7 +2,6 @@ package io.gq.cli.backup;
 
 import io.gq.core.io.IoConsumer;
 import io.gq.core.objects.ObjectStore;
-import io.gq.core.replication.Entry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -25,6 +24,11 @@ record ObservedStore(ObjectStore store, Consumer<String> onPut) implements Objec
     @Override
     public Optional<byte[]> get(String name) throws IOException {
         return store.get(name);
+    }
+
+    @Override
+    public Optional<byte[]> get(String name, int position, int length) throws IOException {
+        return store.get(name, position, length);
     }
 
     @Override

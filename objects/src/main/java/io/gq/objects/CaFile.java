@@ -1,6 +1,5 @@
-package io.gq.cli.store;
+package io.gq.objects;
 
-import io.gq.cli.support.UsageException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -23,8 +22,9 @@ final class CaFile {
 
     private CaFile() {}
 
-    static TrustManager[] trustManagers(Path file) {
-        List<Certificate> trusted = new ArrayList<>(read(file));
+    /** @param setting names the file's source in errors */
+    static TrustManager[] trustManagers(String setting, Path file) {
+        List<Certificate> trusted = new ArrayList<>(read(setting, file));
         try {
             for (TrustManager manager : managers(null)) {
                 if (manager instanceof X509TrustManager defaults) {
@@ -38,11 +38,11 @@ final class CaFile {
             }
             return managers(store);
         } catch (GeneralSecurityException | IOException e) {
-            throw new UsageException("Cannot load Java's trust store: " + e.getMessage());
+            throw new StoreSettingsException("Cannot load Java's trust store: " + e.getMessage());
         }
     }
 
-    private static Collection<? extends Certificate> read(Path file) {
+    private static Collection<? extends Certificate> read(String setting, Path file) {
         try (InputStream in = Files.newInputStream(file)) {
             Collection<? extends Certificate> certificates =
                     CertificateFactory.getInstance("X.509").generateCertificates(in);
@@ -52,8 +52,8 @@ final class CaFile {
         } catch (IOException | CertificateException e) {
             // reported below
         }
-        throw new UsageException(
-                "--s3-ca-file or AWS_CA_BUNDLE: " + file + " (expected: a readable file with PEM certificates)");
+        throw new StoreSettingsException(
+                setting + " or AWS_CA_BUNDLE: " + file + " (expected: a readable file with PEM certificates)");
     }
 
     private static TrustManager[] managers(@Nullable KeyStore store) throws GeneralSecurityException {

@@ -1,16 +1,21 @@
-package io.gq.cli.store;
+package io.gq.objects;
 
-import io.gq.cli.support.Parallel;
 import io.gq.core.io.IoConsumer;
+import io.gq.core.objects.ObjectRules;
 import io.gq.core.objects.ObjectStore.Availability;
 import io.gq.core.objects.ObjectStore.Entry;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import software.amazon.awssdk.core.exception.RetryableException;
 import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.core.interceptor.Context;
@@ -100,15 +105,29 @@ final class S3Listing {
                         && object.lastModified().plus(TIERING_AGE_MIN).isBefore(check.time()))
                 .map(S3Object::key)
                 .toList();
-        Parallel.forEach(keys, THREADS, key -> {
-            try {
-                if (s3.headObject(head -> head.bucket(bucket).key(key)).archiveStatus() != null) {
-                    check.archivedKeys().add(key);
-                }
-            } catch (NoSuchKeyException e) {
-                // It was deleted after the listing.
+        ExecutorService threads = Executors.newFixedThreadPool(THREADS);
+        try {
+            for (Future<?> checked : keys.stream().map(key -> threads.submit(() -> checkTier(key, check))).toList()) {
+                checked.get();
             }
-        });
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof RuntimeException failure ? failure : new IllegalStateException(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted");
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+
+    private void checkTier(String key, TieringCheck check) {
+        try {
+            if (s3.headObject(head -> head.bucket(bucket).key(key)).archiveStatus() != null) {
+                check.archivedKeys().add(key);
+            }
+        } catch (NoSuchKeyException e) {
+            // It was deleted after the listing.
+        }
     }
 
     private static Availability availability(S3Object object, TieringCheck check) {

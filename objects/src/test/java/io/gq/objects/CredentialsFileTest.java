@@ -1,4 +1,4 @@
-package io.gq.cli.store;
+package io.gq.objects;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -22,7 +22,7 @@ class CredentialsFileTest {
     @Test
     void shouldSignWithTheNewestCompleteKeys(@TempDir Path directory) throws IOException {
         Path file = Files.writeString(directory.resolve("credentials"), profile("old"));
-        s3.options.credentialsFile = file.toString();
+        s3.credentialsFile = file.toString();
         ObjectStore store = s3.open();
 
         store.delete("a");

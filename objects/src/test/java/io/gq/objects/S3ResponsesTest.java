@@ -1,20 +1,20 @@
-package io.gq.cli.store;
+package io.gq.objects;
 
-import static io.gq.cli.store.FakeS3.error;
-import static io.gq.cli.store.ObjectStoreContract.text;
 import static io.gq.core.objects.ObjectStore.Availability.ARCHIVED;
 import static io.gq.core.objects.ObjectStore.Availability.ONLINE;
+import static io.gq.objects.FakeS3.error;
+import static io.gq.testing.ObjectStoreContract.text;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.gq.cli.store.FakeS3.Storage;
-import io.gq.cli.store.LoopbackServer.Response;
 import io.gq.core.objects.ArchivedObjectException;
 import io.gq.core.objects.ObjectStore;
 import io.gq.core.objects.ObjectStore.Availability;
 import io.gq.core.objects.OversizedObjectException;
+import io.gq.objects.FakeS3.Storage;
+import io.gq.objects.LoopbackServer.Response;
 import io.gq.testing.TestCertificates;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -42,7 +42,7 @@ class S3ResponsesTest {
 
     @BeforeEach
     void open() throws IOException {
-        s3.options.limits = new S3Clients.Limits(2, S3Clients.Limits.DEFAULT.readTimeout());
+        s3.attempts = 2;
         store = s3.open();
         store.put("a", text("content"));
     }
@@ -102,7 +102,8 @@ class S3ResponsesTest {
 
     @Test
     void shouldRetryADownloadThatStalls() throws IOException {
-        s3.options.limits = new S3Clients.Limits(S3Clients.Limits.DEFAULT.attempts(), Duration.ofMillis(500));
+        s3.attempts = 6;
+        s3.readTimeout = Duration.ofMillis(500);
         store = s3.open();
         s3.respond(Response.cut(7, "con").stalling());
 
@@ -194,8 +195,8 @@ class S3ResponsesTest {
     @ParameterizedTest
     @CsvSource({"'', localhost, /backups/a", "path, localhost, /backups/a", "virtual, backups.localhost, /a"})
     void shouldAddressTheBucketAsRequested(String addressing, String host, String path) throws IOException {
-        s3.options.endpoint = "http://localhost:" + s3.port();
-        s3.options.addressing = addressing;
+        s3.endpoint = "http://localhost:" + s3.port();
+        s3.addressing = addressing;
         store = s3.open();
 
         assertThat(read("a")).isEqualTo("content");
@@ -208,14 +209,14 @@ class S3ResponsesTest {
     @Test
     void shouldTrustAPrivateCaOnlyIfItIsGiven(@TempDir Path directory) throws Exception {
         TestCertificates certificates = TestCertificates.make(directory, "s3");
-        s3.options.endpoint =
+        s3.endpoint =
                 "https://127.0.0.1:" + s3.listen(certificates.context("s3").getServerSocketFactory());
-        assertThatIOException().isThrownBy(() -> s3.open().get("a")).withMessageContaining("--s3-ca-file");
+        assertThatIOException().isThrownBy(() -> s3.open().get("a")).withMessageContaining("<ca-file>");
 
-        s3.options.caFile = certificates.caFile().toString();
+        s3.caFile = certificates.caFile().toString();
         assertThat(s3.open().get("a")).isPresent();
 
-        s3.options.caFile = "";
+        s3.caFile = "";
         s3.environment.put("AWS_CA_BUNDLE", certificates.caFile().toString());
         assertThat(s3.open().get("a")).isPresent();
     }

@@ -1,6 +1,5 @@
-package io.gq.cli.store;
+package io.gq.objects;
 
-import io.gq.cli.support.UsageException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -37,7 +36,7 @@ final class CredentialsFile implements AwsCredentialsProvider {
         if (Files.isRegularFile(file)) {
             try {
                 keys = read();
-            } catch (UsageException e) {
+            } catch (StoreSettingsException e) {
                 // The file is being rewritten. If it stays invalid, the server reports when the old keys expire.
             }
         }
@@ -53,14 +52,14 @@ final class CredentialsFile implements AwsCredentialsProvider {
                     .type(ProfileFile.Type.CREDENTIALS)
                     .build();
         } catch (IOException e) {
-            throw new UsageException("The S3 credentials file does not exist or is not readable.");
+            throw new StoreSettingsException("The S3 credentials file does not exist or is not readable.");
         } catch (IllegalArgumentException | IllegalStateException e) {
-            throw new UsageException("The S3 credentials file is malformed. It must be UTF-8 text with a line ["
+            throw new StoreSettingsException("The S3 credentials file is malformed. It must be UTF-8 text with a line ["
                     + profile + "], followed by aws_access_key_id = ... and aws_secret_access_key = ...");
         }
         Map<String, String> values = profiles.profile(profile)
                 .map(Profile::properties)
-                .orElseThrow(() -> new UsageException("The S3 credentials file has no profile [" + profile + "]."));
+                .orElseThrow(() -> new StoreSettingsException("The S3 credentials file has no profile [" + profile + "]."));
         return S3Credentials.keys(values, "aws_access_key_id", "aws_secret_access_key", "aws_session_token");
     }
 }

@@ -1,20 +1,18 @@
-package io.gq.cli.store;
+package io.gq.core.objects;
 
-import io.gq.core.objects.ObjectStore;
-import io.gq.core.objects.OversizedObjectException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.regex.Pattern;
 
 /** The limits that all stores share. Names also come from manifests, so none may lead outside the store. */
-final class ObjectRules {
+public final class ObjectRules {
 
     private static final int NAME_LENGTH_MAX = 800;
     private static final Pattern SEGMENT = Pattern.compile("[A-Za-z0-9_=@+-][A-Za-z0-9._=@+-]{0,254}");
 
     private ObjectRules() {}
 
-    static boolean isName(String name) {
+    public static boolean isName(String name) {
         if (name.length() > NAME_LENGTH_MAX) {
             return false;
         }
@@ -26,7 +24,7 @@ final class ObjectRules {
         return true;
     }
 
-    static String checkName(String name) {
+    public static String checkName(String name) {
         if (!isName(name)) {
             throw new IllegalArgumentException(
                     "object name: " + name + " (expected: a relative path of letters, digits and ._=@+-)");
@@ -34,18 +32,25 @@ final class ObjectRules {
         return name;
     }
 
-    static void checkPrefix(String prefix) {
+    public static void checkPrefix(String prefix) {
         checkName(prefix + "x");
     }
 
-    static void checkContent(String name, ByteBuffer content) {
+    public static void checkContent(String name, ByteBuffer content) {
         if (content.remaining() > ObjectStore.OBJECT_BYTES_MAX) {
             throw new IllegalArgumentException("size of " + name + ": " + content.remaining() + " (expected: <= "
                     + ObjectStore.OBJECT_BYTES_MAX + ")");
         }
     }
 
-    static int checkStoredSize(String location, long bytes) throws IOException {
+    public static void checkRange(String name, int position, int length) {
+        if (position < 0 || length < 1 || length > ObjectStore.OBJECT_BYTES_MAX) {
+            throw new IllegalArgumentException("range of " + name + ": " + length + " bytes at " + position
+                    + " (expected: 1 to " + ObjectStore.OBJECT_BYTES_MAX + " bytes at a position >= 0)");
+        }
+    }
+
+    public static int checkStoredSize(String location, long bytes) throws IOException {
         if (bytes > ObjectStore.OBJECT_BYTES_MAX) {
             throw new OversizedObjectException(location, bytes);
         }
@@ -53,7 +58,7 @@ final class ObjectRules {
     }
 
     /** Whether a rejected conditional write was the retry of one that had succeeded. */
-    static boolean holds(ObjectStore store, String name, ByteBuffer content) throws IOException {
+    public static boolean holds(ObjectStore store, String name, ByteBuffer content) throws IOException {
         return store.get(name).map(ByteBuffer::wrap).filter(content::equals).isPresent();
     }
 }

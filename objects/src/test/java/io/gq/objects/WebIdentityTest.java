@@ -1,14 +1,13 @@
-package io.gq.cli.store;
+package io.gq.objects;
 
-import static io.gq.cli.store.FakeS3.element;
+import static io.gq.objects.FakeS3.element;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.gq.cli.store.LoopbackServer.Request;
-import io.gq.cli.store.LoopbackServer.Response;
-import io.gq.cli.support.UsageException;
 import io.gq.core.objects.ObjectStore;
+import io.gq.objects.LoopbackServer.Request;
+import io.gq.objects.LoopbackServer.Response;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,7 +61,7 @@ class WebIdentityTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldExchangeTheCurrentTokenWheneverTheKeysAreAboutToExpire(boolean instanceRole) throws IOException {
-        s3.options.instanceRole = instanceRole;
+        s3.instanceRole = instanceRole;
         s3.respond(keys("first", Duration.ofSeconds(30)), DELETED, keys("second", Duration.ofHours(1)));
         ObjectStore store = s3.open();
 
@@ -85,7 +84,7 @@ class WebIdentityTest {
 
     @Test
     void shouldReportARejectedTokenAndTryNoOtherRole() {
-        s3.options.instanceRole = true;
+        s3.instanceRole = true;
         s3.respond(Response.of(
                 403,
                 element(
@@ -113,6 +112,6 @@ class WebIdentityTest {
     void shouldNameAMissingVariable(String variable) {
         s3.environment.remove(variable);
 
-        assertThatThrownBy(s3::open).isInstanceOf(UsageException.class).hasMessageContaining(variable);
+        assertThatThrownBy(s3::open).isInstanceOf(StoreSettingsException.class).hasMessageContaining(variable);
     }
 }

@@ -1,6 +1,5 @@
-package io.gq.cli.store;
+package io.gq.objects;
 
-import io.gq.cli.support.UsageException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -20,24 +19,26 @@ final class S3Credentials {
 
     private S3Credentials() {}
 
-    static AwsCredentialsProvider of(StoreOptions options, S3Settings settings, Map<String, String> environment) {
-        if (options.instanceRole) {
-            if (!options.credentialsFile.isEmpty()) {
-                throw new UsageException("Use either --s3-instance-role or --s3-credentials-file.");
+    static AwsCredentialsProvider of(S3Options options, S3Settings settings, Map<String, String> environment) {
+        String fileSetting = settings.caller().spell("credentials-file");
+        String roleSetting = settings.caller().spell("instance-role");
+        if (options.instanceRole()) {
+            if (!options.credentialsFile().isEmpty()) {
+                throw new StoreSettingsException("Use either " + roleSetting + " or " + fileSetting + ".");
             }
             return WebIdentity.of(settings, environment).orElseGet(() -> metadataService(environment));
         }
-        if (options.credentialsFile.isEmpty() && environment.containsKey("AWS_ACCESS_KEY_ID")) {
+        if (options.credentialsFile().isEmpty() && environment.containsKey("AWS_ACCESS_KEY_ID")) {
             return StaticCredentialsProvider.create(
                     keys(environment, "AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN"));
         }
-        Optional<String> file = S3Settings.first(options.credentialsFile, environment, "AWS_SHARED_CREDENTIALS_FILE");
+        Optional<String> file = S3Settings.first(options.credentialsFile(), environment, "AWS_SHARED_CREDENTIALS_FILE");
         if (file.isPresent()) {
             return new CredentialsFile(Path.of(file.get()), environment.getOrDefault("AWS_PROFILE", "default"));
         }
         return WebIdentity.of(settings, environment)
-                .orElseThrow(() -> new UsageException("S3 needs credentials. Set AWS_ACCESS_KEY_ID and"
-                        + " AWS_SECRET_ACCESS_KEY, or use --s3-credentials-file or --s3-instance-role."));
+                .orElseThrow(() -> new StoreSettingsException("S3 needs credentials. Set AWS_ACCESS_KEY_ID and"
+                        + " AWS_SECRET_ACCESS_KEY, or use " + fileSetting + " or " + roleSetting + "."));
     }
 
     private static AwsCredentialsProvider metadataService(Map<String, String> environment) {
@@ -52,7 +53,7 @@ final class S3Credentials {
         String secretValue = values.getOrDefault(secret, "").strip();
         String tokenValue = values.getOrDefault(token, "").strip();
         if (idValue.isEmpty() || secretValue.isEmpty()) {
-            throw new UsageException("S3 credentials need both " + id + " and " + secret + ".");
+            throw new StoreSettingsException("S3 credentials need both " + id + " and " + secret + ".");
         }
         return tokenValue.isEmpty()
                 ? AwsBasicCredentials.create(idValue, secretValue)

@@ -1,9 +1,8 @@
-package io.gq.cli.store;
+package io.gq.objects;
 
-import com.google.errorprone.annotations.MustBeClosed;
 import io.gq.core.io.IoConsumer;
+import io.gq.core.objects.ObjectRules;
 import io.gq.core.objects.ObjectStore;
-import io.gq.core.replication.Entry;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -38,11 +37,22 @@ public final class DirectoryStore implements ObjectStore {
     private static final int PUBLISH_ATTEMPTS = 10;
 
     private final Path root;
+    private final boolean createsRoot;
     private final AtomicBoolean swept = new AtomicBoolean();
 
     /** The directory is created by the first write. */
     public DirectoryStore(Path root) {
+        this(root, true);
+    }
+
+    private DirectoryStore(Path root, boolean createsRoot) {
         this.root = root.toAbsolutePath().normalize();
+        this.createsRoot = createsRoot;
+    }
+
+    /** Never creates the directory. While it is missing, as on a volume that is not mounted, every call fails. */
+    public static DirectoryStore inExisting(Path root) {
+        return new DirectoryStore(root, false);
     }
 
     @Override
@@ -116,6 +126,7 @@ public final class DirectoryStore implements ObjectStore {
     private Path staging() throws IOException {
         Path staging = root.resolve(STAGING);
         if (!Files.isDirectory(staging)) {
+            checkRoot();
             Path existing = root;
             while (!Files.exists(existing)) {
                 existing = existing.getParent();
@@ -143,27 +154,51 @@ public final class DirectoryStore implements ObjectStore {
     public Optional<byte[]> get(String name) throws IOException {
         Path path = fileOf(name);
         try (FileChannel file = FileChannel.open(path)) {
-            byte[] content = new byte[ObjectRules.checkStoredSize(path.toString(), file.size())];
-            try {
-                for (int at = 0; at < content.length; ) {
-                    int read = file.read(ByteBuffer.wrap(content, at, Math.min(TRANSFER_BYTES, content.length - at)));
-                    if (read < 0) {
-                        throw new EOFException("the file was truncated");
-                    }
-                    at += read;
-                }
-            } catch (IOException e) {
-                throw new IOException("Cannot read " + path + ": " + e.getMessage(), e);
-            }
-            return Optional.of(content);
+            return Optional.of(read(path, file, 0, ObjectRules.checkStoredSize(path.toString(), file.size())));
         } catch (NoSuchFileException e) {
+            checkRoot();
             return Optional.empty();
+        }
+    }
+
+    @Override
+    public Optional<byte[]> get(String name, int position, int length) throws IOException {
+        Path path = fileOf(name);
+        ObjectRules.checkRange(name, position, length);
+        try (FileChannel file = FileChannel.open(path)) {
+            return Optional.of(read(path, file, position, (int) Math.max(0, Math.min(length, file.size() - position))));
+        } catch (NoSuchFileException e) {
+            checkRoot();
+            return Optional.empty();
+        }
+    }
+
+    private static byte[] read(Path path, FileChannel file, long position, int length) throws IOException {
+        byte[] content = new byte[length];
+        try {
+            for (int at = 0; at < length; ) {
+                int read = file.read(ByteBuffer.wrap(content, at, Math.min(TRANSFER_BYTES, length - at)), position + at);
+                if (read < 0) {
+                    throw new EOFException("the file was truncated");
+                }
+                at += read;
+            }
+        } catch (IOException e) {
+            throw new IOException("Cannot read " + path + ": " + e.getMessage(), e);
+        }
+        return content;
+    }
+
+    private void checkRoot() throws IOException {
+        if (!createsRoot && !Files.isDirectory(root)) {
+            throw new IOException(root + " is not a directory. Create it, or check that its volume is mounted.");
         }
     }
 
     @Override
     public void list(String prefix, IoConsumer<Entry> entries) throws IOException {
         ObjectRules.checkPrefix(prefix);
+        checkRoot();
         if (Files.exists(root) && !Files.isDirectory(root)) {
             throw new IOException(root + " is not a directory.");
         }
@@ -205,7 +240,7 @@ public final class DirectoryStore implements ObjectStore {
         }
     }
 
-    @MustBeClosed
+    @SuppressWarnings("StreamResourceLeak") // the caller closes it
     private static @Nullable DirectoryStream<Path> openIfPresent(Path directory) throws IOException {
         try {
             return Files.newDirectoryStream(directory);
@@ -217,7 +252,9 @@ public final class DirectoryStore implements ObjectStore {
     @Override
     public void delete(String name) throws IOException {
         Path file = fileOf(name);
-        Files.deleteIfExists(file);
+        if (!Files.deleteIfExists(file)) {
+            checkRoot();
+        }
         try {
             sync(file.getParent());
             for (Path parent = file.getParent(); !parent.equals(root); parent = parent.getParent()) {

@@ -1,10 +1,12 @@
-package io.gq.cli.store;
+package io.gq.objects;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.gq.core.objects.ObjectStore;
+import io.gq.testing.ObjectStoreContract;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -22,22 +24,16 @@ class S3StoreTest extends ObjectStoreContract {
     private final ObjectStore store = open("s3://backups/contract " + UUID.randomUUID(), SECRET);
 
     private static ObjectStore open(String location, String secret) {
-        return new StoreOptions()
-                .open(
-                        location,
-                        Map.of(
-                                "AWS_ENDPOINT_URL",
-                                "http://127.0.0.1:" + System.getProperty("gq.s3.port"),
-                                "AWS_REGION",
-                                "us-east-1",
-                                "AWS_ACCESS_KEY_ID",
-                                "backup-check",
-                                "AWS_SECRET_ACCESS_KEY",
-                                secret));
+        String endpoint = "http://127.0.0.1:" + System.getProperty("gq.s3.port");
+        return S3Store.open(
+                (StoreLocation.Bucket) StoreLocation.parse(location).orElseThrow(),
+                new S3Options(endpoint, "us-east-1", "", "", "", false),
+                new S3Caller("test", option -> option, 3, Duration.ofMinutes(1), Duration.ofMinutes(1)),
+                Map.of("AWS_ACCESS_KEY_ID", "backup-check", "AWS_SECRET_ACCESS_KEY", secret));
     }
 
     @Override
-    ObjectStore store() {
+    protected ObjectStore store() {
         return store;
     }
 
@@ -64,6 +60,7 @@ class S3StoreTest extends ObjectStoreContract {
             assertThatIOException()
                     .isThrownBy(() -> noBucket.get("a"))
                     .withMessageContainingAll("s3://no-such-bucket/a", "NoSuchBucket");
+            assertThatIOException().isThrownBy(() -> noBucket.get("a", 0, 1)).withMessageContaining("NoSuchBucket");
             assertThatIOException()
                     .isThrownBy(() -> wrongKey.get("a"))
                     .withMessageContainingAll("s3://backups/a", "HTTP 403");

@@ -1,4 +1,4 @@
-package io.gq.cli.store;
+package io.gq.testing;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -8,6 +8,7 @@ import io.gq.core.objects.ObjectStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Callable;
@@ -16,20 +17,18 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** What every store must do. */
-abstract class ObjectStoreContract {
+public abstract class ObjectStoreContract {
 
     /** The same store for the whole of a test, empty at its start. */
-    abstract ObjectStore store();
+    protected abstract ObjectStore store();
 
-    static ByteBuffer text(String text) {
+    public static ByteBuffer text(String text) {
         return ByteBuffer.wrap(text.getBytes(UTF_8));
     }
 
-    List<String> names(String prefix) throws IOException {
+    protected List<String> names(String prefix) throws IOException {
         List<String> names = new ArrayList<>();
         store().list(prefix, entry -> names.add(entry.name()));
         return names.stream().sorted().toList();
@@ -94,12 +93,50 @@ abstract class ObjectStoreContract {
         assertThat(store().putIfAbsent("point", text(winner))).as("a retry").isTrue();
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"", "../outside", "/absolute", "a//b", "a/", "a/.hidden", "a b", "a\\b"})
-    void shouldRejectInvalidName(String name) {
-        assertThatIllegalArgumentException().isThrownBy(() -> store().put(name, text("x")));
-        assertThatIllegalArgumentException().isThrownBy(() -> store().get(name));
-        assertThatIllegalArgumentException().isThrownBy(() -> store().delete(name));
+    @Test
+    void shouldReadARange() throws IOException {
+        byte[] bytes = new byte[(3 << 20) + 17];
+        new Random(2).nextBytes(bytes);
+        store().put("a/b", ByteBuffer.wrap(bytes));
+
+        assertThat(store().get("a/b", 0, 1)).hasValue(Arrays.copyOf(bytes, 1));
+        assertThat(store().get("a/b", 7, 2 << 20)).hasValue(Arrays.copyOfRange(bytes, 7, 7 + (2 << 20)));
+        assertThat(store().get("a/b", 0, bytes.length)).hasValue(bytes);
+    }
+
+    @Test
+    void shouldShortenARangeAtTheEndOfTheObject() throws IOException {
+        store().put("a", text("content"));
+        store().put("empty", text(""));
+
+        assertThat(range("a", 4, 4)).isEqualTo("ent");
+        assertThat(range("a", 0, ObjectStore.OBJECT_BYTES_MAX)).isEqualTo("content");
+        assertThat(range("a", 7, 1)).isEmpty();
+        assertThat(range("a", Integer.MAX_VALUE, 100)).isEmpty();
+        assertThat(range("empty", 0, 1)).isEmpty();
+        assertThat(store().get("missing", 0, 1)).isEmpty();
+        assertThat(store().get("missing/too", 5, 1)).isEmpty();
+    }
+
+    private String range(String name, int position, int length) throws IOException {
+        return new String(store().get(name, position, length).orElseThrow(), UTF_8);
+    }
+
+    @Test
+    void shouldRejectInvalidRange() {
+        assertThatIllegalArgumentException().isThrownBy(() -> store().get("a", -1, 1));
+        assertThatIllegalArgumentException().isThrownBy(() -> store().get("a", 0, 0));
+        assertThatIllegalArgumentException().isThrownBy(() -> store().get("a", 0, ObjectStore.OBJECT_BYTES_MAX + 1));
+    }
+
+    @Test
+    void shouldRejectInvalidNames() {
+        for (String name : List.of("", "../outside", "/absolute", "a//b", "a/", "a/.hidden", "a b", "a\\b")) {
+            assertThatIllegalArgumentException().as(name).isThrownBy(() -> store().put(name, text("x")));
+            assertThatIllegalArgumentException().as(name).isThrownBy(() -> store().get(name));
+            assertThatIllegalArgumentException().as(name).isThrownBy(() -> store().get(name, 0, 1));
+            assertThatIllegalArgumentException().as(name).isThrownBy(() -> store().delete(name));
+        }
     }
 
     @Test

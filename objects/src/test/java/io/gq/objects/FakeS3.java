@@ -1,12 +1,13 @@
-package io.gq.cli.store;
+package io.gq.objects;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.gq.cli.store.LoopbackServer.Request;
-import io.gq.cli.store.LoopbackServer.Response;
 import io.gq.core.objects.ObjectStore;
+import io.gq.objects.LoopbackServer.Request;
+import io.gq.objects.LoopbackServer.Response;
 import java.io.IOException;
 import java.net.URLDecoder;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
@@ -27,8 +28,6 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * disabled, and every default endpoint and the proxy for all other hosts point to this server, so that no request can leave the machine.
  */
 public final class FakeS3 implements BeforeEachCallback, AfterEachCallback {
-
-    static final String LOCATION = "s3://backups";
 
     private static final int PAGE_OBJECTS = 5;
 
@@ -53,7 +52,14 @@ public final class FakeS3 implements BeforeEachCallback, AfterEachCallback {
 
     private record Stored(String content, Storage storage, Instant modified) {}
 
-    final StoreOptions options = new StoreOptions();
+    String endpoint = "";
+    String addressing = "";
+    String caFile = "";
+    String credentialsFile = "";
+    boolean instanceRole;
+    int attempts = 6;
+    Duration readTimeout = Duration.ofMinutes(1);
+    Duration attemptTimeout = Duration.ofMinutes(2);
     final Map<String, String> environment = new HashMap<>();
 
     private final Map<String, Stored> objects = new TreeMap<>();
@@ -66,17 +72,16 @@ public final class FakeS3 implements BeforeEachCallback, AfterEachCallback {
     @Override
     public void beforeEach(ExtensionContext context) throws IOException {
         port = listen(ServerSocketFactory.getDefault());
-        options.endpoint = url();
-        options.region = "us-east-1";
+        endpoint = url();
         environment.put("AWS_ACCESS_KEY_ID", "id");
         environment.put("AWS_SECRET_ACCESS_KEY", "secret");
         set("aws.disableEc2Metadata", "true");
-        for (String endpoint : List.of(
+        for (String property : List.of(
                 "endpointUrl",
                 "ec2MetadataServiceEndpoint",
                 "containerServiceEndpoint",
                 "containerCredentialsFullUri")) {
-            set("aws." + endpoint, url() + "/unexpected");
+            set("aws." + property, url() + "/unexpected");
         }
         for (String scheme : List.of("http", "https")) {
             set(scheme + ".proxyHost", "127.0.0.1");
@@ -113,7 +118,15 @@ public final class FakeS3 implements BeforeEachCallback, AfterEachCallback {
     }
 
     public ObjectStore open() {
-        ObjectStore store = options.open(LOCATION, environment);
+        return open("backups");
+    }
+
+    ObjectStore open(String bucket) {
+        ObjectStore store = S3Store.open(
+                new StoreLocation.Bucket(bucket, ""),
+                new S3Options(endpoint, "us-east-1", addressing, caFile, credentialsFile, instanceRole),
+                new S3Caller("test", option -> "<" + option + ">", attempts, readTimeout, attemptTimeout),
+                environment);
         opened.add(store);
         return store;
     }
@@ -183,8 +196,23 @@ public final class FakeS3 implements BeforeEachCallback, AfterEachCallback {
                     : Response.of(200, "");
         }
         return stored.storage().readable
-                ? Response.of(200, stored.content())
+                ? range(stored.content(), request.header("Range"))
                 : error(403, "InvalidObjectState", "The storage class does not allow this.");
+    }
+
+    private static Response range(String content, String range) {
+        if (range.isEmpty()) {
+            return Response.of(200, content);
+        }
+        String[] bounds = range.split("[=-]", -1);
+        int first = Integer.parseInt(bounds[1]);
+        int last = (int) Math.min(Long.parseLong(bounds[2]), content.length() - 1);
+        return first > last
+                ? error(416, "InvalidRange", "The range is not satisfiable.")
+                : Response.of(
+                        206,
+                        content.substring(first, last + 1),
+                        "Content-Range: bytes " + first + "-" + last + "/" + content.length());
     }
 
     private Response list(Request request) {

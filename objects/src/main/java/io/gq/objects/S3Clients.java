@@ -1,4 +1,4 @@
-package io.gq.cli.store;
+package io.gq.objects;
 
 import java.security.cert.CertPathBuilderException;
 import java.time.Duration;
@@ -19,16 +19,7 @@ import software.amazon.awssdk.profiles.ProfileFile;
 /** What all clients of Amazon's services share: timeouts, retries, trusted CAs and the wording of failures. */
 final class S3Clients {
 
-    /** @param readTimeout how long a response may stall */
-    record Limits(int attempts, Duration readTimeout) {
-
-        static final Limits DEFAULT = new Limits(6, Duration.ofSeconds(60));
-    }
-
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
-
-    /** The read timeout does not cover an upload that the server has stopped reading. */
-    private static final Duration ATTEMPT_TIMEOUT = Duration.ofMinutes(10);
 
     /** Transient errors that the SDK does not retry. */
     private static final Set<String> RETRIED_CODES = Set.of("ConditionalRequestConflict", "OperationAborted");
@@ -40,16 +31,16 @@ final class S3Clients {
             B builder, S3Settings settings) {
         UrlConnectionHttpClient.Builder http = UrlConnectionHttpClient.builder()
                 .connectionTimeout(CONNECT_TIMEOUT)
-                .socketTimeout(settings.limits().readTimeout());
+                .socketTimeout(settings.caller().readTimeout());
         settings.trust().ifPresent(http::tlsTrustManagersProvider);
         return builder.region(settings.region())
                 .defaultsMode(DefaultsMode.STANDARD)
                 .httpClientBuilder(http)
                 .overrideConfiguration(client -> client.defaultProfileFile(
                                 ProfileFile.aggregator().build())
-                        .apiCallAttemptTimeout(ATTEMPT_TIMEOUT)
+                        .apiCallAttemptTimeout(settings.caller().attemptTimeout())
                         .retryStrategy(AwsRetryStrategy.standardRetryStrategy().toBuilder()
-                                .maxAttempts(settings.limits().attempts())
+                                .maxAttempts(settings.caller().attempts())
                                 .retryOnException(S3Clients::isTransient)
                                 .build()));
     }
@@ -69,7 +60,7 @@ final class S3Clients {
                 : "";
     }
 
-    static String describe(SdkException failure) {
+    static String describe(SdkException failure, S3Caller caller) {
         if (failure instanceof AwsServiceException response) {
             String code = errorCode(response);
             String message = code.isEmpty() ? null : response.awsErrorDetails().errorMessage();
@@ -78,7 +69,7 @@ final class S3Clients {
         }
         return failure.getMessage()
                 + (cause(failure, CertPathBuilderException.class).isPresent()
-                        ? ". If the server's certificate is from a private CA, use --s3-ca-file."
+                        ? ". If the server's certificate is from a private CA, use " + caller.spell("ca-file") + "."
                         : "");
     }
 

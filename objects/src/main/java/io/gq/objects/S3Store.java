@@ -1,15 +1,16 @@
-package io.gq.cli.store;
+package io.gq.objects;
 
 import io.gq.core.io.IoConsumer;
 import io.gq.core.objects.ArchivedObjectException;
+import io.gq.core.objects.ObjectRules;
 import io.gq.core.objects.ObjectStore;
 import io.gq.core.objects.OversizedObjectException;
-import io.gq.core.replication.Entry;
 import java.io.ByteArrayInputStream;
-import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.Base64;
+import java.util.Map;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -28,23 +29,34 @@ import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /** Stores objects below a prefix of an S3 bucket. The SDK retries each request with backoff. */
-final class S3Store implements ObjectStore {
+public final class S3Store implements ObjectStore {
 
     private static final int PRECONDITION_FAILED = 412;
+    private static final int RANGE_NOT_SATISFIABLE = 416;
     private static final int NOT_IMPLEMENTED = 501;
 
     private final S3Client s3;
     private final S3Listing listing;
     private final String bucket;
     private final String root;
+    private final S3Caller caller;
 
     /**
-     * @param root empty, or a key prefix that ends with a slash
-     * @param credentials closed with the store
+     * Resolves the settings and reads the files that they name, but sends no request.
+     *
+     * @throws StoreSettingsException if the settings are invalid or provide no credentials
      */
-    S3Store(String bucket, String root, S3Settings settings, AwsCredentialsProvider credentials) {
-        this.bucket = bucket;
-        this.root = root;
+    public static ObjectStore open(
+            StoreLocation.Bucket bucket, S3Options options, S3Caller caller, Map<String, String> environment) {
+        S3Settings settings = S3Settings.of(options, bucket.name(), caller, environment);
+        return new S3Store(bucket, settings, S3Credentials.of(options, settings, environment));
+    }
+
+    /** @param credentials closed with the store */
+    private S3Store(StoreLocation.Bucket location, S3Settings settings, AwsCredentialsProvider credentials) {
+        this.bucket = location.name();
+        this.root = location.prefix();
+        this.caller = settings.caller();
         S3ClientBuilder builder = S3Clients.configure(S3Client.builder(), settings)
                 .credentialsProvider(credentials)
                 .forcePathStyle(settings.pathStyle())
@@ -123,33 +135,43 @@ final class S3Store implements ObjectStore {
 
     @Override
     public Optional<byte[]> get(String name) throws IOException {
+        return download(name, null, (response, body) -> readAll(name, response, body));
+    }
+
+    @Override
+    public Optional<byte[]> get(String name, int position, int length) throws IOException {
+        ObjectRules.checkRange(name, position, length);
+        S3Range range = new S3Range(position, length);
+        return download(name, range.header(), range::read);
+    }
+
+    private interface BodyReader {
+
+        byte[] read(GetObjectResponse response, AbortableInputStream body) throws IOException;
+    }
+
+    private Optional<byte[]> download(String name, @Nullable String range, BodyReader reader) throws IOException {
         String key = keyOf(name);
         try {
-            return Optional.of(
-                    s3.getObject(get -> get.bucket(bucket).key(key), (response, body) -> read(name, response, body)));
+            return Optional.of(s3.getObject(
+                    get -> get.bucket(bucket).key(key).range(range), (response, body) -> read(reader, response, body)));
         } catch (NoSuchKeyException e) {
             return Optional.empty();
         } catch (InvalidObjectStateException e) {
             throw new ArchivedObjectException(locationOf(name), e);
         } catch (SdkException e) {
+            if (range != null && e instanceof S3Exception response && response.statusCode() == RANGE_NOT_SATISFIABLE) {
+                return Optional.of(new byte[0]);
+            }
             Optional<OversizedObjectException> oversized = S3Clients.cause(e, OversizedObjectException.class);
             throw oversized.isPresent() ? oversized.get() : failure("read", name, e);
         }
     }
 
-    private byte[] read(String name, GetObjectResponse response, AbortableInputStream body)
+    private static byte[] read(BodyReader reader, GetObjectResponse response, AbortableInputStream body)
             throws OversizedObjectException {
         try {
-            if (response.contentLength() == null) {
-                byte[] content = body.readNBytes(OBJECT_BYTES_MAX + 1);
-                ObjectRules.checkStoredSize(locationOf(name), content.length);
-                return content;
-            }
-            byte[] content = new byte[ObjectRules.checkStoredSize(locationOf(name), response.contentLength())];
-            if (body.readNBytes(content, 0, content.length) < content.length) {
-                throw new EOFException("it ended early");
-            }
-            return content;
+            return reader.read(response, body);
         } catch (OversizedObjectException e) {
             body.abort();
             throw e;
@@ -158,6 +180,15 @@ final class S3Store implements ObjectStore {
             // The SDK retries no other exception from a response transformer.
             throw RetryableException.create("The download failed: " + e.getMessage(), e);
         }
+    }
+
+    private byte[] readAll(String name, GetObjectResponse response, InputStream body) throws IOException {
+        if (response.contentLength() == null) {
+            byte[] content = body.readNBytes(OBJECT_BYTES_MAX + 1);
+            ObjectRules.checkStoredSize(locationOf(name), content.length);
+            return content;
+        }
+        return S3Range.readFully(body, ObjectRules.checkStoredSize(locationOf(name), response.contentLength()));
     }
 
     @Override
@@ -187,7 +218,7 @@ final class S3Store implements ObjectStore {
     }
 
     private IOException failure(String action, String name, SdkException e) {
-        return new IOException("Cannot " + action + " " + locationOf(name) + ": " + S3Clients.describe(e), e);
+        return new IOException("Cannot " + action + " " + locationOf(name) + ": " + S3Clients.describe(e, caller), e);
     }
 
     @Override

@@ -1,6 +1,5 @@
-package io.gq.cli.store;
+package io.gq.objects;
 
-import io.gq.cli.support.UsageException;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -23,21 +22,23 @@ final class WebIdentity implements AwsCredentialsProvider, SdkAutoCloseable {
     private static final String TOKEN_FILE = "AWS_WEB_IDENTITY_TOKEN_FILE";
     private static final String STS_ENDPOINT = "AWS_ENDPOINT_URL_STS";
 
+    private final S3Caller caller;
     private final String role;
     private final StsClient sts;
     private final StsWebIdentityTokenFileCredentialsProvider keys;
 
     private WebIdentity(Path token, S3Settings settings, Map<String, String> environment) {
         if (!Files.isReadable(token)) {
-            throw new UsageException("The file that " + TOKEN_FILE + " names does not exist or is not readable.");
+            throw new StoreSettingsException("The file that " + TOKEN_FILE + " names does not exist or is not readable.");
         }
+        caller = settings.caller();
         role = S3Settings.first("", environment, "AWS_ROLE_ARN")
-                .orElseThrow(() -> new UsageException(TOKEN_FILE + " also needs AWS_ROLE_ARN."));
+                .orElseThrow(() -> new StoreSettingsException(TOKEN_FILE + " also needs AWS_ROLE_ARN."));
         Optional<URI> endpoint = S3Settings.first("", environment, STS_ENDPOINT, "AWS_ENDPOINT_URL")
                 .map(text -> S3Settings.endpoint(STS_ENDPOINT, text));
         // The token may be meant for Amazon or for the other server, and must not be sent to the wrong one.
         if (endpoint.isEmpty() && settings.endpoint().isPresent()) {
-            throw new UsageException(
+            throw new StoreSettingsException(
                     "With an S3 endpoint, set " + STS_ENDPOINT + " to the server that accepts " + TOKEN_FILE + ".");
         }
         StsClientBuilder builder = S3Clients.configure(StsClient.builder(), settings)
@@ -49,7 +50,7 @@ final class WebIdentity implements AwsCredentialsProvider, SdkAutoCloseable {
                 .webIdentityTokenFile(token.toAbsolutePath())
                 .roleArn(role)
                 .roleSessionName(S3Settings.first("", environment, "AWS_ROLE_SESSION_NAME")
-                        .orElse("gq-admin"))
+                        .orElse(caller.program()))
                 .build();
     }
 
@@ -64,7 +65,7 @@ final class WebIdentity implements AwsCredentialsProvider, SdkAutoCloseable {
         try {
             return keys.resolveCredentials();
         } catch (SdkException e) {
-            throw failure(S3Clients.describe(e));
+            throw failure(S3Clients.describe(e, caller));
         } catch (UncheckedIOException e) {
             throw failure("The file that " + TOKEN_FILE + " names is not readable.");
         }

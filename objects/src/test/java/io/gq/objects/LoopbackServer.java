@@ -1,4 +1,4 @@
-package io.gq.cli.store;
+package io.gq.objects;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 

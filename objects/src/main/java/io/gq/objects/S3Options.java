@@ -1,0 +1,43 @@
+package io.gq.objects;
+
+import java.net.URI;
+import java.net.URISyntaxException;
+
+/**
+ * What a user specified about S3. For a text that is empty, the usual AWS variable in the environment applies.
+ *
+ * @param addressing empty, {@code path} or {@code virtual}
+ * @param instanceRole whether credentials may come from the metadata service of a container or machine
+ */
+public record S3Options(
+        String endpoint,
+        String region,
+        String addressing,
+        String caFile,
+        String credentialsFile,
+        boolean instanceRole) {
+
+    public static final String ENDPOINT_EXPECTED = "a URL such as https://minio.example:9000";
+    public static final String REGION_EXPECTED = "a region such as eu-west-1";
+
+    /** Whether nothing is specified. */
+    public boolean isEmpty() {
+        return !instanceRole && (endpoint + region + addressing + caFile + credentialsFile).isEmpty();
+    }
+
+    /** A URL with credentials is not an endpoint. */
+    public static boolean isEndpoint(String text) {
+        try {
+            URI uri = new URI(text);
+            return uri.getRawUserInfo() == null
+                    && uri.getHost() != null
+                    && ("http".equals(uri.getScheme()) || "https".equals(uri.getScheme()));
+        } catch (URISyntaxException e) {
+            return false;
+        }
+    }
+
+    public static boolean isRegion(String text) {
+        return text.matches("[A-Za-z0-9-]{1,64}");
+    }
+}
