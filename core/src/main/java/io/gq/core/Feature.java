@@ -91,7 +91,10 @@ public enum Feature {
     /** Identity providers in the controller's log, and their users' roles in forwarded calls. */
     ISSUERS(4),
     /** The calls that check a change without making it. */
-    DRY_RUNS(4);
+    DRY_RUNS(4),
+
+    /** Tiered topics: their settings, the store's marker in the controller's log, and the commands and rows of their extents. */
+    TIERING(4);
 
     /** Of the first release, and of every cluster it founded. */
     public static final int LEVEL_FIRST = 1;

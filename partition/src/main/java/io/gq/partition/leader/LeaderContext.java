@@ -92,7 +92,7 @@ public record LeaderContext(PartitionStateMachine machine, ReplicatedGroup group
     /**
      * Like {@link #propose}, but a rejection is a result.
      *
-     * @param paddedBytes the size to which a trim or a compaction is padded; 0 for no padding
+     * @param paddedBytes the size to which a trim, a compaction or an eviction is padded; 0 for no padding
      */
     public CompletableFuture<Outcome> submit(LongFunction<PartitionCommand> command, int paddedBytes) {
         PartitionCommand stamped = command.apply(Math.max(machine.lastTimestampMs(), clock.millis()));

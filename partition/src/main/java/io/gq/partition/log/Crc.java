@@ -4,12 +4,12 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /** The checksum of payloads. */
-final class Crc {
+public final class Crc {
 
     private Crc() {}
 
     /** CRC32C from position to limit, which do not move. */
-    static int of(ByteBuffer bytes) {
+    public static int of(ByteBuffer bytes) {
         CRC32C crc = new CRC32C();
         crc.update(bytes.duplicate());
         return (int) crc.getValue();

@@ -171,7 +171,7 @@ public final class LogReader {
                 for (; !cursor.atEnd() && cursor.offset() < highWatermark; cursor.advance()) {
                     if (cursor.header().maxTimestamp() >= timestampMs) {
                         RecordBatch batch = RecordBatch.at(cursor.bytes(), 0);
-                        Optional<TimestampOffset> found = DecodeGate.call(() -> findIn(batch, timestampMs));
+                        Optional<TimestampOffset> found = TimestampOffset.firstIn(batch, timestampMs, log.startOffset());
                         if (found.isPresent()) {
                             return found;
                         }
@@ -180,23 +180,6 @@ public final class LogReader {
             }
         }
         return Optional.empty();
-    }
-
-    private Optional<TimestampOffset> findIn(RecordBatch batch, long timestampMs) {
-        try {
-            for (Record record : batch.records()) {
-                if (record.timestampMs() >= timestampMs && record.offset() >= log.startOffset()) {
-                    return Optional.of(new TimestampOffset(record.offset(), record.timestampMs()));
-                }
-            }
-            return Optional.empty();
-        } catch (CorruptBatchException e) {
-            // By its header the batch has such a record, so a reader that starts here misses none.
-            return batch.nextOffset() > log.startOffset()
-                    ? Optional.of(
-                            new TimestampOffset(Math.max(batch.baseOffset(), log.startOffset()), batch.maxTimestamp()))
-                    : Optional.empty();
-        }
     }
 
     /** Calls back with every committed batch that begins at or after the log start, whole, in order, its CRC checked. */

@@ -1,5 +1,6 @@
 package io.gq.partition.machine;
 
+import io.gq.partition.log.RetentionPolicy;
 import io.gq.core.GroupId;
 import io.gq.core.store.StateStore;
 import io.gq.partition.state.producer.StoredProducers;
@@ -126,6 +127,17 @@ public final class AppendTimes implements PartitionTable {
             }
         }
         return 0;
+    }
+
+    /**
+     * The offset below which the policy removes records by their age; 0 if it removes none yet. Each removal costs an entry, so it waits
+     * until the record at {@code start} is overdue by a part of the retention.
+     */
+    public synchronized long endOfExpired(RetentionPolicy policy, long start, long nowMs) {
+        long retentionMs = policy.retentionMs();
+        return retentionMs != RetentionPolicy.UNLIMITED && endOfOlder(retentionMs, nowMs - policy.segmentMsMax()) > start
+                ? endOfOlder(retentionMs, nowMs)
+                : 0;
     }
 
     /** Nothing: what is noted is stored at once. */

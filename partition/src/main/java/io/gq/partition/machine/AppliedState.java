@@ -80,14 +80,14 @@ final class AppliedState {
         PartitionCommand command = LoggedCommands.decode(entry);
         Outcome outcome;
         synchronized (tables.rows()) {
-            outcome = apply(command, entry.index(), log);
+            outcome = apply(command, entry.position(), log);
             mayHaveQueues = !tables.queues().isEmpty();
         }
         position = entry.position();
         return outcome;
     }
 
-    private Outcome apply(@Nullable PartitionCommand command, long index, SegmentedLog log) {
+    private Outcome apply(@Nullable PartitionCommand command, LogPosition at, SegmentedLog log) {
         if (command == null) {
             return Outcome.rejected(ErrorCode.INVALID_REQUEST, "command: malformed");
         }
@@ -98,31 +98,39 @@ final class AppliedState {
         if (tables.loadState().partial() && !TableLoad.allowedMeanwhile(command.kind())) {
             return Outcome.rejected(ErrorCode.TOPIC_LOADING, "The partition's tables are being loaded.");
         }
+        long index = at.index();
+        long logStart = logStart(log);
         return switch (command.kind()) {
-            case APPEND -> append((PartitionCommand.Append) command, index, log.startOffset());
+            case APPEND -> append((PartitionCommand.Append) command, index, logStart);
             case TRIM -> trim((PartitionCommand.Trim) command, log);
-            case QUEUE -> queue((PartitionCommand.Queue) command, index, log);
+            case QUEUE -> queue((PartitionCommand.Queue) command, index, logStart);
             case COMPACT -> compact((PartitionCommand.Compact) command);
             case LOAD ->
-                new TableLoad(tables, log.startOffset(), committedOffset, lastTimestampMs)
+                new TableLoad(tables, logStart, committedOffset, lastTimestampMs)
                         .apply(((PartitionCommand.Load) command).rows());
             case CANCEL -> cancel((PartitionCommand.Cancel) command);
             case ASSIGN -> {
                 tables.assign(((PartitionCommand.Assign) command).assignment());
                 yield Outcome.DONE;
             }
-            case DELAY -> changeDelays(((PartitionCommand.Delay) command).changes(), log.startOffset());
+            case DELAY -> changeDelays(((PartitionCommand.Delay) command).changes(), logStart);
             case HALF -> Outcome.done(tables.halfMessages().apply(((PartitionCommand.Half) command).command()));
             case ROUTING -> {
                 tables.routes()
-                        .apply(((PartitionCommand.Routing) command).command(), log.startOffset(), committedOffset);
+                        .apply(((PartitionCommand.Routing) command).command(), logStart, committedOffset);
                 yield Outcome.DONE;
             }
+            case TIER -> new TierChange(tables, log, committedOffset).apply(((PartitionCommand.Tier) command).command(), at.term());
             case IDS -> {
-                tables.ids().apply(((PartitionCommand.Ids) command).command(), lastTimestampMs, log.startOffset());
+                tables.ids().apply(((PartitionCommand.Ids) command).command(), lastTimestampMs, logStart);
                 yield Outcome.DONE;
             }
         };
+    }
+
+    /** The first offset that can be read, which is below the log's own start if records were evicted. */
+    private long logStart(SegmentedLog log) {
+        return tables.extents().logStart(log.startOffset());
     }
 
     private Outcome append(PartitionCommand.Append append, long index, long logStart) {
@@ -216,15 +224,21 @@ final class AppliedState {
                     "A queue, a route, an open transaction, a delayed delivery or a half message still needs the record at offset "
                             + holdOffset() + ".");
         }
+        long before = logStart(log);
         log.trim(trim.startOffset());
+        long logStart = Math.max(before, Math.min(trim.startOffset(), log.startOffset()));
+        tables.extents().trim(logStart, log.startOffset());
         tables.producers().expire(trim.producersBeforeMs());
-        tables.trimmed(log.startOffset(), lastTimestampMs);
-        return Outcome.done(ByteBuffer.allocate(Long.BYTES).putLong(0, log.startOffset()));
+        tables.trimmed(logStart, lastTimestampMs);
+        return Outcome.done(ByteBuffer.allocate(Long.BYTES).putLong(0, logStart));
     }
 
     private Outcome compact(PartitionCommand.Compact compact) {
         if (isOutdated(compact.metadataVersion())) {
             return outdated(compact.metadataVersion());
+        }
+        if (tables.extents().remoteBytes() > 0) {
+            return Outcome.rejected(ErrorCode.INVALID_CONFIG, "A partition with records in the object store cannot be compacted.");
         }
         tables.raiseMetadataVersion(compact.metadataVersion());
         tables.raiseCleanTo(Math.min(compact.cleanTo(), Math.min(holdOffset(), committedOffset)));
@@ -263,12 +277,12 @@ final class AppliedState {
                         "offset " + cancel.offset() + ": waits no longer (expected: a record that waits)");
     }
 
-    private Outcome queue(PartitionCommand.Queue queue, long index, SegmentedLog log) {
+    private Outcome queue(PartitionCommand.Queue queue, long index, long logStart) {
         if (tables.upgraded() && !queue.level3()) {
             return Outcome.rejected(
                     ErrorCode.NOT_READY, "The partition was upgraded while the request was in flight; retry it.");
         }
-        long startMin = queue.level3() ? log.startOffset() : 0;
+        long startMin = queue.level3() ? logStart : 0;
         return Outcome.done(tables.queues()
                 .apply(queue.command(), index, queue.timestampMs(), startMin, committedOffset)
                 .encode());
@@ -291,10 +305,10 @@ final class AppliedState {
     }
 
     /** Freezes this state and the log for a backup. Reads no disk. */
-    synchronized PartitionExport export(SegmentedLog log) {
+    synchronized PartitionExport export(SegmentedLog log, TieredLog tiers) {
         FrozenRows rows = tables.rows().freeze();
         HeldLog held = log.disposal().hold();
-        long start = log.startOffset();
+        long start = logStart(log);
         long stable =
                 Math.max(start, Math.min(committedOffset, tables.transactions().firstOpenOffset()));
         return new PartitionExport(
@@ -306,9 +320,7 @@ final class AppliedState {
                         committedOffset,
                         tables.cleanTo(),
                         held.cleaning().tombstonesRemovedTo(),
-                        log.bytes()),
-                rows,
-                held);
+                        tiers.status().totalBytes()), rows, held, log.startOffset(), tiers);
     }
 
     /** Goes on from what a snapshot brought. */

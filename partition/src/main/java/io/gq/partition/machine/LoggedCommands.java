@@ -49,7 +49,7 @@ final class LoggedCommands {
             PartitionCommand decoded = CommandCodec.decode(command);
             return switch (decoded.kind()) {
                 case APPEND -> verify(term, (PartitionCommand.Append) decoded, endOffset);
-                case ASSIGN, ROUTING, TRIM, QUEUE, CANCEL, DELAY, IDS, COMPACT, LOAD, HALF ->
+                case ASSIGN, ROUTING, TIER, TRIM, QUEUE, CANCEL, DELAY, IDS, COMPACT, LOAD, HALF ->
                     null; // holds wherever it lands
             };
         } catch (MalformedCommandException e) {
@@ -81,7 +81,7 @@ final class LoggedCommands {
                     PartitionCommand command = CommandCodec.decode(entry.command());
                     StoredEntry payload = switch (command.kind()) {
                         case APPEND -> ((PartitionCommand.Append) command).stored(entry.term(), entry.index());
-                        case ASSIGN, ROUTING, TRIM, QUEUE, CANCEL, DELAY, IDS, COMPACT, LOAD, HALF -> null;
+                        case ASSIGN, ROUTING, TIER, TRIM, QUEUE, CANCEL, DELAY, IDS, COMPACT, LOAD, HALF -> null;
                     };
                     if (payload != null) {
                         stored.add(payload);

@@ -17,7 +17,7 @@ final class LoggedPayloads implements DelayAudit.Payloads {
 
     @Override
     public boolean hold(long from, long to, long bytes) {
-        if (from < log.logStartOffset()) {
+        if (from < log.localStartOffset()) { // checking evicted payloads would download them all
             return true;
         }
         if (batch == null || from < batch.baseOffset() || from >= batch.nextOffset()) {

@@ -1,5 +1,6 @@
 package io.gq.partition.machine;
 
+import io.gq.partition.table.RowPrefix;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.record.BatchThinning;
@@ -40,10 +41,14 @@ public final class PartitionExport implements AutoCloseable {
     private final State state;
     private final FrozenRows rows;
     private final HeldLog log;
+    private final long localStart;
+    private final TieredLog tiers;
     private @Nullable TransactionTable transactions;
     private boolean closed;
 
-    PartitionExport(State state, FrozenRows rows, HeldLog log) {
+    /** @param localStart of the held log; earlier records are read from the object store */
+    PartitionExport(State state, FrozenRows rows, HeldLog log, long localStart, TieredLog tiers) {
+ this.localStart = localStart; this.tiers = tiers;
         this.state = state;
         this.rows = rows;
         this.log = log;
@@ -53,10 +58,10 @@ public final class PartitionExport implements AutoCloseable {
         return state;
     }
 
-    /** Reads the rows from the key on; an empty key is the start. */
+    /** Reads the rows from the key on; an empty key is the start. The catalogue of extents is left out. */
     public synchronized FrozenRows.Page rows(byte[] fromKey, int bytesMax) {
         checkOpen();
-        return rows.page(fromKey, bytesMax);
+        return rows.page(fromKey, bytesMax, row -> RowPrefix.of(row) != RowPrefix.EXTENTS);
     }
 
     /**
@@ -64,7 +69,8 @@ public final class PartitionExport implements AutoCloseable {
      * returned without their records.
      *
      * @param to exclusive
-     * @throws BrokerException OFFSET_OUT_OF_RANGE for a range that is empty or not exported; STORAGE_ERROR
+     * @throws BrokerException OFFSET_OUT_OF_RANGE for a range that is empty or not exported; NOT_READY if retention has deleted its object since;
+     *     STORAGE_ERROR; a {@link NotLocalException}
      */
     public synchronized ByteBuffer records(long from, long to, int bytesMax) {
         checkOpen();
@@ -75,7 +81,10 @@ public final class PartitionExport implements AutoCloseable {
                             + state.endOffset() + ")");
         }
         try {
-            return committed(log.read(from, to, bytesMax), from);
+            ByteBuffer batches = from < localStart
+                    ? tiers.remote().read(from, Math.min(to, localStart), bytesMax)
+                    : log.read(from, to, bytesMax);
+            return committed(batches, from);
         } catch (IOException e) {
             throw new BrokerException(
                     ErrorCode.STORAGE_ERROR, "The record at offset " + from + " cannot be read: " + e.getMessage(), e);

@@ -1,5 +1,9 @@
 package io.gq.partition.machine;
 
+import io.gq.core.TopicId;
+import io.gq.partition.tier.TierStorage;
+import io.gq.partition.state.tier.RemoteReader;
+import io.gq.partition.tier.PartitionObjects;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.Feature;
@@ -84,6 +88,8 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
 
     private volatile PartitionConfig config;
     private volatile long configVersion = 1;
+    private volatile @Nullable RemoteReader remote;
+    private volatile @Nullable TieredLog tiers;
     private volatile @Nullable SegmentedLog log;
     private volatile @Nullable PartitionPayloads payloads;
     private volatile @Nullable LogCleaner cleaner;
@@ -139,6 +145,7 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
         }
         applied.load(loaded.meta());
         durable.opened(position, opened);
+        tiers = new TieredLog(opened, tables.extents(), remote);
         log = opened;
         payloads = new PartitionPayloads(opened);
         cleaner = new LogCleaner(opened, new ReplicaCleaning(this, durable));
@@ -360,6 +367,12 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
         features = cluster;
     }
 
+    /** Sets where the records of a tiered partition are stored. Call it before the replica opens. Applying entries never depends on it. */
+    public void useStore(TierStorage storage, TopicId topic, int partition) {
+ PartitionObjects objects = new PartitionObjects(storage.store(), topic, partition, storage.metrics());
+        remote = new RemoteReader(tables.extents(), objects, storage.cache());
+    }
+
     /** Whether this replica has applied a command of feature level 3. */
     public boolean upgraded() {
         return tables.upgraded();
@@ -400,6 +413,11 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
     /** The {@link #holdOffset} once all delayed records are relocated. */
     public long holdOffsetWithoutDelays() {
         return tables.firstHeldOffset(table -> !(table instanceof DelayTable));
+    }
+
+    /** The first offset that has to stay on the disks, with or without those that relocating delayed records would release. */
+    public long evictionHold(boolean withDelays) {
+        return readTables(() -> tables.evictionHold(localStartOffset(), withDelays));
     }
 
     @Override
@@ -485,7 +503,7 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
     /** @throws BrokerException as {@link #checkExportable}; THROTTLED if other exports and snapshots use up the memory budget */
     public PartitionExport export() {
         checkExportable();
-        return applied.export(log());
+        return applied.export(log(), tiers());
     }
 
     // ---- the readers' view
@@ -496,7 +514,17 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
 
     @Override
     public long logStartOffset() {
+        return tiers().startOffset();
+    }
+
+    @Override
+    public long localStartOffset() {
         return log().startOffset();
+    }
+
+    @Override
+    public TierStatus tierStatus() {
+        return tiers().status();
     }
 
     @Override
@@ -525,6 +553,11 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
         return log().infos();
     }
 
+    /** What retention by size counts and deletes, oldest first. May read the disk. */
+    public List<SegmentInfo> retainedParts() {
+        return tables.extents().remoteBytes() == 0 ? segments() : readTables(tiers()::retainedParts);
+    }
+
     @Override
     public PartitionConfig config() {
         return config;
@@ -532,7 +565,7 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
 
     @Override
     public Slice read(long offset, int bytesMax) {
-        return log().reader().read(offset, bytesMax);
+        return tiers().read(offset, bytesMax);
     }
 
     @Override
@@ -543,17 +576,17 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
 
     @Override
     public boolean readsFromMemory(long offset) {
-        return offset >= tables.transactions().abortedEnd() && log().reader().readsFromMemory(offset);
+        return offset >= Math.max(localStartOffset(), tables.transactions().abortedEnd()) && log().reader().readsFromMemory(offset);
     }
 
     @Override
     public RecordBatch readNested(long offset, int position, int length) {
-        return log().reader().readNested(offset, position, length);
+        return tiers().readNested(offset, position, length);
     }
 
     @Override
     public Optional<TimestampOffset> offsetForTimestamp(long timestampMs) {
-        return log().reader().find(timestampMs);
+        return tiers().find(timestampMs);
     }
 
     @Override
@@ -589,6 +622,12 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
     @Override
     public Runnable onHighWatermark(LongConsumer newListener) {
         return events.onHighWatermark(newListener);
+    }
+
+    public TieredLog tiers() {
+        TieredLog open = tiers;
+        Invariant.check(open != null, "group %s: not open", group);
+        return Objects.requireNonNull(open);
     }
 
     private SegmentedLog log() {

@@ -1,5 +1,7 @@
 package io.gq.partition.machine;
 
+import io.gq.partition.table.Rows;
+import io.gq.partition.state.tier.ExtentTable;
 import io.gq.core.Feature;
 import io.gq.core.GroupId;
 import io.gq.core.UnsupportedVersionException;
@@ -70,6 +72,7 @@ final class PartitionTables {
     private final IdTable ids;
     private final HalfMessageTable halfMessages;
     private final RouteTable routes;
+    private final ExtentTable extents;
     private final List<FeatureTable> features;
     private final List<PartitionTable> all = new ArrayList<>();
     private volatile boolean upgraded;
@@ -104,6 +107,7 @@ final class PartitionTables {
         ids = new IdTable(rows, jobs);
         halfMessages = new HalfMessageTable(rows);
         routes = new RouteTable(rows);
+        extents = new ExtentTable(rows);
         // Every version must trim the tables in this order.
         features = List.of(queues, delays, halfMessages, contents, ids, transactions, routes);
         for (PartitionTable table : more) {
@@ -156,6 +160,9 @@ final class PartitionTables {
     RouteTable routes() {
         return routes;
     }
+
+    ExtentTable extents() {
+ return extents; }
 
     KnownIds contents() {
         return upgraded ? ids : contents;
@@ -223,7 +230,9 @@ final class PartitionTables {
         List<Row> own = Stream.of(ASSIGNMENT, CLEAN_TO, METADATA_VERSION, LEVEL)
                 .flatMap(key -> rows.scan(key, 1).stream())
                 .toList();
-        rows.deleteRange(new byte[0], new byte[] {(byte) 0xff});
+        byte[] catalogue = RowPrefix.EXTENTS.key();
+        rows.deleteRange(new byte[0], catalogue);
+        rows.deleteRange(Rows.after(catalogue), new byte[] {(byte) 0xff});
         own.forEach(row -> rows.put(row.key(), row.value()));
         reload();
     }
@@ -239,6 +248,18 @@ final class PartitionTables {
                 .filter(selected)
                 .mapToLong(table -> table.firstHeldOffset().orElse(Long.MAX_VALUE))
                 .reduce(Long.MAX_VALUE, Math::min);
+    }
+
+    /**
+     * Returns the first offset that has to stay on the disks. A queue or a route that is reading evicted records holds nothing until it has
+     * caught up: it depends on the store anyway, and a long replay would fill the disks.
+     */
+    long evictionHold(long localStart, boolean withDelays) {
+        long readers = Math.min(queues.firstHeldFrom(localStart), routes.firstHeldFrom(localStart));
+        return Math.min(
+                readers,
+                firstHeldOffset(table -> !(table instanceof QueueTable || table instanceof RouteTable)
+                        && (withDelays || !(table instanceof DelayTable))));
     }
 
     /** Returns the first offset that each kind of feature holds. */
@@ -283,6 +304,7 @@ final class PartitionTables {
         byte[] versioned = rows.get(METADATA_VERSION);
         metadataVersion = versioned == null ? PartitionCommand.UNVERSIONED : new Decoder(versioned).i64();
         loadState = LoadState.read(rows);
+        extents.reload();
         if (!loadState.partial()) { // otherwise the tables stay empty until their last row has arrived
             features.forEach(FeatureTable::reload);
         }

@@ -16,6 +16,12 @@ public interface PartitionView {
     /** The first offset that can be read. */
     long logStartOffset();
 
+    /** The first offset on this disk. Records between the log start and this offset are only in the object store. */
+    long localStartOffset();
+
+    /** Reads no disk. */
+    TierStatus tierStatus();
+
     /** The offset after the last committed record. */
     long highWatermark();
 
@@ -42,6 +48,7 @@ public interface PartitionView {
      * @param bytesMax the batches' bytes together; at least one batch is returned where one is committed, however large
      * @throws io.gq.core.BrokerException OFFSET_OUT_OF_RANGE below the log start or above the log end; REPLICA_DAMAGED,
      *     STORAGE_ERROR. From the high watermark to the log end the answer is empty
+     * @throws io.gq.partition.tier.NotLocalException below the local start, until the records are in the cache
      */
     Slice read(long offset, int bytesMax);
 
@@ -58,7 +65,7 @@ public interface PartitionView {
      */
     RecordBatch readNested(long offset, int position, int length);
 
-    /** The first committed record, at or after the log start, whose timestamp is at least {@code timestampMs}. */
+    /** The first committed record, at or after the log start, whose timestamp is at least {@code timestampMs}. Fails like {@link #read}. */
     Optional<TimestampOffset> offsetForTimestamp(long timestampMs);
 
     /** Reads everything that is committed and checks every batch's CRC; slow. The log start must not move meanwhile. */

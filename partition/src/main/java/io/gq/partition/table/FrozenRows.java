@@ -1,5 +1,6 @@
 package io.gq.partition.table;
 
+import java.util.function.Predicate;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -52,16 +53,15 @@ public final class FrozenRows implements Iterator<Row>, AutoCloseable {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     public record Page(ByteBuffer rows, byte[] nextKey) {}
 
-    /** Reads the rows from a key on, until they reach {@code bytesMax}. Does not move the iterator. */
-    public Page page(byte[] from, int bytesMax) {
+    /** Reads the wanted rows from a key on, until they reach {@code bytesMax}. Does not move the iterator. */
+    public Page page(byte[] from, int bytesMax, Predicate<Row> wanted) {
         FrozenRows rest = new FrozenRows(source, () -> {});
         rest.position = from;
         List<Row> rows = new ArrayList<>();
         int bytes = 0;
         while (bytes < bytesMax && rest.hasNext()) {
             Row row = rest.next();
-            rows.add(row);
-            bytes += RowFrames.sizeOf(row);
+            if (wanted.test(row)) { rows.add(row); bytes += RowFrames.sizeOf(row); }
         }
         return new Page(
                 RowFrames.encode(rows, bytes), rest.hasNext() ? rest.next().key() : Keys.START);

@@ -12,6 +12,7 @@ public enum RowPrefix {
     CLEANUP('C', Owner.RAFT_GROUP),
     LEVEL('L', Owner.RAFT_GROUP),
     LOAD('O', Owner.RAFT_GROUP),
+    EXTENTS('E', Owner.RAFT_GROUP),
     QUEUE_HEADS('Q', Owner.QUEUES),
     QUEUE_ROWS('q', Owner.QUEUES),
     DELAY_BATCHES('D', Owner.DELAYS),

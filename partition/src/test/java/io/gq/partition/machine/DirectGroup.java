@@ -1,5 +1,6 @@
 package io.gq.partition.machine;
 
+import java.util.function.Consumer;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.GroupId;
@@ -48,7 +49,10 @@ final class DirectGroup implements ReplicatedGroup {
     final Deque<CompletableFuture<Outcome>> unapplied = new ArrayDeque<>();
     final List<PartitionCommand> proposed = new ArrayList<>();
     final List<String> troubles = new ArrayList<>();
-    long term = 1;
+    /** Takes effect when the machine is next opened. */
+ Consumer<PartitionStateMachine> beforeOpen = unopened -> {};
+
+ long term = 1;
     boolean leading;
     boolean applyAtOnce = true;
     CompletableFuture<Void> barrier = CompletableFuture.completedFuture(null);
@@ -97,8 +101,8 @@ final class DirectGroup implements ReplicatedGroup {
                     }
                 },
                 tables);
-        try {
-            LogPosition position = machine.open(new LogTail(0, log.size(), log));
+        beforeOpen.accept(machine);
+ try { LogPosition position = machine.open(new LogTail(0, log.size(), log));
             for (Entry entry : log) {
                 if (entry.index() > position.index()) {
                     machine.apply(entry);

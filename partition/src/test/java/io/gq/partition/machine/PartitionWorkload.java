@@ -104,7 +104,9 @@ class PartitionWorkload implements SimulatedGroup.Workload {
         return replicas.get(replica).appender;
     }
 
-    int acknowledged() {
+    ClockAgreement agreed() { return agreed; }
+
+ int acknowledged() {
         return acknowledged;
     }
 
@@ -191,11 +193,15 @@ class PartitionWorkload implements SimulatedGroup.Workload {
     private void read(PartitionStateMachine machine, RandomGenerator random) {
         long start = machine.logStartOffset();
         long offset = start + random.nextLong(machine.highWatermark() - start + 1);
-        Slice slice = machine.read(offset, random.nextInt(800));
+        Slice slice = read(machine, offset, random.nextInt(800));
         if (offset < slice.highWatermark()) {
             assertThat(slice.batches().remaining()).isPositive();
         }
         remember(slice);
+    }
+
+    Slice read(PartitionStateMachine machine, long offset, int bytesMax) {
+        return machine.read(offset, bytesMax);
     }
 
     /** What is committed at an offset stays there for ever, on every replica. */
@@ -232,7 +238,7 @@ class PartitionWorkload implements SimulatedGroup.Workload {
         Map<Long, Long> plain = new HashMap<>();
         long offset = machine.logStartOffset();
         while (offset < machine.highWatermark()) {
-            Slice slice = machine.read(offset, 1000);
+            Slice slice = read(machine, offset, 1000);
             remember(slice);
             for (RecordBatch batch : RecordBatches.in(slice.batches())) {
                 if (batch.hasProducerId()) {

@@ -1,5 +1,6 @@
 package io.gq.partition.leader.delay;
 
+import org.junit.jupiter.api.Named;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.record.BatchHeaders;
@@ -54,7 +55,7 @@ public record WaitingRecords(PartitionView log, DelayTable table) {
 
     /** Level 2 has no index by offset, so this reads the batch's due times from the log. */
     private Optional<Delayed> findLevel2(long offset) {
-        if (offset < log.logStartOffset() || offset >= log.highWatermark()) {
+        if (offset < log.localStartOffset() || offset >= log.highWatermark()) {
             return Optional.empty();
         }
         RecordBatch batch = RecordBatch.at(log.read(offset, 1).batches(), 0);

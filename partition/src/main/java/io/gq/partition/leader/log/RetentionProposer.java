@@ -55,7 +55,7 @@ public final class RetentionProposer {
         if (now.isPresent()) {
             long nowMs = now.getAsLong();
             noteTime(agreed, nowMs);
-            tooOldEnd = tooOldEnd(config.retention(), nowMs);
+            tooOldEnd = machine.appendTimes().endOfExpired(config.retention(), machine.logStartOffset(), nowMs);
             producersBeforeMs =
                     machine.producers().expiryOf(machine.appendTimes().endOfOlder(config.producerExpiryMs(), nowMs));
         }
@@ -65,7 +65,7 @@ public final class RetentionProposer {
         OptionalLong start = kept(
                 config.retention()
                         .newStartOffset(
-                                machine.segments(), machine.logStartOffset(), machine.highWatermark(), tooOldEnd),
+                                machine.retainedParts(), machine.logStartOffset(), machine.highWatermark(), tooOldEnd),
                 relocate);
         if (start.isEmpty() && !machine.producers().anyBefore(producersBeforeMs)) {
             return Optional.empty();
@@ -86,7 +86,7 @@ public final class RetentionProposer {
 
     private void noteTime(ClockAgreement agreed, long nowMs) {
         machine.appendTimes().note(machine.highWatermark(), nowMs, agreed.setForwardMs());
-        sealByAge(machine.config().retention().segmentMsMax(), nowMs);
+        sealByAge(machine.config().segmentMsMax(), nowMs);
     }
 
     /** On the leader, logs a trim that deletes nothing, so that replicas reject every later cleanup that was planned under older settings. */
@@ -120,17 +120,6 @@ public final class RetentionProposer {
                 machine.beginSegment();
             }
         }
-    }
-
-    /** Each trim is an entry, so records go once the oldest are a part of the retention late. */
-    private long tooOldEnd(RetentionPolicy retention, long nowMs) {
-        if (retention.retentionMs() == RetentionPolicy.UNLIMITED) {
-            return 0;
-        }
-        long lateEnd = machine.appendTimes().endOfOlder(retention.retentionMs(), nowMs - retention.segmentMsMax());
-        return lateEnd > machine.logStartOffset()
-                ? machine.appendTimes().endOfOlder(retention.retentionMs(), nowMs)
-                : 0;
     }
 
     /** Proposes that records below the offset go, whatever their age. */

@@ -1,5 +1,6 @@
 package io.gq.partition.leader.queue;
 
+import io.gq.partition.tier.NotLocalException;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.record.Record;
@@ -56,7 +57,7 @@ final class Backlog {
                 return null;
             }
             long delivered = Math.max(queue.machine().logStartOffset(), ids.nextDelivered(queue.id(), from));
-            ByteBuffer batches = delivered > from ? null : draft.log.from(from, Math.min(bytesMax, READ_BYTES));
+            ByteBuffer batches = delivered > from ? null : read(from, Math.min(bytesMax, READ_BYTES));
             if (batches == null) {
                 draft.add(QueueStep.Enter.skip(from, Math.min(delivered, draft.endOffset)));
             } else if (!batches.hasRemaining()) {
@@ -79,6 +80,15 @@ final class Backlog {
             }
         }
         return null;
+    }
+
+    private ByteBuffer read(long from, int bytesMax) {
+        try {
+            return draft.log.from(from, bytesMax);
+        } catch (NotLocalException e) {
+            draft.wakeAfter(e);
+            return ByteBuffer.allocate(0);
+        }
     }
 
     /** An undecodable batch is one dead letter, at its last offset. Its header's count is not to be trusted, so it creates no other row. */

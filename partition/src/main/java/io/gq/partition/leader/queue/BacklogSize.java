@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /**
  * Counts the deliverable records that a queue has not reached. The tables know about duplicates, delays and aborted transactions, but
  * not about the gaps in a compacted or loaded log. The leader finds those by reading ahead, so until it has, the count is too high.
- * Thread-safe.
+ * It does not look for them in the object store. Thread-safe.
  */
 final class BacklogSize {
 
@@ -83,7 +83,7 @@ final class BacklogSize {
         try {
             gaps.headMap(next, true).clear();
             gapCount = gaps.size();
-            scannedTo = Math.max(Math.max(next, scannedTo), machine.logStartOffset());
+            scannedTo = Math.max(Math.max(next, scannedTo), machine.localStartOffset());
             for (int left = SCAN_BYTES; left > 0 && scannedTo < endOfGaps(); ) {
                 ByteBuffer batches = machine.read(scannedTo, left).batches();
                 left = batches.hasRemaining() ? left - batches.remaining() : 0;
@@ -96,7 +96,7 @@ final class BacklogSize {
 
     /** Spares an ordinary backlog the scan. More offsets than bytes indicate a false record count that is already stored. */
     private long endOfGaps() {
-        boolean anywhere = machine.loadState().complete() || scanEnd - machine.logStartOffset() > machine.bytes();
+        boolean anywhere = machine.loadState().complete() || scanEnd - machine.localStartOffset() > machine.bytes();
         return Math.min(machine.lastStableOffset(), Math.max(machine.cleanTo(), anywhere ? scanEnd : 0));
     }
 

@@ -101,7 +101,7 @@ final class BatchCache {
         return !batch.control() && batch.recordsCount() > 0;
     }
 
-    /** Returns consecutive batches, starting with the one that holds the offset; empty if the log cannot serve it now. */
+    /** Returns consecutive batches, starting with the one that holds the offset; empty if the log cannot serve it now. A {@link NotLocalException} is passed on, because null and empty also mean that there is no record. */
     ByteBuffer from(long offset, int bytesMax) {
         if (tail != null && offset >= tail.baseOffset()) {
             if (!chunk.hasRemaining()

@@ -1,5 +1,6 @@
 package io.gq.partition.leader.queue;
 
+import io.gq.partition.tier.NotLocalException;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.service.LargeCharge;
@@ -152,6 +153,11 @@ final class EntryDraft {
             unapplied.addAll(steps);
             throw e;
         }
+    }
+
+    /** Lets the workers try again once the records are loaded. */
+    void wakeAfter(NotLocalException load) {
+        queue.loads().await(load);
     }
 
     /** Called once no more steps are added, whether or not the entry is proposed. */

@@ -1,5 +1,6 @@
 package io.gq.partition.leader.queue;
 
+import io.gq.partition.tier.NotLocalException;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.queue.Leased;
@@ -292,7 +293,7 @@ final class EntryPipeline {
         return responders;
     }
 
-    private static <T> void draft(
+    private <T> void draft(
             Submitted<T> submitted,
             EntryDraft draft,
             List<BiConsumer<@Nullable QueueResult, @Nullable Throwable>> responders) {
@@ -311,6 +312,8 @@ final class EntryPipeline {
                     response.complete(respond.apply(result));
                 }
             });
+        } catch (NotLocalException e) {
+            e.whenLoaded(() -> resubmit(submitted));
         } catch (BrokerException e) {
             response.completeExceptionally(e);
         } catch (RuntimeException e) {
@@ -323,6 +326,16 @@ final class EntryPipeline {
             response.completeExceptionally(
                     new BrokerException(ErrorCode.NOT_READY, "The queue could not process the request; retry it.", e));
         }
+    }
+
+    private <T> void resubmit(Submitted<T> submitted) {
+        var unused = submit(submitted.task()).whenComplete((result, failure) -> {
+            if (failure == null) {
+                submitted.response().complete(result);
+            } else {
+                submitted.response().completeExceptionally(failure);
+            }
+        });
     }
 
     private CompletableFuture<QueueResult> propose(EntryDraft draft) {

@@ -1,5 +1,6 @@
 package io.gq.partition.leader.queue;
 
+import io.gq.partition.tier.NotLocalException;
 import io.gq.core.queue.LeaseRequest;
 import io.gq.core.queue.Leased;
 import io.gq.core.record.RecordBatch;
@@ -58,7 +59,11 @@ final class LeaseTask {
     static QueueTask<List<Leased>> of(LeaseRequest request) {
         return draft -> {
             LeaseTask task = new LeaseTask(draft, request);
-            task.choose();
+            try {
+                task.choose();
+            } catch (NotLocalException e) {
+                draft.wakeAfter(e); // every read precedes its step, so what was chosen until then is complete
+            }
             return task::granted;
         };
     }

@@ -30,7 +30,7 @@ record QueueContext(
         VerifiedBatches verified,
         RouteTurns turns,
         BacklogSize backlog,
-        LargeBatchGate largeBatches) {
+        LargeBatchGate largeBatches, AwaitedLoad loads) {
 
     QueueLayout layout() {
         KeyLimits keys = new KeyLimits(

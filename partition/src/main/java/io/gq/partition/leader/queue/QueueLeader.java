@@ -1,5 +1,6 @@
 package io.gq.partition.leader.queue;
 
+import io.gq.partition.tier.NotLocalException;
 import io.gq.core.BrokerException;
 import io.gq.core.QueueId;
 import io.gq.core.backup.PauseGate;
@@ -61,6 +62,7 @@ public final class QueueLeader {
     private final BatchLedger batches;
     private final BacklogSize backlogSize;
     private final LargeBatchGate largeBatches;
+    private final AwaitedLoad loads;
     private final VerifiedBatches verified = new VerifiedBatches();
     private final RouteTurns turns = new RouteTurns();
     private final DeliveryStats stats = new DeliveryStats();
@@ -117,8 +119,9 @@ public final class QueueLeader {
         this.outside = outside;
         this.backlogSize = new BacklogSize(machine);
         this.largeBatches = new LargeBatchGate(outside.fetchBudget(), outside.reads(), this::wake);
-        this.throttle = new FixedShare(policy.limits(), partition, partitions);
-        this.startMs = machine.queues().read(id, queue -> queue.head().timeMs()).orElse(0L);
+        this.loads = new AwaitedLoad(outside.reads(), this::wake);
+ this.throttle = new FixedShare(policy.limits(), partition, partitions);
+ this.startMs = machine.queues().read(id, queue -> queue.head().timeMs()).orElse(0L);
         this.startNs = outside.nanoTime().getAsLong();
         LeaderContext leader = new LeaderContext(machine, group, outside.clock());
         this.pipeline = new EntryPipeline(leader, outside, this::newDraft, this::applied, this::wake);
@@ -434,8 +437,10 @@ public final class QueueLeader {
                         ? null
                         : new Oldest(offset, batch.delayed() ? batch.baseTimestamp() : batch.maxTimestamp());
             }
-        } catch (BrokerException e) {
-            oldest = null; // trimmed or closed meanwhile
+        } catch (NotLocalException e) {
+ // The previous age stands until the next check.
+ } catch (BrokerException e) {
+ oldest = null; // trimmed or closed meanwhile
         }
     }
 
@@ -457,8 +462,7 @@ public final class QueueLeader {
                 uncommitted,
                 verified,
                 turns,
-                backlogSize,
-                largeBatches);
+                backlogSize, largeBatches, loads);
     }
 
     private long logTimeMs() {

@@ -8,7 +8,7 @@ import java.util.function.Function;
 interface QueueTask<T> {
 
     /**
-     * Adds the steps; called at most once.
+     * Adds the steps. It is called again only after it has thrown a {@link NotLocalException}, once the records are loaded.
      *
      * @return builds the response from the entry's result, which is empty if the task added no step
      */

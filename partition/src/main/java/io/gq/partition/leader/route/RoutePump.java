@@ -2,6 +2,7 @@ package io.gq.partition.leader.route;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.gq.partition.tier.NotLocalException;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;
@@ -195,6 +196,10 @@ public final class RoutePump implements AutoCloseable {
     }
 
     private void failed(Throwable cause) {
+        if (cause instanceof NotLocalException load) {
+            load.whenLoaded(() -> succeeded(true));
+            return;
+        }
         int count;
         synchronized (this) {
             state = State.BACKOFF;

@@ -1,5 +1,6 @@
 package io.gq.partition.machine.command;
 
+import io.gq.partition.state.tier.TierCommand;
 import io.gq.core.UnsupportedVersionException;
 import io.gq.partition.machine.command.AppendCodec.Sections;
 import io.gq.partition.state.content.IdCommand;
@@ -40,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  *   From feature level 4:
  *   TRIM_VERSIONED (70): timestampMs i64, startOffset i64, producersBeforeMs i64, guarded u8, metadataVersion i64, then zeros
  *   COMPACT_VERSIONED (71): timestampMs i64, cleanTo i64, metadataVersion i64, then zeros
+ *   TIER (80): timestampMs i64, {@link TierCommand}, then zeros
  * </pre>
  */
 public final class CommandCodec {
@@ -74,7 +76,8 @@ public final class CommandCodec {
         APPEND_ROUTED(51, Sections.ROUTED, false),
         APPEND_ROUTED_INLINE(52, Sections.ROUTED, true),
         TRIM_VERSIONED(70, in -> padded(versionedTrim(in), in)),
-        COMPACT_VERSIONED(71, in -> padded(versionedCompact(in), in));
+        COMPACT_VERSIONED(71, in -> padded(versionedCompact(in), in)),
+        TIER(80, in -> padded(new PartitionCommand.Tier(in.getLong(), TierCommand.decode(new Decoder(in))), in));
 
         private static final Form[] ALL = values();
 
@@ -182,7 +185,8 @@ public final class CommandCodec {
             case HALF -> encode(Form.HALF, command, ((PartitionCommand.Half) command).command()::encode);
             case LOAD -> encode(Form.LOAD, command, ((PartitionCommand.Load) command).rows()::encode);
             case ROUTING -> encode(Form.ROUTING, command, ((PartitionCommand.Routing) command).command()::encode);
-            case IDS -> encode(Form.IDS, command, ((PartitionCommand.Ids) command).command()::encode);
+            case TIER -> encode(Form.TIER, command, ((PartitionCommand.Tier) command).command()::encode);
+ case IDS -> encode(Form.IDS, command, ((PartitionCommand.Ids) command).command()::encode);
         };
     }
 
@@ -227,7 +231,7 @@ public final class CommandCodec {
                 : encode(Form.QUEUE, queue, out -> QueueCommands.encode(queue.command(), out));
     }
 
-    /** A trim or a compaction, drawn out with zeros to at least so many bytes. */
+    /** Encodes a trim, a compaction or an eviction, padded with zeros to at least this size. */
     public static ByteBuffer encodePadded(PartitionCommand command, int bytes) {
         ByteBuffer encoded = encode(command);
         return ByteBuffer.allocate(Math.max(bytes, encoded.remaining()))

@@ -1,5 +1,6 @@
 package io.gq.partition.machine.command;
 
+import io.gq.partition.state.tier.TierCommand;
 import io.gq.partition.log.StoredEntry;
 import io.gq.partition.state.content.IdChanges;
 import io.gq.partition.state.content.IdCommand;
@@ -32,8 +33,8 @@ public sealed interface PartitionCommand {
         COMPACT,
         LOAD,
         HALF,
-        ROUTING
-    }
+        ROUTING,
+ TIER }
 
     /** The metadata version of a trim or compaction that does not depend on the topic's settings, or predates feature level 4. */
     long UNVERSIONED = 0;
@@ -317,6 +318,15 @@ public sealed interface PartitionCommand {
         @Override
         public Kind kind() {
             return Kind.ROUTING;
+        }
+    }
+
+    /** Changes the catalogue of extents, or the local start. */
+    record Tier(long timestampMs, TierCommand command) implements PartitionCommand {
+
+        @Override
+        public Kind kind() {
+            return Kind.TIER;
         }
     }
 }

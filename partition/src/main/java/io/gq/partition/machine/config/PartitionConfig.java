@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param deduplicationMs a batch whose content was taken within that time is not taken again; 0: it is
  * @param compaction null unless the partition is compacted
  * @param loading whether the topic is being restored, imported or mirrored
+ * @param localRetention what the leader keeps on the disks once it is uploaded; null unless the partition is tiered
  */
 public record PartitionConfig(
         LogConfig log,
@@ -26,7 +27,7 @@ public record PartitionConfig(
         TimestampType timestampType,
         long deduplicationMs,
         @Nullable CompactionPolicy compaction,
-        boolean loading) {
+        boolean loading, @Nullable RetentionPolicy localRetention) {
 
     /** The defaults of every setting. */
     public static final PartitionConfig DEFAULT = new PartitionConfig(
@@ -37,13 +38,17 @@ public record PartitionConfig(
             10_000,
             TimestampType.CREATE,
             0,
-            null,
-            false);
+            null, false, null);
 
     public PartitionConfig {
         atLeastOne("batchBytesMax", batchBytesMax);
         atLeastOne("producerExpiryMs", producerExpiryMs);
         atLeastOne("producersMax", producersMax);
+    }
+
+    /** How old the first record of a segment may get before the next record starts another one. */
+    public long segmentMsMax() {
+        return Math.min(retention.segmentMsMax(), localRetention == null ? Long.MAX_VALUE : localRetention.segmentMsMax());
     }
 
     private static void atLeastOne(String name, long value) {

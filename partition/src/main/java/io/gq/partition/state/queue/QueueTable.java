@@ -211,6 +211,16 @@ public final class QueueTable implements FeatureTable {
         }
     }
 
+    /** Like {@link #firstHeldOffset}, among the queues that need nothing below the offset; {@code Long.MAX_VALUE} if there are none. */
+    public long firstHeldFrom(long offset) {
+        synchronized (partitionRows) {
+            return queues.values().stream()
+                    .mapToLong(QueueState::firstUnsettled)
+                    .filter(first -> first >= offset)
+                    .reduce(Long.MAX_VALUE, Math::min);
+        }
+    }
+
     public Set<QueueId> ids() {
         synchronized (partitionRows) {
             return Set.copyOf(queues.keySet());

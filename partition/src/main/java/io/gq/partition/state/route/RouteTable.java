@@ -193,6 +193,14 @@ public final class RouteTable implements FeatureTable {
         return cursors.values().stream().mapToLong(Cursor::offset).min();
     }
 
+    /** Like {@link #firstHeldOffset}, among the routes that need nothing below the offset; {@code Long.MAX_VALUE} if there are none. */
+    public long firstHeldFrom(long offset) {
+        return cursors.values().stream()
+                .mapToLong(Cursor::offset)
+                .filter(first -> first >= offset)
+                .reduce(Long.MAX_VALUE, Math::min);
+    }
+
     private static RouteId routeOf(Row row) {
         return new RouteId(new Decoder(row.key(), CURSORS.length).uuid());
     }

@@ -17,6 +17,7 @@ public final class ConfigBuilder {
     private long deduplicationMs;
     private @Nullable CompactionPolicy compaction;
     private boolean loading;
+    private @Nullable RetentionPolicy localRetention;
 
     public static AppenderConfig inlining(int inlineBytesMax) {
         AppenderConfig base = AppenderConfig.DEFAULT;
@@ -39,6 +40,7 @@ public final class ConfigBuilder {
         deduplicationMs = base.deduplicationMs();
         compaction = base.compaction();
         loading = base.loading();
+ localRetention = base.localRetention();
     }
 
     public ConfigBuilder log(LogConfig value) {
@@ -82,6 +84,11 @@ public final class ConfigBuilder {
         return this;
     }
 
+    public ConfigBuilder localRetention(@Nullable RetentionPolicy value) {
+        localRetention = value;
+        return this;
+    }
+
     public PartitionConfig build() {
         return new PartitionConfig(
                 log,
@@ -92,6 +99,6 @@ public final class ConfigBuilder {
                 timestampType,
                 deduplicationMs,
                 compaction,
-                loading);
+                loading, localRetention);
     }
 }

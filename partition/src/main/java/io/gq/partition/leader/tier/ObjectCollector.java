@@ -1,0 +1,63 @@
+package io.gq.partition.leader.tier;
+
+import io.gq.partition.machine.TieredLog;
+import io.gq.partition.state.tier.TierCommand;
+import io.gq.partition.machine.command.PartitionCommand;
+import java.util.List;
+import io.gq.partition.leader.LeaderContext;
+import io.gq.partition.tier.Extent;
+import java.util.concurrent.Executor;
+import java.util.concurrent.CompletableFuture;
+
+/** Deletes the objects that a partition no longer needs, for one term. Thread-safe. */
+record ObjectCollector(LeaderContext leader, long term, Executor executor) {
+
+    /** Lets other partitions have a turn, and bounds what a new leader repeats. */
+    private static final int EXTENTS_MAX = 100;
+
+    /** Whether an extent ends at or below the offset. May read the disk. */
+    boolean hasExtentsBelow(long offset) {
+        return !below(offset, 1).isEmpty();
+    }
+
+    private List<Extent> below(long offset, int max) {
+        return leader.machine().tiers().catalogue().from(0, max).stream()
+                .filter(extent -> extent.endOffset() <= offset)
+                .toList();
+    }
+
+    /** Deletes the first objects that end at or below the offset, which the log start has passed, and then their rows. */
+    CompletableFuture<?> deleteExpired(long offset) {
+        return CompletableFuture.supplyAsync(
+                        () -> {
+                            long end = 0;
+                            for (Extent extent : below(offset, EXTENTS_MAX)) {
+                                leader.machine().tiers().objects().delete(extent.name());
+                                end = extent.endOffset();
+                            }
+                            return new TierCommand.Deleted(end);
+                        },
+                        executor)
+                .thenCompose(deleted -> leader.propose(timeMs -> new PartitionCommand.Tier(timeMs, deleted)));
+    }
+
+    /**
+     * Deletes what earlier leaders uploaded but did not catalogue. This replica has applied every entry of their terms, and no later entry
+     * can add their extents, so the result does not depend on a clock or on whether it is still the only leader.
+     */
+    CompletableFuture<?> sweep() {
+        return CompletableFuture.runAsync(
+                () -> {
+                    TieredLog log = leader.machine().tiers();
+                    log.objects().list((name, bytes) -> {
+                        // The term is checked last, because a replica that was closed and deleted has no rows.
+                        if (name.term() < term
+                                && !log.catalogue().contains(name)
+                                && leader.machine().leaderTerm() == term) {
+                            log.objects().delete(name);
+                        }
+                    });
+                },
+                executor);
+    }
+}

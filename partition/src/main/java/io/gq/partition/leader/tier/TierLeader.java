@@ -1,0 +1,150 @@
+package io.gq.partition.leader.tier;
+
+import java.util.function.Supplier;
+import io.gq.partition.log.RetentionPolicy;
+import java.util.random.RandomGenerator;
+import io.gq.partition.machine.PartitionStateMachine;
+import io.gq.partition.machine.config.PartitionConfig;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+import java.util.function.LongConsumer;
+import io.gq.partition.leader.LeaderContext;
+import java.util.concurrent.Executor;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Moves a partition's records to the object store and off the disks, and deletes the objects that retention has passed. Created for each
+ * term, and used by one thread at a time, which may wait for the disk.
+ */
+public final class TierLeader {
+
+    private static final long SWEEP_INTERVAL_MS = Duration.ofDays(1).toMillis();
+
+    /** How much space the disks of the partition's replicas have left. */
+    public enum Disks {
+        ROOMY,
+        /** Everything that is uploaded is evicted. */
+        NEARLY_FULL,
+        /** Writes are rejected, so the remaining records are uploaded too, however few they are. */
+        FULL
+    }
+
+    
+
+    /**
+     * @param uploads shared by the whole broker; each of its tasks holds an extent in memory
+     * @param deletions runs tasks that wait for the store
+     * @param deletionDelay how long an object outlives its records, for lagging replicas and running backups
+     * @param commandBytes the size to which an eviction is padded, as {@link RetentionProposer} explains for a trim
+     */
+    public record Outside(
+            StoreQueue uploads, Executor deletions, RandomGenerator random, int extentBytes, Duration deletionDelay, int commandBytes) {}
+
+    private final PartitionStateMachine machine;
+    private final Outside outside;
+    private final Uploader uploader;
+    private final Eviction eviction;
+    private final ObjectCollector collector;
+    private final Activity uploading;
+    private final Activity evicting;
+    private final Activity deleting;
+
+    /** The log start as it was at {@link #observedMs}, and one that is older than the deletion delay. */
+    private long observedStart;
+
+    private long expiredStart;
+    private long observedMs = -1;
+    private long firstRunMs = -1;
+    private volatile long sweptMs = -1;
+
+    /**
+     * @param relocate receives the offset up to which records could be evicted but for delayed ones
+     * @param wake requests another {@link #run}
+     */
+    public TierLeader(LeaderContext leader, long term, Outside outside, LongConsumer relocate, Runnable wake) {
+        this.machine = leader.machine();
+        this.outside = outside;
+        this.uploader = new Uploader(leader, term, outside);
+        this.eviction = new Eviction(leader, outside.commandBytes(), relocate);
+        this.collector = new ObjectCollector(leader, term, outside.deletions());
+        this.uploading = new Activity("upload", machine.group(), wake);
+        this.evicting = new Activity("evict", machine.group(), wake);
+        this.deleting = new Activity("delete", machine.group(), wake);
+    }
+
+    /**
+     * Starts the work that is due.
+     *
+     * @param nowMs a monotonic time that is never negative
+     * @param agreedMs the wall time by which ages are counted; empty while the brokers' clocks disagree
+     */
+    public void run(long nowMs, OptionalLong agreedMs, Disks disks) {
+        
+        PartitionConfig config = machine.config();
+        RetentionPolicy local = config.localRetention();
+        long target = local == null ? 0 : eviction.target(local, agreedMs);
+        if (uploading.isReady(nowMs)) {
+            uploading.start(
+                    uploader.hasUnfinishedUpload()
+                            ? uploader.finish()
+                            : upload(config, disks == Disks.FULL ? Long.MAX_VALUE : target));
+        }
+        if (evicting.isReady(nowMs)) {
+            // Loaded records are history already, and they do not age until the topic opens.
+            boolean early = local != null && (disks != Disks.ROOMY || machine.loading());
+            evicting.start(eviction.evict(early ? Long.MAX_VALUE : target));
+        }
+        observeStart(nowMs, outside.deletionDelay().toMillis());
+        if (deleting.isReady(nowMs)) {
+            deleting.start(delete(nowMs, outside.deletionDelay().toMillis()));
+        }
+    }
+
+    /** Waits for a full extent, unless a record below {@code dueEnd} is not uploaded. */
+    private @Nullable CompletableFuture<?> upload(PartitionConfig config, long dueEnd) {
+        long from = machine.tierStatus().uploadedEndOffset();
+        long to = machine.lastStableOffset();
+        if (config.localRetention() == null || hasCompactedPart() || from >= to) {
+            return null;
+        }
+        // Retention by size deletes whole extents.
+        int bytesMax = (int) config.retention().segmentBytesMax(outside.extentBytes());
+        return from < dueEnd || machine.tiers().estimateBytes(from, to) >= bytesMax ? uploader.upload(bytesMax) : null;
+    }
+
+    /** Replicas differ in such a part, and a copy that is made while it is cleaned could keep a value without its tombstone. */
+    private boolean hasCompactedPart() {
+        return machine.cleanTo() > machine.logStartOffset();
+    }
+
+    private void observeStart(long nowMs, long delayMs) {
+        if (observedMs >= 0 && nowMs - observedMs >= delayMs) {
+            expiredStart = observedStart;
+            observedMs = -1;
+        }
+        long start = machine.logStartOffset();
+        if (observedMs < 0 && start > expiredStart) {
+            observedStart = start;
+            observedMs = nowMs;
+        }
+    }
+
+    private @Nullable CompletableFuture<?> delete(long nowMs, long delayMs) {
+        firstRunMs = firstRunMs < 0 ? nowMs : firstRunMs;
+        if (collector.hasExtentsBelow(expiredStart)) {
+            return collector.deleteExpired(expiredStart);
+        }
+        // The first sweep waits for the uploads that the previous leader had in flight.
+        boolean due = sweptMs < 0 ? nowMs - firstRunMs >= delayMs : nowMs - sweptMs >= SWEEP_INTERVAL_MS;
+        return due ? collector.sweep().thenRun(() -> sweptMs = nowMs) : null;
+    }
+
+    /** Why the partition uploads or deletes nothing; empty if it works. */
+    public String failure() {
+        if (machine.config().localRetention() != null && hasCompactedPart()) {
+            return "Uploads start once retention has deleted the compacted records below offset " + machine.cleanTo() + ".";
+        }
+        return uploading.failure().isEmpty() ? deleting.failure() : uploading.failure();
+    }
+}

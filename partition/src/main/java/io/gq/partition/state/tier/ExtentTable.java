@@ -1,0 +1,157 @@
+package io.gq.partition.state.tier;
+
+import io.gq.partition.table.Rows;
+import io.gq.partition.table.RowPrefix;
+import io.gq.partition.table.Row;
+import java.util.List;
+import io.gq.partition.tier.ExtentName;
+import io.gq.partition.tier.Extent;
+import io.gq.partition.table.Encoder;
+import io.gq.partition.table.Decoder;
+
+/**
+ * The catalogue of a partition's extents. Any thread may read; the caller of a changing method holds the monitor of the rows.
+ *
+ * <pre>
+ *   log start          local start        uploaded end      high watermark
+ *       |-- store only --|---- store and disks ----|-- disks only --|
+ *
+ *   E 0                  {@link Head}
+ *   E 1 endOffset i64    bytes of all earlier extents i64, {@link Extent}
+ * </pre>
+ */
+public final class ExtentTable {
+
+    private static final long NOTHING_EVICTED = Long.MAX_VALUE;
+    private static final byte[] HEAD = RowPrefix.EXTENTS.key(0);
+    private static final byte[] EXTENTS = RowPrefix.EXTENTS.key(1);
+    private static final byte[] END = Rows.after(EXTENTS);
+
+    /**
+     * @param evictedFrom the log start, if that is below the local start
+     * @param uploadedBytes of all extents that were ever added
+     * @param expiredBytes of those that the log start has passed
+     * @param maxTimestampMs of all extents that were ever added
+     */
+    private record Head(long evictedFrom, long uploadedEnd, long uploadedBytes, long expiredBytes, long maxTimestampMs) {
+
+        static final Head EMPTY = new Head(NOTHING_EVICTED, 0, 0, 0, Long.MIN_VALUE);
+
+        Head withStart(long from, long expired) {
+            return new Head(from, uploadedEnd, uploadedBytes, expired, maxTimestampMs);
+        }
+    }
+
+    private final Rows rows;
+    private volatile Head head = Head.EMPTY;
+
+    public ExtentTable(Rows rows) {
+        this.rows = rows;
+    }
+
+    /** Rereads the head, after the rows were loaded or replaced. */
+    public void reload() {
+        byte[] row = rows.get(HEAD);
+        if (row == null) {
+            head = Head.EMPTY;
+        } else {
+            Decoder in = new Decoder(row);
+            head = new Head(in.i64(), in.i64(), in.i64(), in.i64(), in.i64());
+        }
+    }
+
+    private void save(Head next) {
+        rows.put(
+                HEAD,
+                new Encoder()
+                        .i64(next.evictedFrom())
+                        .i64(next.uploadedEnd())
+                        .i64(next.uploadedBytes())
+                        .i64(next.expiredBytes())
+                        .i64(next.maxTimestampMs())
+                        .toArray());
+        head = next;
+    }
+
+    /** Returns the first offset that can be read. Takes no lock; the local start has to be read before the call. */
+    public long logStart(long localStart) {
+        return Math.min(localStart, head.evictedFrom());
+    }
+
+    /** The end of the last extent that was added; 0 if there never was one. Takes no lock. */
+    public long uploadedEnd() {
+        return head.uploadedEnd();
+    }
+
+    /** The batches in the extents that the log start has not passed. Takes no lock. */
+    public long remoteBytes() {
+        Head now = head;
+        return now.uploadedBytes() - now.expiredBytes();
+    }
+
+    /** No extent has a later timestamp. Takes no lock. */
+    public long maxTimestampMs() {
+        return head.maxTimestampMs();
+    }
+
+    /** Returns the first extents that end after the offset. May read the disk. */
+    public List<Extent> from(long offset, int max) {
+        return offset >= uploadedEnd()
+                ? List.of()
+                : rows.scan(key(offset + 1), END, max).stream()
+                        .map(row -> Extent.decode(new Decoder(row.value(), Long.BYTES)))
+                        .toList();
+    }
+
+    /** May read the disk. */
+    public boolean contains(ExtentName name) {
+        return from(name.firstOffset(), 1).stream().anyMatch(extent -> extent.name().equals(name));
+    }
+
+    /** Whether the extent holds the first offset that is neither uploaded nor deleted, and overlaps no other. */
+    public boolean isContinuedBy(Extent extent, long logStart) {
+        long next = Math.max(uploadedEnd(), logStart);
+        return uploadedEnd() <= extent.firstOffset() && extent.firstOffset() <= next && next < extent.endOffset();
+    }
+
+    public void add(Extent extent) {
+        Head now = head;
+        rows.insert(
+                key(extent.endOffset()),
+                extent.encode(new Encoder().i64(now.uploadedBytes())).toArray());
+        save(new Head(
+                now.evictedFrom(),
+                extent.endOffset(),
+                now.uploadedBytes() + extent.batchBytes(),
+                now.expiredBytes(),
+                Math.max(now.maxTimestampMs(), extent.maxTimestampMs())));
+    }
+
+    /** Keeps the log start in its place. Call it before the local start moves, or a reader would take the records for deleted. */
+    public void beforeEviction(long logStart) {
+        if (head.evictedFrom() == NOTHING_EVICTED) {
+            save(head.withStart(logStart, head.expiredBytes()));
+        }
+    }
+
+    /** Moves the log start, which must not pass the local start. The extents stay until their objects are deleted. */
+    public void trim(long logStart, long localStart) {
+        if (remoteBytes() > 0) {
+            Row first = rows.first(key(logStart + 1), END);
+            save(head.withStart(
+                    logStart < localStart ? logStart : NOTHING_EVICTED,
+                    first == null ? head.uploadedBytes() : new Decoder(first.value()).i64()));
+        }
+    }
+
+    /** Drops the extents that end at or below the offset. */
+    public void drop(long offset) {
+        if (offset > 0) {
+            rows.deleteRange(EXTENTS, key(offset + 1));
+        }
+    }
+
+    private static byte[] key(long endOffset) {
+        return new Encoder(EXTENTS).i64(endOffset).toArray();
+    }
+}

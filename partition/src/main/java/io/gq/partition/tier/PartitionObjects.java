@@ -1,0 +1,104 @@
+package io.gq.partition.tier;
+
+import java.util.function.ObjLongConsumer;
+import io.gq.core.TopicId;
+import io.gq.core.objects.ObjectStore;
+import java.io.IOException;
+import io.gq.core.ErrorCode;
+import io.gq.partition.log.Crc;
+import java.nio.ByteBuffer;
+import io.gq.core.BrokerException;
+import io.gq.partition.tier.ExtentFooter.Chunk;
+
+/**
+ * The objects of one partition. Every method may wait for the store, and reports a failure as STORAGE_ERROR with the object's location.
+ * Thread-safe.
+ *
+ * @param store the cluster's part of the object store
+ */
+public record PartitionObjects(ObjectStore store, TopicId topic, int partition, TierMetrics metrics) {
+
+    /** The names of all objects of the topic start with it. */
+    public static String prefixOf(TopicId topic) {
+        return topic.value() + "/";
+    }
+
+    private String prefix() {
+        return prefixOf(topic) + partition + "/";
+    }
+
+    public String locationOf(ExtentName name) {
+        return store.locationOf(prefix() + name);
+    }
+
+    public void put(ExtentName name, ByteBuffer content) {
+        try {
+            store.put(prefix() + name, content);
+            metrics.uploaded(content.remaining());
+        } catch (IOException e) {
+            throw failed(TierMetrics.Operation.UPLOAD, "Cannot upload " + locationOf(name), e);
+        }
+    }
+
+    public void delete(ExtentName name) {
+        try {
+            store.delete(prefix() + name);
+            metrics.deleted();
+        } catch (IOException e) {
+            throw failed(TierMetrics.Operation.DELETE, "Cannot delete " + locationOf(name), e);
+        }
+    }
+
+    /** Visits the extents in the store with their sizes, in no particular order. */
+    public void list(ObjLongConsumer<ExtentName> visitor) {
+        String prefix = prefix();
+        try {
+            store.list(
+                    prefix,
+                    entry -> ExtentName.parse(entry.name().substring(prefix.length()))
+                            .ifPresent(name -> visitor.accept(name, entry.bytes())));
+        } catch (IOException e) {
+            throw failed(TierMetrics.Operation.READ, "Cannot list " + store.locationOf(prefix), e);
+        }
+    }
+
+    public ExtentFooter footer(Extent extent) {
+        byte[] footer = read(extent.name(), extent.batchBytes(), extent.footerBytes(), extent.footerCrc());
+        try {
+            return ExtentFooter.decode(footer);
+        } catch (IllegalArgumentException e) {
+            throw unusable(extent.name(), "cannot be decoded: " + e.getMessage());
+        }
+    }
+
+    public ByteBuffer batches(Extent extent, Chunk chunk) {
+        return ByteBuffer.wrap(read(extent.name(), chunk.position(), chunk.bytes(), chunk.crc()));
+    }
+
+    private byte[] read(ExtentName name, int position, int length, int crc) {
+        byte[] bytes;
+        try {
+            bytes = store.get(prefix() + name, position, length).orElseThrow(() -> unusable(name, "is missing"));
+        } catch (IOException e) {
+            throw failed(TierMetrics.Operation.READ, "Cannot read " + locationOf(name), e);
+        }
+        metrics.downloaded(bytes.length);
+        if (bytes.length != length) {
+            throw unusable(name, "is truncated: it ends before position " + (position + length));
+        }
+        if (Crc.of(ByteBuffer.wrap(bytes)) != crc) {
+            throw unusable(name, "is corrupt: the " + length + " bytes at position " + position + " fail their checksum");
+        }
+        return bytes;
+    }
+
+    private BrokerException unusable(ExtentName name, String problem) {
+        metrics.failed(TierMetrics.Operation.READ);
+        return new BrokerException(ErrorCode.STORAGE_ERROR, "The object " + locationOf(name) + " " + problem + ".");
+    }
+
+    private BrokerException failed(TierMetrics.Operation operation, String what, IOException cause) {
+        metrics.failed(operation);
+        return new BrokerException(ErrorCode.STORAGE_ERROR, what + ": " + cause.getMessage(), cause);
+    }
+}
