@@ -1,5 +1,6 @@
 package io.gq.controller;
 
+import io.gq.controller.topic.TieringControl;
 import io.gq.controller.image.ClusterImage;
 import io.gq.controller.image.ClusterImageDelta;
 import io.gq.controller.image.Decision;
@@ -66,7 +67,8 @@ final class CommandDecider {
             case RECORD_BACKUP_MS -> recordBackup(image, command.getRecordBackupMs(), timestampMs);
             case CHANGE_ROUTE -> RouteControl.decide(image, command.getChangeRoute(), timestampMs);
             case SKIP_TO_VERSION -> skipTo(image, command.getSkipToVersion(), timestampMs);
-            case COMMAND_NOT_SET ->
+            case CHANGE_TIERING -> TieringControl.decide(image, command.getChangeTiering(), timestampMs);
+ case COMMAND_NOT_SET ->
                 Decision.refused(image, ErrorCode.INVALID_REQUEST, "the controller command is empty");
         };
     }

@@ -10,13 +10,14 @@ import io.gq.controller.topic.TopicConfig;
  * @param partitionsPerTopicMax inclusive
  * @param messageBytesMax what the brokers take; no topic may promise more
  * @param topicDefaults settings of topics that do not set them
+ * @param hasStore whether topics can be tiered
  */
 public record ControllerConfig(
         int partitionsDefault,
         int replicasDefault,
         int partitionsPerTopicMax,
         int messageBytesMax,
-        TopicConfig topicDefaults) {
+        TopicConfig topicDefaults, boolean hasStore) {
 
     public ControllerConfig {
         if (partitionsPerTopicMax < 1) {
@@ -32,6 +33,6 @@ public record ControllerConfig(
     }
 
     public static ControllerConfig defaults() {
-        return new ControllerConfig(1, 3, 10_000, TopicConfig.MESSAGE_BYTES_MAX, TopicConfig.DEFAULTS);
+        return new ControllerConfig(1, 3, 10_000, TopicConfig.MESSAGE_BYTES_MAX, TopicConfig.DEFAULTS, false);
     }
 }

@@ -1,5 +1,7 @@
 package io.gq.controller;
 
+import io.gq.controller.topic.TieringControl;
+import io.gq.proto.v1.ChangeTiering;
 import io.gq.controller.image.ClusterImage;
 import io.gq.controller.image.Decision;
 import io.gq.controller.image.ListenerAddress;
@@ -168,6 +170,10 @@ public final class ControllerProposals {
                 command(image).setNeedsFeatureLevel(Feature.ROUTES.level()).setChangeRoute(change));
     }
 
+    public Proposal changeTiering(ClusterImage image, ChangeTiering change) {
+        return propose(image, command(image).setNeedsFeatureLevel(Feature.TIERING.level()).setChangeTiering(change));
+    }
+
     public RouteId newRouteId() {
         return new RouteId(uuid());
     }
@@ -190,6 +196,7 @@ public final class ControllerProposals {
         }
         Map<String, String> settings = settings(image, topic.config());
         CompactionRules.checkTopic(image, topic.name(), settings);
+ TieringControl.checkTopic(image, topic.name(), settings, config.hasStore());
         int partitions = topic.partitions() == 0 ? config.partitionsDefault() : topic.partitions();
         if (partitions < 1 || partitions > config.partitionsPerTopicMax()) {
             throw new BrokerException(
@@ -365,6 +372,7 @@ public final class ControllerProposals {
         after.putAll(set);
         checkDurability(found, after);
         CompactionRules.checkTopic(image, found.name(), after);
+ TieringControl.checkTopic(image, found.name(), after, config.hasStore());
         return propose(
                 image,
                 command(image)

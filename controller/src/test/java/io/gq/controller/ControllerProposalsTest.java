@@ -361,7 +361,7 @@ class ControllerProposalsTest {
     @Test
     void shouldRefuseToPromiseLargerBatchesThanTheBrokersTake() {
         ControllerProposals proposals = new ControllerProposals(
-                cluster.clock, Seeds.of(1).random(), new ControllerConfig(1, 3, 10, 1 << 20, TopicConfig.DEFAULTS));
+                cluster.clock, Seeds.of(1).random(), new ControllerConfig(1, 3, 10, 1 << 20, TopicConfig.DEFAULTS, false));
         cluster.create("orders", 1, 1);
         Map<String, String> tooLarge = Map.of("max_message_size", "1048589");
         Map<String, String> largest = Map.of("max_message_size", "1048588");
@@ -402,13 +402,13 @@ class ControllerProposalsTest {
 
     @Test
     void shouldCheckItsConfiguration() {
-        assertThatThrownBy(() -> new ControllerConfig(0, 3, 10, 1 << 20, TopicConfig.DEFAULTS))
+        assertThatThrownBy(() -> new ControllerConfig(0, 3, 10, 1 << 20, TopicConfig.DEFAULTS, false))
                 .hasMessageContaining("partitionsDefault: 0");
-        assertThatThrownBy(() -> new ControllerConfig(11, 3, 10, 1 << 20, TopicConfig.DEFAULTS))
+        assertThatThrownBy(() -> new ControllerConfig(11, 3, 10, 1 << 20, TopicConfig.DEFAULTS, false))
                 .hasMessageContaining("partitionsDefault: 11");
-        assertThatThrownBy(() -> new ControllerConfig(1, 0, 10, 1 << 20, TopicConfig.DEFAULTS))
+        assertThatThrownBy(() -> new ControllerConfig(1, 0, 10, 1 << 20, TopicConfig.DEFAULTS, false))
                 .hasMessageContaining("replicasDefault: 0");
-        assertThatThrownBy(() -> new ControllerConfig(1, 1, 0, 1 << 20, TopicConfig.DEFAULTS))
+        assertThatThrownBy(() -> new ControllerConfig(1, 1, 0, 1 << 20, TopicConfig.DEFAULTS, false))
                 .hasMessageContaining("partitionsPerTopicMax: 0");
     }
 

@@ -70,7 +70,8 @@ public final class ClusterImageCodec {
         if (image.security() != SecurityImage.EMPTY) {
             builder.setSecurity(SecurityWire.toRecord(image.security()));
         }
-        image.brokers().forEach(broker -> builder.addBrokers(toRecord(broker)));
+        if (!image.tiering().equals(TieringImage.EMPTY)) { builder.setTiering(image.tiering().toRecord()); }
+ image.brokers().forEach(broker -> builder.addBrokers(toRecord(broker)));
         image.topics().forEach(topic -> builder.addTopics(toRecord(topic)));
         image.routes().forEach(route -> builder.addRoutes(RouteWire.toRecord(route)));
         image.configuredGroups()
@@ -96,7 +97,8 @@ public final class ClusterImageCodec {
         parts.nextProducerId = stored.getNextProducerId();
         parts.lastBackupMs = stored.getLastBackupMs();
         parts.roster = Roster.fromRecord(stored.getRoster());
-        parts.lastTimestampMs = stored.getLastTimestampMs();
+        parts.tiering = TieringImage.fromRecord(stored.getTiering());
+ parts.lastTimestampMs = stored.getLastTimestampMs();
         ClusterImageDelta delta = new ClusterImageDelta(parts);
         try {
             if (stored.hasSecurity()) {

@@ -33,7 +33,7 @@ public record TopicConfig(
         boolean deduplicationEnabled,
         long deduplicationWindowMs,
         Durability durability,
-        Cleanup cleanup) {
+        Cleanup cleanup, Tiering tiering) {
 
     public static final long UNLIMITED = -1;
 
@@ -133,6 +133,9 @@ public record TopicConfig(
             case MIN_COMPACTION_LAG_MS -> Long.toString(cleanup.compactionLagMsMin());
             case MAX_COMPACTION_LAG_MS -> Long.toString(cleanup.compactionLagMsMax());
             case MIN_CLEANABLE_DIRTY_RATIO -> Double.toString(cleanup.dirtyRatioMin());
+            case TIERED -> Boolean.toString(tiering.enabled());
+            case LOCAL_RETENTION_MS -> Long.toString(tiering.localRetentionMs());
+            case LOCAL_RETENTION_BYTES -> Long.toString(tiering.localRetentionBytes());
             case DURABILITY -> durability.name().toLowerCase(Locale.ROOT);
         };
     }
@@ -155,7 +158,8 @@ public record TopicConfig(
                         number(values, TopicSetting.DELETE_RETENTION_MS),
                         number(values, TopicSetting.MIN_COMPACTION_LAG_MS),
                         number(values, TopicSetting.MAX_COMPACTION_LAG_MS),
-                        Double.parseDouble(word(values, TopicSetting.MIN_CLEANABLE_DIRTY_RATIO))));
+                        Double.parseDouble(word(values, TopicSetting.MIN_CLEANABLE_DIRTY_RATIO))),
+                new Tiering(Boolean.parseBoolean(word(values, TopicSetting.TIERED)), number(values, TopicSetting.LOCAL_RETENTION_MS), number(values, TopicSetting.LOCAL_RETENTION_BYTES)));
     }
 
     private static long number(Map<TopicSetting, String> values, TopicSetting setting) {

@@ -1,5 +1,6 @@
 package io.gq.controller.topic;
 
+import io.gq.controller.image.TieringImage;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.NearestName;
@@ -83,8 +84,22 @@ public enum TopicSetting {
             "0.5",
             new SettingValues.Ratio(),
             "Start a compaction once this share of a partition's closed segments has not been compacted yet."),
-    DURABILITY(
-            "durability",
+    TIERED(
+            TieringImage.SETTING,
+            "false",
+            new SettingValues.OneOf(List.of("false", "true")),
+            "Upload records to the brokers' tiering.location, and keep only the most recent ones on their disks."),
+    LOCAL_RETENTION_MS(
+            "local_retention_ms",
+            "21600000",
+            new SettingValues.Millis(1, Long.MAX_VALUE, true),
+            "In a tiered topic, evict records from the disks that were appended longer ago than this. -1 is unlimited."),
+    LOCAL_RETENTION_BYTES(
+            "local_retention_bytes",
+            "-1",
+            new SettingValues.Bytes(1, Long.MAX_VALUE, true),
+            "In a tiered topic, evict a partition's oldest segments when it exceeds this size on disk. -1 is unlimited."),
+    DURABILITY( "durability",
             "fsync",
             new SettingValues.OneOf(List.of("fsync", "replicated")),
             "When a write is acknowledged: once a majority of replicas has it on"

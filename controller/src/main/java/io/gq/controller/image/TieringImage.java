@@ -1,0 +1,60 @@
+package io.gq.controller.image;
+
+import java.util.TreeSet;
+import io.gq.core.TopicId;
+import io.gq.proto.v1.TieringRecord;
+import java.util.SortedSet;
+import java.util.Set;
+import java.util.HashSet;
+import java.util.Comparator;
+import java.util.stream.Collectors;
+import java.util.Collections;
+
+/**
+ * What the cluster keeps in its object store.
+ *
+ * @param marker the name of an object by which a broker recognizes the store; empty while there is none
+ * @param topics every topic that is or was tiered. A deleted one stays until its objects are gone
+ */
+public record TieringImage(String marker, Set<TopicId> topics) {
+
+    /** The topic setting that adds a topic to {@link #topics}. */
+    public static final String SETTING = "tiered";
+
+    public static final TieringImage EMPTY = new TieringImage("", Set.of());
+
+    public TieringImage {
+        SortedSet<TopicId> sorted = new TreeSet<>(Comparator.comparing(TopicId::value));
+        sorted.addAll(topics);
+        topics = Collections.unmodifiableSet(sorted);
+    }
+
+    TieringImage including(TopicImage topic) {
+        if (!"true".equals(topic.config().get(SETTING)) || topics.contains(topic.id())) {
+            return this;
+        }
+        Set<TopicId> more = new HashSet<>(topics);
+        more.add(topic.id());
+        return new TieringImage(marker, more);
+    }
+
+    /** The marker is dropped with the last topic, so that the cluster can then use another store. */
+    public TieringImage without(TopicId topic) {
+        Set<TopicId> rest = new HashSet<>(topics);
+        rest.remove(topic);
+        return rest.isEmpty() ? EMPTY : new TieringImage(marker, rest);
+    }
+
+    TieringRecord toRecord() {
+        return TieringRecord.newBuilder()
+                .setMarker(marker)
+                .addAllTopicIds(topics.stream().map(Wire::topicId).toList())
+                .build();
+    }
+
+    static TieringImage fromRecord(TieringRecord stored) {
+        return new TieringImage(
+                stored.getMarker(),
+                stored.getTopicIdsList().stream().map(Wire::topicId).collect(Collectors.toSet()));
+    }
+}
