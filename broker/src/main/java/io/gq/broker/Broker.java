@@ -1,5 +1,6 @@
 package io.gq.broker;
 
+import io.gq.broker.tiering.NodeTiering;
 import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.config.LogLevels;
 import io.gq.broker.config.TopicDefaultsInForce;
@@ -76,7 +77,8 @@ public final class Broker implements AutoCloseable {
     private final CountDownLatch ready = new CountDownLatch(1);
 
     private volatile @Nullable NodeStorage storage;
-    private volatile @Nullable Joining joining;
+    private volatile @Nullable NodeTiering tiering;
+ private volatile @Nullable Joining joining;
     private volatile @Nullable NodeServices nodeServices;
     private volatile @Nullable Joined joined;
 
@@ -143,7 +145,9 @@ public final class Broker implements AutoCloseable {
         // 3. The Raft ports. No group is open yet.
         ControllerProposals proposals =
                 new ControllerProposals(runtime.clock(), runtime.random(), TopicDefaultsInForce.of(config));
-        NodeHost host = disk.openGroups(state, proposals, cluster::snapshots, cluster.clients());
+        NodeTiering tiers = new NodeTiering(runtime, state, directory);
+        tiering = tiers;
+        NodeHost host = disk.openGroups(state, proposals, cluster::snapshots, cluster.clients(), tiers.storage());
 
         // 4. The services and their listeners. The other brokers need gRPC to form a cluster with this one.
         NodeServices services =
@@ -191,6 +195,7 @@ public final class Broker implements AutoCloseable {
         liveness.start();
         hosting.start();
         duties.start();
+        tiers.start(liveness.time, load::roomBytes, hosting.controllerHost::replica, proposals, services.controller());
         addresses.remember(directory);
         cluster.checkLateControllers();
     }
@@ -318,7 +323,8 @@ public final class Broker implements AutoCloseable {
     private void release() {
         NodeStorage disk = storage;
         Joining cluster = joining;
-        state.led().stop();
+ NodeTiering tiers = tiering;
+ state.led().stop();
         if (disk != null) {
             disk.closeGroups();
         }
@@ -330,7 +336,8 @@ public final class Broker implements AutoCloseable {
         }
         doors.stopHttp();
         runtime.audit().summarize();
-        runtime.threads().close();
+        if (tiers != null) { tiers.close(); }
+ runtime.threads().close();
         if (disk != null) {
             disk.release();
         }

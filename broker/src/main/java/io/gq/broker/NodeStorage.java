@@ -1,5 +1,6 @@
 package io.gq.broker;
 
+import io.gq.partition.tier.TierStorage;
 import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.config.StorageConfig;
 import io.gq.broker.data.DataDirectory;
@@ -103,8 +104,7 @@ final class NodeStorage {
 
     /** Listens on the Raft ports. Replicas that may have forgotten something are marked before any group is opened. */
     NodeHost openGroups(
-            NodeState state, ControllerProposals proposals, Supplier<PeerSnapshots> snapshots, PeerClients clients)
-            throws IOException {
+            NodeState state, ControllerProposals proposals, Supplier<PeerSnapshots> snapshots, PeerClients clients, TierStorage tiers) throws IOException {
         NodeEvents events = new NodeEvents(
                 state.hosted(),
                 state.member(),
@@ -154,8 +154,7 @@ final class NodeStorage {
                                         .group(group)
                                         .filter(found -> state.tenants()
                                                 .isFull(found.topic().name()))
-                                        .isPresent())),
-                state.peers(),
+                                        .isPresent()), tiers), state.peers(),
                 snapshots,
                 state.images(),
                 proposals::configInForce,

@@ -1,5 +1,6 @@
 package io.gq.broker.backup;
 
+import io.gq.partition.tier.NotLocalException;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.gq.controller.image.ClusterImage;
@@ -221,7 +222,7 @@ final class BackupService {
 
     private <T> CompletableFuture<T> read(Principal principal, String id, Function<BackupSession, T> read) {
         BackupSession session = use(principal, id);
-        return CompletableFuture.supplyAsync(() -> read.apply(session), env.reads());
+        return NotLocalException.retrying(() -> read.apply(session), env.reads());
     }
 
     private BackupSession use(Principal principal, String id) {

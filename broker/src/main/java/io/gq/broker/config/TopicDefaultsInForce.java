@@ -24,8 +24,7 @@ public final class TopicDefaultsInForce {
                 topics.partitions(),
                 topics.replicas(),
                 topics.partitionsMax(),
-                config.maxMessageSize().toIntExact(),
-                defaults);
+                config.maxMessageSize().toIntExact(), defaults, config.tiering().configured());
     }
 
     private static String lower(Enum<?> constant) {

@@ -83,7 +83,7 @@ public final class Duties<D extends LeaderDuty> {
         return turn.done();
     }
 
-    void wake(GroupId group) {
+    public void wake(GroupId group) {
         var unused = enqueue(group);
     }
 

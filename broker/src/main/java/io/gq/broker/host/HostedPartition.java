@@ -1,5 +1,6 @@
 package io.gq.broker.host;
 
+import io.gq.partition.leader.tier.TierLeader;
 import io.gq.broker.scrub.ScrubTarget;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
@@ -65,6 +66,7 @@ public final class HostedPartition implements ScrubTarget, CompactionDuty.Target
     private volatile boolean serving;
     private volatile boolean closed;
     private volatile boolean settingsConfirmed;
+ private volatile String tieringFailure = "";
 
     HostedPartition(
             GroupId id,
@@ -179,10 +181,10 @@ public final class HostedPartition implements ScrubTarget, CompactionDuty.Target
         settingsConfirmed = confirmed;
     }
 
-    /** Takes a checkpoint if that lets trimmed segments be deleted. */
+    /** Takes a checkpoint if that lets trimmed or evicted segments be deleted. */
     CompletableFuture<?> checkpointAfterTrim(Duration timeout) {
-        long logStart = machine.logStartOffset();
-        return checkpointIf(machine.segments().stream().anyMatch(s -> s.endOffset() <= logStart), timeout);
+        long localStart = machine.localStartOffset();
+        return checkpointIf(machine.segments().stream().anyMatch(s -> s.endOffset() <= localStart), timeout);
     }
 
     /**
@@ -263,6 +265,20 @@ public final class HostedPartition implements ScrubTarget, CompactionDuty.Target
     /** The leader's side of a queue over this partition, for the term that this replica leads. */
     public QueueLeader queue(QueueId id, int partitions, QueuePolicy policy, QueueLeader.Outside outside) {
         return new QueueLeader(id, name.partition(), partitions, machine, group, appender, policy, outside);
+    }
+
+    /** The leader's side of tiered storage, for the term that this replica leads. */
+    public TierLeader tiering(long term, TierLeader.Outside outside, Runnable wake) {
+        return new TierLeader(LeaderContext.untimed(machine, group), term, outside, deliveries::relocateBelow, wake);
+    }
+
+    /** On the leader, why the partition uploads or deletes nothing; otherwise empty. */
+    public String tieringFailure() {
+        return tieringFailure;
+    }
+
+    public void tieringFailure(String failure) {
+        tieringFailure = failure;
     }
 
     /** The queues of which this partition keeps something. */

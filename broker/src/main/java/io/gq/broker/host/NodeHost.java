@@ -1,5 +1,6 @@
 package io.gq.broker.host;
 
+import io.gq.partition.tier.TierStorage;
 import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.config.Listener;
 import io.gq.broker.config.RaftSettings;
@@ -107,7 +108,7 @@ public final class NodeHost implements AutoCloseable {
             Certificates certificates,
             TableMemory tableMemory,
             PartitionMetrics metrics,
-            DelayedDispatcher.Outside deliveries) {}
+            DelayedDispatcher.Outside deliveries, TierStorage tiers) {}
 
     private final StateStore store;
     private final GroupHost controllerRaft;
@@ -170,8 +171,7 @@ public final class NodeHost implements AutoCloseable {
                             configInForce,
                             settings(config),
                             env.clock(),
-                            env.deliveries(),
-                            replicaEvents));
+                            env.deliveries(), env.tiers(), replicaEvents));
         }
         List<GroupHost> started = new ArrayList<>();
         try {
@@ -450,7 +450,8 @@ public final class NodeHost implements AutoCloseable {
     }
 
     /** With files too large to fill by one entry, trimmed payload waits until they fill by themselves. */
-    private static int trimBytes(ByteSize logSegment) {
+    /** The size to which a command that releases segments is padded. */
+ public static int trimBytes(ByteSize logSegment) {
         return logSegment.bytes() <= TRIM_BYTES_MAX ? logSegment.toIntExact() - ENTRY_MARGIN_BYTES : 0;
     }
 }

@@ -107,6 +107,9 @@ public final class RetentionTask {
     private void checkpoint(HostedPartition partition) {
         try {
             waits.join(partition.checkpointBehindMuch(CHECKPOINT_TIMEOUT));
+            if (partition.view().config().localRetention() != null) { // its disk may be waiting for the space
+                waits.join(partition.checkpointAfterTrim(CHECKPOINT_TIMEOUT));
+            }
         } catch (RuntimeException e) {
             LOG.info(
                     "no checkpoint taken, the next round tries again partition={} cause={}",

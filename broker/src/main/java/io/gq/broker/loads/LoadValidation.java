@@ -92,13 +92,14 @@ final class LoadValidation {
                 throw new BrokerException(
                         ErrorCode.INVALID_REQUEST, "Topic '" + topic.getName() + "' is listed more than once.");
             }
-            next.topic(assumed(topic));
+            TopicImage assumed = assumed(topic);
+ next.topic(assumed);
             topic.getRoutesList().forEach(route -> next.route(RouteWire.fromRecord(route)));
             for (Accepted.Partition partition : topic.getPartitionsList()) {
                 image.security()
                         .tenantOf(topic.getName())
                         .ifPresent(tenant -> added.byTenant().merge(tenant.name(), partition.getBytes(), Long::sum));
-                replicas(partition).forEach(node -> added.byBroker().merge(node, partition.getBytes(), Long::sum));
+                if (!isTiered(assumed)) { replicas(partition).forEach(node -> added.byBroker().merge(node, partition.getBytes(), Long::sum)); }
             }
         }
         image = next.build();
@@ -117,6 +118,11 @@ final class LoadValidation {
                     Assignment.initial(replicas(accepted.getPartitions(i)))));
         }
         return topic.withPartitions(partitions);
+    }
+
+    /** Such a topic is evicted while it is loaded, so it may be larger than the disks. */
+    private boolean isTiered(TopicImage topic) {
+        return env.proposals().configInForce(topic).tiering().enabled();
     }
 
     private static List<NodeId> replicas(Accepted.Partition partition) {
@@ -158,7 +164,7 @@ final class LoadValidation {
             long bytes = partitionBytes.get(partition);
             if (bytes > 0) {
                 image.security().tenantOf(topic.name()).ifPresent(tenant -> charge(next, tenant, bytes));
-                charge(next, topic.partitions().get(partition).replicas(), bytes);
+                if (!isTiered(topic)) { charge(next, topic.partitions().get(partition).replicas(), bytes); }
             }
         }
         return next;

@@ -1,5 +1,7 @@
 package io.gq.broker.node;
 
+import io.gq.broker.config.TieringConfig;
+import io.gq.core.objects.ObjectStore;
 import io.gq.broker.config.Listener;
 import io.gq.broker.peer.Connector;
 import io.gq.core.service.FrontDoor;
@@ -39,4 +41,7 @@ public interface NodeNetwork {
      * @throws io.gq.core.BrokerException ADDRESS_IN_USE if its port is taken, INVALID_CONFIG if its certificates cannot be used
      */
     GroupHost startRaft(RaftNode node, RaftConfig config, RaftEnvironment environment) throws IOException;
+
+    /** Returns the store of tiered topics, without contacting it. */
+    ObjectStore openObjectStore(TieringConfig config) throws IOException;
 }

@@ -1,5 +1,7 @@
 package io.gq.broker.node;
 
+import io.gq.broker.config.TieringConfig;
+import io.gq.core.objects.ObjectStore;
 import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.config.Listener;
 import io.gq.broker.grpc.NettyServers;
@@ -63,5 +65,10 @@ record TcpNetwork(BrokerConfig config, Certificates certificates, RuntimeThreads
     @Override
     public GroupHost startRaft(RaftNode node, RaftConfig raftConfig, RaftEnvironment environment) throws IOException {
         return RaftHost.start(node, raftConfig, environment, threads.raftIo());
+    }
+
+    @Override
+    public ObjectStore openObjectStore(TieringConfig config) throws IOException {
+        return TieringStores.open(config);
     }
 }

@@ -1,5 +1,12 @@
 package io.gq.broker.queues;
 
+import io.gq.core.service.QueueService.Worker;
+import java.util.Queue;
+import io.gq.partition.tier.NotLocalException;
+import io.gq.core.service.QueueService.NewQueue;
+import io.gq.partition.state.queue.Lease;
+import io.gq.core.service.QueueService.JobQuery;
+import io.gq.core.service.QueueService.JobPage;
 import io.gq.broker.metadata.ImageHolder;
 import io.gq.broker.service.DiskRoom;
 import io.gq.broker.service.Router;
@@ -199,7 +206,7 @@ final class LeaderQueueService implements QueueService {
     @Override
     public CompletableFuture<JobPage> jobs(Principal principal, String queue, JobQuery query) {
         QueueChecks.jobs(query);
-        return read(id(queue), new JobSearch(query)::run);
+        return read(id(queue), led -> new JobSearch(query).run(led));
     }
 
     @Override
@@ -280,6 +287,6 @@ final class LeaderQueueService implements QueueService {
     }
 
     private <T> CompletableFuture<T> read(QueueId queue, Function<List<LedQueue>, T> reader) {
-        return CompletableFuture.supplyAsync(() -> reader.apply(queues.serving(queue)), env.reads());
+        return NotLocalException.retrying(() -> reader.apply(queues.serving(queue)), env.reads());
     }
 }

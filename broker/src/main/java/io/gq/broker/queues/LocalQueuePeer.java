@@ -1,5 +1,6 @@
 package io.gq.broker.queues;
 
+import io.gq.partition.tier.NotLocalException;
 import io.gq.broker.host.HostedPartition;
 import io.gq.broker.host.HostedPartitions;
 import io.gq.broker.letters.LetterLog;
@@ -77,7 +78,7 @@ record LocalQueuePeer(
         // The caller forgets letters that are missing, so the read must not be stale.
         return replica.group()
                 .readBarrier(timeout)
-                .thenApplyAsync(done -> LetterLog.read(replica.view(), request.getOffsetsList()), reads);
+                .thenCompose(done -> NotLocalException.retrying(() -> LetterLog.read(replica.view(), request.getOffsetsList()), reads));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.gq.broker.routes;
 
+import io.gq.partition.tier.NotLocalException;
 import io.gq.broker.routes.rules.RuleSet;
 import io.gq.controller.image.RouteWire;
 import io.gq.controller.image.TopicImage;
@@ -86,10 +87,11 @@ record RouteSampler(RouteCluster cluster, Executor reads) {
     public CompletableFuture<SampleRouteResponse> sample(SampleRouteRequest request) {
         int recordsMax = checkCount(request.getPreview().getRecordsMax());
         RouteSpec spec = request.getPreview().getSpec();
-        Newest newest = new Newest(RouteWire.definition(spec), recordsMax);
+        RouteDefinition definition = RouteWire.definition(spec);
         CompletableFuture<SampleRouteResponse> response = new CompletableFuture<>();
-        return response.completeAsync(
+        var unused = NotLocalException.retrying(
                 () -> {
+                    Newest newest = new Newest(definition, recordsMax);
                     for (int partition : request.getPartitionsList()) {
                         newest.read(
                                 partition,
@@ -101,8 +103,14 @@ record RouteSampler(RouteCluster cluster, Executor reads) {
                     return SampleRouteResponse.newBuilder()
                             .addAllRecords(newest.samples)
                             .build();
-                },
-                reads);
+                }, reads).whenComplete((samples, failure) -> {
+                    if (failure == null) {
+                        response.complete(samples);
+                    } else {
+                        response.completeExceptionally(failure);
+                    }
+                });
+        return response;
     }
 
     private static int checkCount(int recordsMax) {

@@ -1,5 +1,8 @@
 package io.gq.broker.service;
 
+import io.gq.partition.machine.PartitionView;
+import io.gq.partition.tier.NotLocalException;
+import java.time.Duration;
 import io.gq.broker.host.HostedPartition;
 import io.gq.broker.wire.ErrorMapping;
 import io.gq.core.BrokerException;
@@ -35,6 +38,9 @@ final class LongPoll {
     /** A batch may exceed the size that the reader asked for, but not what clients can receive. The next fetch returns it. */
     private static final int RESPONSE_BYTES_MAX = FetchService.ANSWER_BYTES_MAX + BatchLimit.STANDARD.storedBytesMax();
 
+    /** How much longer a fetch waits for evicted records. An empty response would look like the end of the log to a reader that does not wait. */
+    private static final Duration LOAD_WAIT = Duration.ofSeconds(2);
+
     private final FetchQuery query;
     private final List<CompletableFuture<HostedPartition>> replicas;
     private final FollowerReads followers;
@@ -46,6 +52,8 @@ final class LongPoll {
     private final Runnable waiter = this::look;
     private final AtomicBoolean roundDue = new AtomicBoolean();
     private volatile boolean expired;
+    private volatile boolean loadsExpired;
+    private final AtomicBoolean extended = new AtomicBoolean();
 
     /**
      * @param replicas in the order of the query's partitions; all complete
@@ -133,9 +141,10 @@ final class LongPoll {
         int bytes = 0;
         boolean urgent = false;
         boolean backlog = false;
+        List<NotLocalException> loads = new ArrayList<>(0);
         for (int i = 0; i < replicas.size(); i++) {
             Fetched one =
-                    read(query.partitions().get(i), replicas.get(i), Math.max(0, query.bytesMax() - bytes), bytes == 0);
+                    read(query.partitions().get(i), replicas.get(i), Math.max(0, query.bytesMax() - bytes), bytes == 0, loads);
             bytes += one.batches().remaining();
             urgent |= one.error() != null || one.preferredReplica() != null;
             // New records cannot enlarge a read that stopped at a limit.
@@ -143,17 +152,37 @@ final class LongPoll {
                     one.batches().hasRemaining() && one.nextOffset() < end(one.highWatermark(), one.lastStableOffset());
             fetched.add(one);
         }
-        if (urgent || backlog || expired || bytes >= Math.max(1, query.bytesMin())) {
+        boolean waitsForLoads = bytes == 0 && !loads.isEmpty();
+        if (urgent || backlog || (expired && !waitsForLoads) || bytes >= Math.max(1, query.bytesMin())) {
             done.complete(fetched);
             return true;
+        }
+        loads.forEach(load -> load.whenLoaded(waiter));
+        if (expired && extended.compareAndSet(false, true)) {
+            Scheduler.Cancellable timer = scheduler.after(LOAD_WAIT, this::expireLoads);
+            var unused = done.whenComplete((result, failure) -> timer.cancel());
         }
         return false;
     }
 
+    private void expireLoads() {
+        loadsExpired = true;
+        look();
+    }
+
+    /** @param loads receives the load that the partition waits for, which continues after the fetch has ended */
     private Fetched read(
-            PartitionQuery wanted, CompletableFuture<HostedPartition> replica, int bytesLeft, boolean first) {
+            PartitionQuery wanted, CompletableFuture<HostedPartition> replica, int bytesLeft, boolean first, List<NotLocalException> loads) {
         try {
             return read(wanted, replica.join(), bytesLeft, first);
+        } catch (NotLocalException e) {
+            if (loadsExpired) {
+                return refused(e, -1, -1, wanted.offset());
+            }
+            loads.add(e);
+            PartitionView log = replica.join().view();
+            long lastStable = log.lastStableOffset();
+            return new Fetched(NOTHING, log.highWatermark(), lastStable, log.logStartOffset(), wanted.offset(), null);
         } catch (RuntimeException e) {
             RuntimeException cause =
                     replica.isCompletedExceptionally() ? e : replica.join().readFailure(e);

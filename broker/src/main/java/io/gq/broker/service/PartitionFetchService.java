@@ -1,5 +1,11 @@
 package io.gq.broker.service;
 
+import io.gq.core.service.FetchService.PartitionQuery;
+import io.gq.core.service.FetchService.OffsetQuery;
+import io.gq.partition.tier.NotLocalException;
+import io.gq.core.service.ScheduleService.Listed;
+import io.gq.core.service.FetchService.Fetched;
+import io.gq.core.service.FetchService.FetchQuery;
 import io.gq.broker.host.CatchUp;
 import io.gq.broker.host.HostedPartition;
 import io.gq.broker.wire.ErrorMapping;
@@ -129,7 +135,7 @@ public final class PartitionFetchService implements FetchService {
                         .thenCompose(replica -> q.at() instanceof At.Earliest
                                 ? CompletableFuture.completedFuture(replica)
                                 : catchUp.reach(replica.group(), barrierTimeout).thenApply(done -> replica))
-                        .thenApplyAsync(replica -> listed(replica, q.at(), q.isolation()), reads)
+                        .thenCompose(replica -> NotLocalException.retrying(() -> listed(replica, q.at(), q.isolation()), reads))
                         .exceptionally(e -> new Listed(-1, -1, 0, ErrorMapping.toBrokerException(e))))
                 .toList();
         return all(answers);

@@ -1,5 +1,11 @@
 package io.gq.broker.host;
 
+import java.io.UncheckedIOException;
+import io.gq.partition.tier.TierStorage;
+import io.gq.partition.tier.TierMetrics;
+import io.gq.testing.MemoryObjectStore;
+import java.io.IOException;
+import io.gq.partition.tier.ExtentCache;
 import io.gq.broker.metadata.ImageHolder;
 import io.gq.broker.metadata.LeaderTable;
 import io.gq.broker.schedules.CronCalendar;
@@ -71,6 +77,15 @@ final class SoleVoter {
                 Clock.systemUTC(),
                 new DelayedDispatcher.Outside(
                         OptionalLong::empty, new CronCalendar(), Runnable::run, null, any -> false),
-                id -> ReplicaListener.NONE);
+                tiers(directory, files), id -> ReplicaListener.NONE);
+    }
+
+    private static TierStorage tiers(Path directory, StorageFiles files) {
+        try {
+            ExtentCache cache = new ExtentCache(files, directory.resolve("cache"), 1 << 20, Runnable::run, System::nanoTime);
+            return new TierStorage(new MemoryObjectStore(), cache, TierMetrics.NONE);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }

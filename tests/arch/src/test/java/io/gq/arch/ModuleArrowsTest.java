@@ -63,7 +63,7 @@ class ModuleArrowsTest {
             List.of("grpc", "letters", "limits"),
             List.of("metrics"),
             List.of("node"),
-            List.of("half", "loads", "moves", "queues", "routes", "schedules"),
+            List.of("half", "loads", "moves", "queues", "routes", "schedules", "tiering"),
             List.of("groups"),
             List.of("admin", "backup", "scaling", "transactions"));
 
@@ -134,7 +134,7 @@ class ModuleArrowsTest {
         layeredArchitecture()
                 .consideringOnlyDependenciesInLayers()
                 .layer("storage")
-                .definedBy("io.gq.partition.log..", "io.gq.partition.table..")
+                .definedBy("io.gq.partition.log..", "io.gq.partition.table..", "io.gq.partition.tier..")
                 .layer("state")
                 .definedBy("io.gq.partition.state..")
                 .layer("machine")

@@ -1,5 +1,8 @@
 package io.gq.simulation.cluster;
 
+import io.gq.broker.config.TieringConfig;
+import io.gq.core.objects.ObjectStore;
+import java.io.IOException;
 import io.gq.broker.config.Listener;
 import io.gq.broker.node.NodeNetwork;
 import io.gq.broker.peer.Connector;
@@ -58,5 +61,10 @@ record SimulatedNodeNetwork(
     @Override
     public GroupHost startRaft(RaftNode node, RaftConfig config, RaftEnvironment environment) {
         return raft.start(site, node, config, environment);
+    }
+
+    @Override
+    public ObjectStore openObjectStore(TieringConfig config) throws IOException {
+        throw new IOException("The simulated network has no object store.");
     }
 }

@@ -1,0 +1,176 @@
+package io.gq.broker.tiering;
+
+import io.gq.broker.config.TieringConfig;
+import io.gq.partition.tier.TierStorage;
+import io.gq.partition.leader.tier.TierLeader;
+import java.util.function.Supplier;
+import io.gq.partition.leader.tier.StoreQueue;
+import io.gq.core.time.Scheduler;
+import java.util.Optional;
+import io.gq.broker.node.NodeState;
+import io.gq.core.NodeId;
+import io.gq.broker.host.NodeHost;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
+import java.util.List;
+import io.gq.core.replication.Leadership;
+import io.gq.broker.metadata.ImageHolder;
+import java.io.IOException;
+import io.gq.broker.host.HostedPartition;
+import io.gq.raft.GroupReplica;
+import io.gq.partition.tier.ExtentCache;
+import io.gq.broker.host.Duties;
+import java.time.Duration;
+import io.gq.broker.data.DataDirectory;
+import io.gq.controller.ControllerProposals;
+import io.gq.broker.peer.ControllerClient;
+import java.util.function.Consumer;
+import io.gq.controller.image.ClusterImage;
+import io.gq.core.time.ClockAgreement;
+import io.gq.proto.v1.ChangeTiering;
+import io.gq.broker.node.BrokerRuntime;
+import java.util.function.BooleanSupplier;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/** Wires tiered storage into a broker. */
+public final class NodeTiering implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(NodeTiering.class);
+    private static final String CACHE_FILE = "tier-cache";
+    private static final Duration KEEPER_INTERVAL = Duration.ofSeconds(1);
+
+    private final BrokerRuntime runtime;
+    private final NodeState state;
+    private final ClusterStore store;
+    private final TierStorage storage;
+    private final AtomicBoolean keeping = new AtomicBoolean();
+
+    private volatile Scheduler.Cancellable keeper = () -> {};
+
+    /** Does not contact the store, so that a broker starts during its outage. */
+    public NodeTiering(BrokerRuntime runtime, NodeState state, DataDirectory directory) throws IOException {
+        TieringConfig config = runtime.config().tiering();
+        this.runtime = runtime;
+        this.state = state;
+        ExtentCache cache = new ExtentCache(
+                directory.files(),
+                directory.path().resolve(CACHE_FILE),
+                config.cacheBytes().bytes(),
+                runtime.threads().calls(),
+                runtime.nanoClock());
+        this.store = new ClusterStore(
+                config.configured() ? runtime.network().openObjectStore(config) : null,
+                runtime.node(),
+                state.images()::image);
+        this.storage = new TierStorage(store, cache, new TierMeters(runtime.metrics()));
+    }
+
+    public TierStorage storage() {
+        return storage;
+    }
+
+    /**
+     * Starts the work of the partitions' leaders and of the controller's.
+     *
+     * @param roomBytes how much each broker can store before it rejects writes, as far as that is known
+     */
+    public void start(ClockAgreement time, Supplier<Map<NodeId, Long>> roomBytes, Supplier<Optional<GroupReplica>> controllerGroup, ControllerProposals proposals, ControllerClient controller) {
+        startLeaders(time, roomBytes);
+        keeper = startKeeper(
+                () -> controllerGroup.get().filter(group -> group.leadership().role() == Leadership.Role.LEADER).isPresent(),
+                proposals,
+                controller);
+        
+    }
+
+    private void startLeaders(ClockAgreement time, Supplier<Map<NodeId, Long>> roomBytes) {
+        TieringConfig config = runtime.config().tiering();
+        TierLeader.Outside outside = new TierLeader.Outside(
+                queue(() -> runtime.live().current().tiering().uploadBytesPerSecond().bytes()),
+                queue(() -> 0),
+                runtime.random(),
+                config.extentBytes().toIntExact(),
+                config.deletionDelay(),
+                NodeHost.trimBytes(runtime.config().raft().logSegmentBytes()));
+        AtomicReference<Duties<TieringDuty>> duties = new AtomicReference<>();
+        duties.set(state.led().add("tiering", (replica, term) -> {
+            if (!hasObjects(replica)) {
+                return null;
+            }
+            Runnable wake = () -> Optional.ofNullable(duties.get()).ifPresent(all -> all.wake(replica.id()));
+            return new TieringDuty(
+                    replica, replica.tiering(term, outside, wake), time, nodes -> disks(nodes, roomBytes.get()));
+        }));
+        }
+
+    private StoreQueue queue(LongSupplier bytesPerSecond) {
+        return new StoreQueue(runtime.threads().calls(), runtime.scheduler(), runtime.nanoClock(), bytesPerSecond);
+    }
+
+    private boolean hasObjects(HostedPartition replica) {
+        ClusterImage image = state.images().image();
+        return image.group(replica.id())
+                .filter(group -> image.tiering().topics().contains(group.topic().id()))
+                .isPresent();
+    }
+
+    /** A broker that is down keeps its last report, which must not evict everything for as long as it is away. */
+    private TierLeader.Disks disks(List<NodeId> nodes, Map<NodeId, Long> roomBytes) {
+        long least = nodes.stream()
+                .filter(state.images().image()::isAlive)
+                .mapToLong(node -> roomBytes.getOrDefault(node, Long.MAX_VALUE))
+                .reduce(Long.MAX_VALUE, Math::min);
+        if (least == 0) {
+            return TierLeader.Disks.FULL;
+        }
+        long reserve = runtime.live().current().storage().diskReserveBytes().bytes();
+        return least < reserve ? TierLeader.Disks.NEARLY_FULL : TierLeader.Disks.ROOMY;
+    }
+
+    private Scheduler.Cancellable startKeeper(BooleanSupplier leadsController, ControllerProposals proposals, ControllerClient controller) {
+        ImageHolder images = state.images();
+        Consumer<ChangeTiering> propose = change -> runtime.threads()
+                .waits()
+                .join(controller
+                        .proposeHere(proposals.changeTiering(images.image(), change).command())
+                        .thenCompose(reply -> images.await(reply.getImageVersion())));
+        StoreKeeper work = new StoreKeeper(
+                store,
+                new StoreKeeper.Environment(
+                        images::image,
+                        propose,
+                        runtime.ids(),
+                        runtime.nanoClock(),
+                        runtime.config().tiering().deletionDelay(),
+                        storage.metrics()));
+        Runnable check = () -> {
+            if (!images.image().tiering().topics().isEmpty()
+                    && !state.stopping()
+                    && leadsController.getAsBoolean()
+                    && keeping.compareAndSet(false, true)) {
+                runtime.threads().calls().execute(() -> {
+                    try {
+                        work.run();
+                    } finally {
+                        keeping.set(false);
+                    }
+                });
+            }
+        };
+        return runtime.scheduler().every(KEEPER_INTERVAL, check);
+    }
+
+    @Override
+    public void close() {
+        keeper.cancel();
+        store.close();
+        try {
+            storage.cache().close();
+        } catch (IOException e) {
+            LOG.warn("cache of tiered records not deleted cause={}", e.toString());
+        }
+    }
+}

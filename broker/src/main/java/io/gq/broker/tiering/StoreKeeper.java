@@ -1,0 +1,124 @@
+package io.gq.broker.tiering;
+
+import io.gq.controller.image.Wire;
+import java.util.UUID;
+import io.gq.core.TopicId;
+import io.gq.controller.image.TieringImage;
+import io.gq.partition.tier.TierMetrics;
+import java.util.function.Supplier;
+import java.util.Set;
+import io.gq.partition.tier.PartitionObjects;
+import org.jspecify.annotations.Nullable;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.HashMap;
+import java.time.Duration;
+import java.util.function.Consumer;
+import io.gq.controller.image.ClusterImage;
+import io.gq.proto.v1.ChangeTiering;
+
+/**
+ * What the controller's leader does in the object store: it writes the marker, and deletes the objects of deleted topics. Every step is safe
+ * on any broker, also twice at once.
+ */
+final class StoreKeeper {
+
+    private static final Logger LOG = LoggerFactory.getLogger(StoreKeeper.class);
+
+    /**
+     * @param propose commits a change, and returns once this broker's image has it
+     * @param deletionDelay how long an upload may still be in flight after its replica was deleted
+     */
+    record Environment(
+            Supplier<ClusterImage> images,
+            Consumer<ChangeTiering> propose,
+            Supplier<UUID> ids,
+            LongSupplier nanoClock,
+            Duration deletionDelay,
+            TierMetrics metrics) {}
+
+    private final ClusterStore store;
+    private final Environment env;
+    private final Set<TopicId> emptiedOnce = new HashSet<>();
+    private final Map<TopicId, Long> withoutReplicasSinceNs = new HashMap<>();
+
+    /** Reused until it is decided, so that failures leave no other markers behind. */
+    private @Nullable String candidate;
+
+    private boolean failing;
+
+    StoreKeeper(ClusterStore store, Environment env) {
+        this.store = store;
+        this.env = env;
+    }
+
+    /** Waits for the store and for the controller. Calls must not overlap. */
+    void run() {
+        try {
+            ClusterImage image = env.images().get();
+            emptiedOnce.retainAll(image.tiering().topics());
+            withoutReplicasSinceNs.keySet().retainAll(image.tiering().topics());
+            for (TopicId topic : image.tiering().topics()) {
+                if (image.topic(topic).isEmpty()) {
+                    purge(image, topic);
+                }
+            }
+            mark(env.images().get().tiering());
+            failing = false;
+        } catch (IOException | RuntimeException e) {
+            if (!failing) {
+                LOG.warn("object store maintenance failed and is retried cause=\"{}\"", e.toString());
+            }
+            failing = true;
+        }
+    }
+
+    private void mark(TieringImage tiering) throws IOException {
+        if (tiering.marker().isEmpty() && !tiering.topics().isEmpty()) {
+            candidate = candidate == null ? "marker-" + env.ids().get() : candidate;
+            try {
+                store.putMarker(candidate);
+            } catch (IOException e) {
+                env.metrics().failed(TierMetrics.Operation.UPLOAD);
+                throw e;
+            }
+            env.propose().accept(ChangeTiering.newBuilder().setSetMarker(candidate).build());
+            candidate = null;
+        }
+    }
+
+    private void purge(ClusterImage image, TopicId topic) throws IOException {
+        String marker = image.tiering().marker();
+        long nowNs = env.nanoClock().getAsLong();
+        boolean last = image.deletedTopic(topic).isEmpty()
+                && nowNs - withoutReplicasSinceNs.computeIfAbsent(topic, id -> nowNs) >= env.deletionDelay().toNanos();
+        // Without a marker, no broker has uploaded anything.
+        if (!marker.isEmpty() && (last || !emptiedOnce.contains(topic))) {
+            deleteObjects(topic);
+            emptiedOnce.add(topic);
+        }
+        if (last) {
+            env.propose().accept(ChangeTiering.newBuilder().setReleaseTopicId(Wire.topicId(topic)).build());
+            LOG.info("objects of a deleted topic removed topicId={}", topic);
+            if (!marker.isEmpty() && env.images().get().tiering().marker().isEmpty()) {
+                store.deleteMarker(marker);
+            }
+        }
+    }
+
+    private void deleteObjects(TopicId topic) throws IOException {
+        try {
+            store.list(PartitionObjects.prefixOf(topic), entry -> {
+                store.delete(entry.name());
+                env.metrics().deleted();
+            });
+        } catch (IOException e) {
+            env.metrics().failed(TierMetrics.Operation.DELETE);
+            throw e;
+        }
+    }
+}

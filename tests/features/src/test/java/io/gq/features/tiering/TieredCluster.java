@@ -1,0 +1,123 @@
+package io.gq.features.tiering;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.UncheckedIOException;
+import io.gq.it.cluster.Topics;
+import io.gq.core.TopicPartition;
+import io.gq.controller.image.Wire;
+import io.gq.proto.v1.TopicInfo;
+import io.gq.cli.Tool;
+import java.util.stream.Stream;
+import io.gq.client.producer.ProducerRecord;
+import io.gq.client.producer.Producer;
+import java.nio.file.Path;
+import io.gq.client.consumer.OffsetReset;
+import java.util.Map;
+import java.util.List;
+import java.io.IOException;
+import io.gq.client.GqClient;
+import java.nio.file.Files;
+import java.time.Duration;
+import io.gq.client.consumer.ConsumedRecord;
+import java.util.concurrent.CompletableFuture;
+import io.gq.it.cluster.ClusterFixture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.ArrayList;
+import io.gq.it.cluster.AdminTool;
+import io.gq.client.consumer.Consumer;
+
+/** Brokers that share a directory as their object store, with extents and files small enough for a test to fill many. */
+final class TieredCluster implements AutoCloseable {
+
+    static final Duration PATIENCE = Duration.ofSeconds(60);
+    static final long FIRST_TIME_MS = 1_700_000_000_000L;
+
+    /** Everything is evicted as soon as it is uploaded. */
+    static final Map<String, String> EAGER = Map.of("tiered", "true", "local_retention_ms", "1", "segment_bytes", "64KB");
+
+    private static final String PADDING = "x".repeat(1_000);
+
+    final ClusterFixture brokers;
+    final Topics topics;
+    final AdminTool admin;
+    final GqClient client;
+    final Path store;
+
+    TieredCluster(ClusterFixture.Builder builder, Path store) throws IOException {
+        this.store = Files.createDirectories(store);
+        this.brokers = builder.set("tiering.location", store.toString())
+                .set("tiering.extent_bytes", "128KB")
+                .set("tiering.deletion_delay", "0s")
+                .start();
+        this.topics = new Topics(brokers);
+        this.admin = new AdminTool(brokers);
+        this.client = brokers.connect();
+    }
+
+    static String value(long offset) {
+        return offset + ":" + PADDING;
+    }
+
+    /** Appends records of 1 KB to partition 0, one second apart by their timestamps. */
+    void produce(String topic, int from, int to) {
+        try (Producer producer = client.producer().batchBytes(8 << 10).build()) {
+            List<CompletableFuture<?>> sent = new ArrayList<>();
+            for (int i = from; i < to; i++) {
+                sent.add(producer.send(ProducerRecord.ofText(topic, "k" + i % 7, value(i))
+                        .at(FIRST_TIME_MS + 1_000L * i)
+                        .toPartition(0)));
+            }
+            producer.flush();
+            sent.forEach(CompletableFuture::join);
+        }
+    }
+
+    /** Waits until no replica has more than a segment or two on its disk. */
+    void awaitEvicted(String topic) {
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(topics.replicas(topic).get(0))
+                        .allSatisfy(replica -> assertThat(replica.getBytes()).isLessThan(150_000)));
+    }
+
+    /** Checks that a consumer receives exactly these records from the start of partition 0. */
+    void assertConsumes(String topic, int from, int to) {
+        try (Consumer consumer = client.consumer().start(OffsetReset.EARLIEST).build()) {
+            consumer.assign(List.of(new TopicPartition(topic, 0)));
+            AtomicInteger next = new AtomicInteger(from);
+            await().pollInSameThread().pollInterval(Duration.ofMillis(1)).atMost(PATIENCE).until(() -> {
+                for (ConsumedRecord record : consumer.poll(Duration.ofMillis(100))) {
+                    assertThat(record.valueText()).isEqualTo(value(next.get()));
+                    assertThat(record.offset()).isEqualTo(next.getAndIncrement());
+                }
+                return next.get() >= to;
+            });
+            assertThat(next).hasValue(to);
+        }
+    }
+
+    /** The extents of a topic, in offset order within each partition. */
+    List<Path> objects(TopicInfo topic) {
+        try (Stream<Path> files = Files.walk(store)) {
+            return files.filter(file -> file.toString().contains(Wire.topicId(topic.getId()).value().toString()))
+                    .filter(file -> file.getFileName().toString().matches("\\d{19}-.*"))
+                    .sorted()
+                    .toList();
+        } catch (IOException | UncheckedIOException e) {
+            return objects(topic); // a broker has deleted a file during the walk
+        }
+    }
+
+    String run(String... arguments) {
+        Tool.Run run = admin.run(arguments);
+        assertThat(run.exit()).as(run.out() + run.err()).isZero();
+        return run.out();
+    }
+
+    @Override
+    public void close() {
+        client.close();
+        brokers.close();
+    }
+}

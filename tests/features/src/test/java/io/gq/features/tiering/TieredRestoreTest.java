@@ -1,0 +1,61 @@
+package io.gq.features.tiering;
+
+import static io.gq.features.tiering.TieredCluster.EAGER;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.io.TempDir;
+import java.util.stream.Stream;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.io.IOException;
+import io.gq.it.cluster.ClusterFixture;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+
+/** Backups and restores of a topic that is larger than the disks. */
+@Tag("node")
+@Order(1)
+class TieredRestoreTest {
+
+    private static final int DISK_MB = 3;
+    private static final int RECORDS = 10 * DISK_MB * 1_000;
+
+    @TempDir
+    static Path folder;
+
+    private static TieredCluster source;
+    private static TieredCluster target;
+
+    @BeforeAll
+    static void start() throws IOException {
+        source = new TieredCluster(ClusterFixture.named("tiered-source").nodes(1), folder.resolve("store"));
+        target = new TieredCluster(
+                ClusterFixture.named("tiered-target")
+                        .nodes(1)
+                        .set("storage.stored_bytes_max", DISK_MB + "MB")
+                        .set("storage.disk_reserve_bytes", "1MB"),
+                folder.resolve("store"));
+        source.topics.create("history", 1, 1, EAGER);
+        source.produce("history", 0, RECORDS);
+        source.awaitEvicted("history");
+    }
+
+    @AfterAll
+    static void stop() {
+        Stream.of(source, target).filter(Objects::nonNull).forEach(TieredCluster::close);
+    }
+
+    @Test
+    void shouldRestoreATopicOfTenTimesTheDiskWithoutTheObjectsOfTheOriginal() {
+        String backup = folder.resolve("backup").toString();
+        source.run("backup", "--to", backup);
+
+        target.run("restore", "--from", backup);
+
+        assertThat(target.objects(target.topics.info("history"))).isNotEmpty();
+        target.assertConsumes("history", 0, RECORDS);
+    }
+}
