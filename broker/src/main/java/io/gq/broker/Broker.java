@@ -1,6 +1,5 @@
 package io.gq.broker;
 
-import io.gq.broker.tiering.NodeTiering;
 import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.config.LogLevels;
 import io.gq.broker.config.TopicDefaultsInForce;
@@ -12,6 +11,7 @@ import io.gq.broker.host.Readiness;
 import io.gq.broker.node.BrokerRuntime;
 import io.gq.broker.node.NodeState;
 import io.gq.broker.peer.PeerEndpoint;
+import io.gq.broker.tiering.NodeTiering;
 import io.gq.controller.ControllerProposals;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
@@ -78,7 +78,7 @@ public final class Broker implements AutoCloseable {
 
     private volatile @Nullable NodeStorage storage;
     private volatile @Nullable NodeTiering tiering;
- private volatile @Nullable Joining joining;
+    private volatile @Nullable Joining joining;
     private volatile @Nullable NodeServices nodeServices;
     private volatile @Nullable Joined joined;
 
@@ -323,8 +323,8 @@ public final class Broker implements AutoCloseable {
     private void release() {
         NodeStorage disk = storage;
         Joining cluster = joining;
- NodeTiering tiers = tiering;
- state.led().stop();
+        NodeTiering tiers = tiering;
+        state.led().stop();
         if (disk != null) {
             disk.closeGroups();
         }
@@ -336,8 +336,10 @@ public final class Broker implements AutoCloseable {
         }
         doors.stopHttp();
         runtime.audit().summarize();
-        if (tiers != null) { tiers.close(); }
- runtime.threads().close();
+        if (tiers != null) {
+            tiers.close();
+        }
+        runtime.threads().close();
         if (disk != null) {
             disk.release();
         }

@@ -1,6 +1,5 @@
 package io.gq.broker;
 
-import io.gq.partition.tier.TierStorage;
 import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.config.StorageConfig;
 import io.gq.broker.data.DataDirectory;
@@ -25,6 +24,7 @@ import io.gq.core.io.GatedFiles;
 import io.gq.core.io.SyncGate;
 import io.gq.partition.leader.delay.DelayedDispatcher;
 import io.gq.partition.table.TableMemory;
+import io.gq.partition.tier.TierStorage;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -104,7 +104,12 @@ final class NodeStorage {
 
     /** Listens on the Raft ports. Replicas that may have forgotten something are marked before any group is opened. */
     NodeHost openGroups(
-            NodeState state, ControllerProposals proposals, Supplier<PeerSnapshots> snapshots, PeerClients clients, TierStorage tiers) throws IOException {
+            NodeState state,
+            ControllerProposals proposals,
+            Supplier<PeerSnapshots> snapshots,
+            PeerClients clients,
+            TierStorage tiers)
+            throws IOException {
         NodeEvents events = new NodeEvents(
                 state.hosted(),
                 state.member(),
@@ -154,7 +159,9 @@ final class NodeStorage {
                                         .group(group)
                                         .filter(found -> state.tenants()
                                                 .isFull(found.topic().name()))
-                                        .isPresent()), tiers), state.peers(),
+                                        .isPresent()),
+                        tiers),
+                state.peers(),
                 snapshots,
                 state.images(),
                 proposals::configInForce,

@@ -258,7 +258,8 @@ final class PartitionGroupTest {
                 PartitionConfig.DEFAULT.timestampType(),
                 PartitionConfig.DEFAULT.deduplicationMs(),
                 PartitionConfig.DEFAULT.compaction(),
-                PartitionConfig.DEFAULT.loading(), null);
+                PartitionConfig.DEFAULT.loading(),
+                null);
         return new TestCluster(directory, config, 3, (host, group, machineDirectory) -> {
             Files.createDirectories(machineDirectory);
             return new PartitionMachineFactory(

@@ -1,6 +1,5 @@
 package io.gq.controller;
 
-import io.gq.controller.topic.TieringControl;
 import io.gq.controller.image.ClusterImage;
 import io.gq.controller.image.ClusterImageDelta;
 import io.gq.controller.image.Decision;
@@ -14,6 +13,7 @@ import io.gq.controller.security.SecurityControl;
 import io.gq.controller.topic.LoadControl;
 import io.gq.controller.topic.QueueControl;
 import io.gq.controller.topic.RouteControl;
+import io.gq.controller.topic.TieringControl;
 import io.gq.controller.topic.TopicControl;
 import io.gq.core.ErrorCode;
 import io.gq.core.Feature;
@@ -68,7 +68,7 @@ final class CommandDecider {
             case CHANGE_ROUTE -> RouteControl.decide(image, command.getChangeRoute(), timestampMs);
             case SKIP_TO_VERSION -> skipTo(image, command.getSkipToVersion(), timestampMs);
             case CHANGE_TIERING -> TieringControl.decide(image, command.getChangeTiering(), timestampMs);
- case COMMAND_NOT_SET ->
+            case COMMAND_NOT_SET ->
                 Decision.refused(image, ErrorCode.INVALID_REQUEST, "the controller command is empty");
         };
     }

@@ -17,7 +17,8 @@ public record ControllerConfig(
         int replicasDefault,
         int partitionsPerTopicMax,
         int messageBytesMax,
-        TopicConfig topicDefaults, boolean hasStore) {
+        TopicConfig topicDefaults,
+        boolean hasStore) {
 
     public ControllerConfig {
         if (partitionsPerTopicMax < 1) {

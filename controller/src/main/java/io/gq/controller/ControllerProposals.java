@@ -1,7 +1,5 @@
 package io.gq.controller;
 
-import io.gq.controller.topic.TieringControl;
-import io.gq.proto.v1.ChangeTiering;
 import io.gq.controller.image.ClusterImage;
 import io.gq.controller.image.Decision;
 import io.gq.controller.image.ListenerAddress;
@@ -15,6 +13,7 @@ import io.gq.controller.placement.ReplicaPlacer;
 import io.gq.controller.security.SecurityControl;
 import io.gq.controller.topic.CompactionRules;
 import io.gq.controller.topic.ConfigsInForce;
+import io.gq.controller.topic.TieringControl;
 import io.gq.controller.topic.TopicConfig;
 import io.gq.controller.topic.TopicSetting;
 import io.gq.core.BrokerException;
@@ -41,6 +40,7 @@ import io.gq.proto.v1.AlterTopicCommand;
 import io.gq.proto.v1.BrokerRun;
 import io.gq.proto.v1.ChangeRoster;
 import io.gq.proto.v1.ChangeRoute;
+import io.gq.proto.v1.ChangeTiering;
 import io.gq.proto.v1.ConfirmDeletion;
 import io.gq.proto.v1.ControllerCommand;
 import io.gq.proto.v1.CreateTopicCommand;
@@ -171,7 +171,9 @@ public final class ControllerProposals {
     }
 
     public Proposal changeTiering(ClusterImage image, ChangeTiering change) {
-        return propose(image, command(image).setNeedsFeatureLevel(Feature.TIERING.level()).setChangeTiering(change));
+        return propose(
+                image,
+                command(image).setNeedsFeatureLevel(Feature.TIERING.level()).setChangeTiering(change));
     }
 
     public RouteId newRouteId() {
@@ -196,7 +198,7 @@ public final class ControllerProposals {
         }
         Map<String, String> settings = settings(image, topic.config());
         CompactionRules.checkTopic(image, topic.name(), settings);
- TieringControl.checkTopic(image, topic.name(), settings, config.hasStore());
+        TieringControl.checkTopic(image, topic.name(), settings, config.hasStore());
         int partitions = topic.partitions() == 0 ? config.partitionsDefault() : topic.partitions();
         if (partitions < 1 || partitions > config.partitionsPerTopicMax()) {
             throw new BrokerException(
@@ -372,7 +374,7 @@ public final class ControllerProposals {
         after.putAll(set);
         checkDurability(found, after);
         CompactionRules.checkTopic(image, found.name(), after);
- TieringControl.checkTopic(image, found.name(), after, config.hasStore());
+        TieringControl.checkTopic(image, found.name(), after, config.hasStore());
         return propose(
                 image,
                 command(image)

@@ -361,7 +361,9 @@ class ControllerProposalsTest {
     @Test
     void shouldRefuseToPromiseLargerBatchesThanTheBrokersTake() {
         ControllerProposals proposals = new ControllerProposals(
-                cluster.clock, Seeds.of(1).random(), new ControllerConfig(1, 3, 10, 1 << 20, TopicConfig.DEFAULTS, false));
+                cluster.clock,
+                Seeds.of(1).random(),
+                new ControllerConfig(1, 3, 10, 1 << 20, TopicConfig.DEFAULTS, false));
         cluster.create("orders", 1, 1);
         Map<String, String> tooLarge = Map.of("max_message_size", "1048589");
         Map<String, String> largest = Map.of("max_message_size", "1048588");

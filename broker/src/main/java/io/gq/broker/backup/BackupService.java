@@ -1,6 +1,5 @@
 package io.gq.broker.backup;
 
-import io.gq.partition.tier.NotLocalException;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.gq.controller.image.ClusterImage;
@@ -13,6 +12,7 @@ import io.gq.core.backup.PauseGate;
 import io.gq.core.service.Principal;
 import io.gq.core.time.Scheduler;
 import io.gq.partition.table.FrozenRows;
+import io.gq.partition.tier.NotLocalException;
 import io.gq.proto.v1.BackupBytes;
 import io.gq.proto.v1.BackupOffsets;
 import io.gq.proto.v1.BackupPageRequest;

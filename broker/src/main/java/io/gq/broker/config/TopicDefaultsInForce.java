@@ -24,7 +24,9 @@ public final class TopicDefaultsInForce {
                 topics.partitions(),
                 topics.replicas(),
                 topics.partitionsMax(),
-                config.maxMessageSize().toIntExact(), defaults, config.tiering().configured());
+                config.maxMessageSize().toIntExact(),
+                defaults,
+                config.tiering().configured());
     }
 
     private static String lower(Enum<?> constant) {

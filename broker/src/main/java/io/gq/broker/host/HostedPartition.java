@@ -1,6 +1,5 @@
 package io.gq.broker.host;
 
-import io.gq.partition.leader.tier.TierLeader;
 import io.gq.broker.scrub.ScrubTarget;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
@@ -22,6 +21,7 @@ import io.gq.partition.leader.log.CompactionProposer;
 import io.gq.partition.leader.log.RetentionProposer;
 import io.gq.partition.leader.queue.QueueLeader;
 import io.gq.partition.leader.route.RouteLedger;
+import io.gq.partition.leader.tier.TierLeader;
 import io.gq.partition.log.LogCleaner;
 import io.gq.partition.log.LogScrub;
 import io.gq.partition.machine.LeadershipListener;
@@ -66,7 +66,7 @@ public final class HostedPartition implements ScrubTarget, CompactionDuty.Target
     private volatile boolean serving;
     private volatile boolean closed;
     private volatile boolean settingsConfirmed;
- private volatile String tieringFailure = "";
+    private volatile String tieringFailure = "";
 
     HostedPartition(
             GroupId id,

@@ -1,6 +1,5 @@
 package io.gq.broker.host;
 
-import io.gq.partition.tier.TierStorage;
 import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.config.Listener;
 import io.gq.broker.config.RaftSettings;
@@ -28,6 +27,7 @@ import io.gq.partition.machine.PartitionMachineFactory;
 import io.gq.partition.machine.PartitionMetrics;
 import io.gq.partition.machine.ReplicaListener;
 import io.gq.partition.table.TableMemory;
+import io.gq.partition.tier.TierStorage;
 import io.gq.raft.AddressBook;
 import io.gq.raft.Distrust;
 import io.gq.raft.GroupHost;
@@ -108,7 +108,8 @@ public final class NodeHost implements AutoCloseable {
             Certificates certificates,
             TableMemory tableMemory,
             PartitionMetrics metrics,
-            DelayedDispatcher.Outside deliveries, TierStorage tiers) {}
+            DelayedDispatcher.Outside deliveries,
+            TierStorage tiers) {}
 
     private final StateStore store;
     private final GroupHost controllerRaft;
@@ -171,7 +172,9 @@ public final class NodeHost implements AutoCloseable {
                             configInForce,
                             settings(config),
                             env.clock(),
-                            env.deliveries(), env.tiers(), replicaEvents));
+                            env.deliveries(),
+                            env.tiers(),
+                            replicaEvents));
         }
         List<GroupHost> started = new ArrayList<>();
         try {
@@ -451,7 +454,7 @@ public final class NodeHost implements AutoCloseable {
 
     /** With files too large to fill by one entry, trimmed payload waits until they fill by themselves. */
     /** The size to which a command that releases segments is padded. */
- public static int trimBytes(ByteSize logSegment) {
+    public static int trimBytes(ByteSize logSegment) {
         return logSegment.bytes() <= TRIM_BYTES_MAX ? logSegment.toIntExact() - ENTRY_MARGIN_BYTES : 0;
     }
 }

@@ -1,11 +1,10 @@
 package io.gq.broker.host;
 
-import io.gq.controller.topic.Tiering;
-import io.gq.partition.tier.TierStorage;
 import io.gq.broker.metadata.ImageHolder;
 import io.gq.controller.image.ClusterImage.GroupImage;
 import io.gq.controller.image.TopicImage;
 import io.gq.controller.topic.Cleanup;
+import io.gq.controller.topic.Tiering;
 import io.gq.controller.topic.TopicConfig;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
@@ -36,6 +35,7 @@ import io.gq.partition.machine.ReplicaListener;
 import io.gq.partition.machine.config.CompactionPolicy;
 import io.gq.partition.machine.config.PartitionConfig;
 import io.gq.partition.machine.config.TimestampType;
+import io.gq.partition.tier.TierStorage;
 import io.gq.raft.GroupReplica;
 import io.gq.raft.PayloadExamination;
 import io.gq.raft.StateMachineFactory;
@@ -72,7 +72,7 @@ public final class PartitionMachines implements StateMachineFactory, PayloadExam
     private final NodeSettings settings;
     private final InstantSource clock;
     private final DelayedDispatcher.Outside deliveries;
- private final TierStorage tiers;
+    private final TierStorage tiers;
     private final Function<GroupId, ReplicaListener> events;
 
     /**
@@ -88,7 +88,9 @@ public final class PartitionMachines implements StateMachineFactory, PayloadExam
             Function<TopicImage, TopicConfig> configInForce,
             NodeSettings settings,
             InstantSource clock,
-            DelayedDispatcher.Outside deliveries, TierStorage tiers, Function<GroupId, ReplicaListener> events) {
+            DelayedDispatcher.Outside deliveries,
+            TierStorage tiers,
+            Function<GroupId, ReplicaListener> events) {
         this.directory = directory;
         this.files = files;
         this.store = store;
@@ -98,7 +100,7 @@ public final class PartitionMachines implements StateMachineFactory, PayloadExam
         this.settings = settings;
         this.clock = clock;
         this.deliveries = deliveries;
- this.tiers = tiers;
+        this.tiers = tiers;
         this.events = events;
     }
 
@@ -109,7 +111,7 @@ public final class PartitionMachines implements StateMachineFactory, PayloadExam
         PartitionStateMachine machine =
                 factory.create(group, directory.resolve(group.toString()), config(assigned), events.apply(group));
         machine.observe(images);
- machine.useStore(tiers, assigned.topic().id(), assigned.partition().partition());
+        machine.useStore(tiers, assigned.topic().id(), assigned.partition().partition());
         return machine;
     }
 
@@ -180,13 +182,15 @@ public final class PartitionMachines implements StateMachineFactory, PayloadExam
         RetentionPolicy retention = cleanup.deletes()
                 ? new RetentionPolicy(topic.retentionMs(), topic.retentionBytes())
                 : new RetentionPolicy(RetentionPolicy.UNLIMITED, RetentionPolicy.UNLIMITED);
-        // Two concurrent changes can combine compaction with deduplication or tiering, although the controller rejects that.
+        // Two concurrent changes can combine compaction with deduplication or tiering, although the controller rejects
+        // that.
         boolean deduplicates = topic.deduplicationEnabled() && !cleanup.compacts();
         Tiering tiering = topic.tiering();
         RetentionPolicy local = tiering.enabled() && !cleanup.compacts()
                 ? new RetentionPolicy(tiering.localRetentionMs(), tiering.localRetentionBytes())
                 : null;
-        long segmentBytes = retention.segmentBytesMax(local == null ? topic.segmentBytes() : local.segmentBytesMax(topic.segmentBytes()));
+        long segmentBytes = retention.segmentBytesMax(
+                local == null ? topic.segmentBytes() : local.segmentBytesMax(topic.segmentBytes()));
         return new PartitionConfig(
                 new LogConfig(
                         segmentBytes,
@@ -201,7 +205,8 @@ public final class PartitionMachines implements StateMachineFactory, PayloadExam
                 topic.timestampType() == TopicConfig.TimestampType.APPEND ? TimestampType.APPEND : TimestampType.CREATE,
                 deduplicates && images.has(Feature.DEDUPLICATION) ? topic.deduplicationWindowMs() : 0,
                 cleanup.compacts() ? compaction(cleanup) : null,
-                assigned.topic().loading(), local);
+                assigned.topic().loading(),
+                local);
     }
 
     private static CompactionPolicy compaction(Cleanup cleanup) {

@@ -93,13 +93,15 @@ final class LoadValidation {
                         ErrorCode.INVALID_REQUEST, "Topic '" + topic.getName() + "' is listed more than once.");
             }
             TopicImage assumed = assumed(topic);
- next.topic(assumed);
+            next.topic(assumed);
             topic.getRoutesList().forEach(route -> next.route(RouteWire.fromRecord(route)));
             for (Accepted.Partition partition : topic.getPartitionsList()) {
                 image.security()
                         .tenantOf(topic.getName())
                         .ifPresent(tenant -> added.byTenant().merge(tenant.name(), partition.getBytes(), Long::sum));
-                if (!isTiered(assumed)) { replicas(partition).forEach(node -> added.byBroker().merge(node, partition.getBytes(), Long::sum)); }
+                if (!isTiered(assumed)) {
+                    replicas(partition).forEach(node -> added.byBroker().merge(node, partition.getBytes(), Long::sum));
+                }
             }
         }
         image = next.build();
@@ -164,7 +166,9 @@ final class LoadValidation {
             long bytes = partitionBytes.get(partition);
             if (bytes > 0) {
                 image.security().tenantOf(topic.name()).ifPresent(tenant -> charge(next, tenant, bytes));
-                if (!isTiered(topic)) { charge(next, topic.partitions().get(partition).replicas(), bytes); }
+                if (!isTiered(topic)) {
+                    charge(next, topic.partitions().get(partition).replicas(), bytes);
+                }
             }
         }
         return next;

@@ -1,9 +1,9 @@
 package io.gq.broker.node;
 
-import io.gq.broker.config.TieringConfig;
-import io.gq.core.objects.ObjectStore;
 import io.gq.broker.config.Listener;
+import io.gq.broker.config.TieringConfig;
 import io.gq.broker.peer.Connector;
+import io.gq.core.objects.ObjectStore;
 import io.gq.core.service.FrontDoor;
 import io.gq.kafka.api.KafkaEnvironment;
 import io.gq.kafka.net.KafkaListener;

@@ -1,14 +1,14 @@
 package io.gq.broker.node;
 
-import io.gq.broker.config.TieringConfig;
-import io.gq.core.objects.ObjectStore;
 import io.gq.broker.config.BrokerConfig;
 import io.gq.broker.config.Listener;
+import io.gq.broker.config.TieringConfig;
 import io.gq.broker.grpc.NettyServers;
 import io.gq.broker.grpc.TlsContexts;
 import io.gq.broker.peer.Connector;
 import io.gq.broker.peer.NettyConnector;
 import io.gq.broker.tls.Certificates;
+import io.gq.core.objects.ObjectStore;
 import io.gq.core.service.FrontDoor;
 import io.gq.kafka.KafkaFrontDoor;
 import io.gq.kafka.api.KafkaEnvironment;

@@ -1,6 +1,5 @@
 package io.gq.broker.queues;
 
-import io.gq.partition.tier.NotLocalException;
 import io.gq.broker.host.HostedPartition;
 import io.gq.broker.host.HostedPartitions;
 import io.gq.broker.letters.LetterLog;
@@ -20,6 +19,7 @@ import io.gq.core.service.Principal;
 import io.gq.core.time.Scheduler;
 import io.gq.partition.leader.append.Appended;
 import io.gq.partition.leader.append.PartitionAppender;
+import io.gq.partition.tier.NotLocalException;
 import io.gq.proto.v1.AcquirePermitsRequest;
 import io.gq.proto.v1.AcquirePermitsResponse;
 import io.gq.proto.v1.AppendBatchRequest;
@@ -78,7 +78,8 @@ record LocalQueuePeer(
         // The caller forgets letters that are missing, so the read must not be stale.
         return replica.group()
                 .readBarrier(timeout)
-                .thenCompose(done -> NotLocalException.retrying(() -> LetterLog.read(replica.view(), request.getOffsetsList()), reads));
+                .thenCompose(done -> NotLocalException.retrying(
+                        () -> LetterLog.read(replica.view(), request.getOffsetsList()), reads));
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.gq.broker.routes;
 
-import io.gq.partition.tier.NotLocalException;
 import io.gq.broker.routes.rules.RuleSet;
 import io.gq.controller.image.RouteWire;
 import io.gq.controller.image.TopicImage;
@@ -21,6 +20,7 @@ import io.gq.partition.leader.route.RoutedRecords;
 import io.gq.partition.log.Slice;
 import io.gq.partition.machine.PartitionView;
 import io.gq.partition.state.route.RouteVersion;
+import io.gq.partition.tier.NotLocalException;
 import io.gq.proto.v1.PreviewRouteRequest;
 import io.gq.proto.v1.PreviewRouteResponse;
 import io.gq.proto.v1.RouteSpec;
@@ -90,20 +90,22 @@ record RouteSampler(RouteCluster cluster, Executor reads) {
         RouteDefinition definition = RouteWire.definition(spec);
         CompletableFuture<SampleRouteResponse> response = new CompletableFuture<>();
         var unused = NotLocalException.retrying(
-                () -> {
-                    Newest newest = new Newest(definition, recordsMax);
-                    for (int partition : request.getPartitionsList()) {
-                        newest.read(
-                                partition,
-                                cluster.router()
-                                        .leader(TopicSpec.named(spec.getSource()), partition)
-                                        .view(),
-                                response::isCancelled);
-                    }
-                    return SampleRouteResponse.newBuilder()
-                            .addAllRecords(newest.samples)
-                            .build();
-                }, reads).whenComplete((samples, failure) -> {
+                        () -> {
+                            Newest newest = new Newest(definition, recordsMax);
+                            for (int partition : request.getPartitionsList()) {
+                                newest.read(
+                                        partition,
+                                        cluster.router()
+                                                .leader(TopicSpec.named(spec.getSource()), partition)
+                                                .view(),
+                                        response::isCancelled);
+                            }
+                            return SampleRouteResponse.newBuilder()
+                                    .addAllRecords(newest.samples)
+                                    .build();
+                        },
+                        reads)
+                .whenComplete((samples, failure) -> {
                     if (failure == null) {
                         response.complete(samples);
                     } else {

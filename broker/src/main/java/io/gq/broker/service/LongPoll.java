@@ -1,8 +1,5 @@
 package io.gq.broker.service;
 
-import io.gq.partition.machine.PartitionView;
-import io.gq.partition.tier.NotLocalException;
-import java.time.Duration;
 import io.gq.broker.host.HostedPartition;
 import io.gq.broker.wire.ErrorMapping;
 import io.gq.core.BrokerException;
@@ -19,7 +16,10 @@ import io.gq.core.service.FetchService.PartitionQuery;
 import io.gq.core.service.Isolation;
 import io.gq.core.time.Scheduler;
 import io.gq.partition.log.Slice;
+import io.gq.partition.machine.PartitionView;
+import io.gq.partition.tier.NotLocalException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -143,8 +143,12 @@ final class LongPoll {
         boolean backlog = false;
         List<NotLocalException> loads = new ArrayList<>(0);
         for (int i = 0; i < replicas.size(); i++) {
-            Fetched one =
-                    read(query.partitions().get(i), replicas.get(i), Math.max(0, query.bytesMax() - bytes), bytes == 0, loads);
+            Fetched one = read(
+                    query.partitions().get(i),
+                    replicas.get(i),
+                    Math.max(0, query.bytesMax() - bytes),
+                    bytes == 0,
+                    loads);
             bytes += one.batches().remaining();
             urgent |= one.error() != null || one.preferredReplica() != null;
             // New records cannot enlarge a read that stopped at a limit.
@@ -172,7 +176,11 @@ final class LongPoll {
 
     /** @param loads receives the load that the partition waits for, which continues after the fetch has ended */
     private Fetched read(
-            PartitionQuery wanted, CompletableFuture<HostedPartition> replica, int bytesLeft, boolean first, List<NotLocalException> loads) {
+            PartitionQuery wanted,
+            CompletableFuture<HostedPartition> replica,
+            int bytesLeft,
+            boolean first,
+            List<NotLocalException> loads) {
         try {
             return read(wanted, replica.join(), bytesLeft, first);
         } catch (NotLocalException e) {

@@ -1,11 +1,5 @@
 package io.gq.broker.service;
 
-import io.gq.core.service.FetchService.PartitionQuery;
-import io.gq.core.service.FetchService.OffsetQuery;
-import io.gq.partition.tier.NotLocalException;
-import io.gq.core.service.ScheduleService.Listed;
-import io.gq.core.service.FetchService.Fetched;
-import io.gq.core.service.FetchService.FetchQuery;
 import io.gq.broker.host.CatchUp;
 import io.gq.broker.host.HostedPartition;
 import io.gq.broker.wire.ErrorMapping;
@@ -13,13 +7,19 @@ import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.replication.Leadership;
 import io.gq.core.service.FetchService;
+import io.gq.core.service.FetchService.FetchQuery;
+import io.gq.core.service.FetchService.Fetched;
+import io.gq.core.service.FetchService.OffsetQuery;
+import io.gq.core.service.FetchService.PartitionQuery;
 import io.gq.core.service.Isolation;
 import io.gq.core.service.Principal;
 import io.gq.core.service.ReadLevel;
+import io.gq.core.service.ScheduleService.Listed;
 import io.gq.core.service.TopicSpec;
 import io.gq.core.time.Scheduler;
 import io.gq.partition.log.TimestampOffset;
 import io.gq.partition.machine.PartitionView;
+import io.gq.partition.tier.NotLocalException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -135,7 +135,8 @@ public final class PartitionFetchService implements FetchService {
                         .thenCompose(replica -> q.at() instanceof At.Earliest
                                 ? CompletableFuture.completedFuture(replica)
                                 : catchUp.reach(replica.group(), barrierTimeout).thenApply(done -> replica))
-                        .thenCompose(replica -> NotLocalException.retrying(() -> listed(replica, q.at(), q.isolation()), reads))
+                        .thenCompose(replica ->
+                                NotLocalException.retrying(() -> listed(replica, q.at(), q.isolation()), reads))
                         .exceptionally(e -> new Listed(-1, -1, 0, ErrorMapping.toBrokerException(e))))
                 .toList();
         return all(answers);

@@ -1,16 +1,16 @@
 package io.gq.broker.tiering;
 
-import java.util.function.Supplier;
-import java.nio.charset.StandardCharsets;
-import java.util.Optional;
-import io.gq.core.objects.ObjectStore;
-import org.jspecify.annotations.Nullable;
+import io.gq.controller.image.ClusterImage;
 import io.gq.core.NodeId;
 import io.gq.core.io.IoConsumer;
-import java.io.IOException;
+import io.gq.core.objects.ObjectStore;
 import io.gq.core.replication.Entry;
-import io.gq.controller.image.ClusterImage;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The cluster's part of the object store. A broker that is configured with another bucket, or whose shared directory is not mounted, must

@@ -1,39 +1,39 @@
 package io.gq.broker.tiering;
 
 import io.gq.broker.config.TieringConfig;
-import io.gq.partition.tier.TierStorage;
-import io.gq.partition.leader.tier.TierLeader;
-import java.util.function.Supplier;
-import io.gq.partition.leader.tier.StoreQueue;
-import io.gq.core.time.Scheduler;
-import java.util.Optional;
-import io.gq.broker.node.NodeState;
-import io.gq.core.NodeId;
-import io.gq.broker.host.NodeHost;
-import java.util.Map;
-import java.util.function.LongSupplier;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import java.util.List;
-import io.gq.core.replication.Leadership;
-import io.gq.broker.metadata.ImageHolder;
-import java.io.IOException;
-import io.gq.broker.host.HostedPartition;
-import io.gq.raft.GroupReplica;
-import io.gq.partition.tier.ExtentCache;
-import io.gq.broker.host.Duties;
-import java.time.Duration;
 import io.gq.broker.data.DataDirectory;
-import io.gq.controller.ControllerProposals;
-import io.gq.broker.peer.ControllerClient;
-import java.util.function.Consumer;
-import io.gq.controller.image.ClusterImage;
-import io.gq.core.time.ClockAgreement;
-import io.gq.proto.v1.ChangeTiering;
+import io.gq.broker.host.Duties;
+import io.gq.broker.host.HostedPartition;
+import io.gq.broker.host.NodeHost;
+import io.gq.broker.metadata.ImageHolder;
 import io.gq.broker.node.BrokerRuntime;
-import java.util.function.BooleanSupplier;
-import java.util.concurrent.atomic.AtomicReference;
+import io.gq.broker.node.NodeState;
+import io.gq.broker.peer.ControllerClient;
+import io.gq.controller.ControllerProposals;
+import io.gq.controller.image.ClusterImage;
+import io.gq.core.NodeId;
+import io.gq.core.replication.Leadership;
+import io.gq.core.time.ClockAgreement;
+import io.gq.core.time.Scheduler;
+import io.gq.partition.leader.tier.StoreQueue;
+import io.gq.partition.leader.tier.TierLeader;
+import io.gq.partition.tier.ExtentCache;
+import io.gq.partition.tier.TierStorage;
+import io.gq.proto.v1.ChangeTiering;
+import io.gq.raft.GroupReplica;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Wires tiered storage into a broker. */
 public final class NodeTiering implements AutoCloseable {
@@ -77,19 +77,30 @@ public final class NodeTiering implements AutoCloseable {
      *
      * @param roomBytes how much each broker can store before it rejects writes, as far as that is known
      */
-    public void start(ClockAgreement time, Supplier<Map<NodeId, Long>> roomBytes, Supplier<Optional<GroupReplica>> controllerGroup, ControllerProposals proposals, ControllerClient controller) {
+    public void start(
+            ClockAgreement time,
+            Supplier<Map<NodeId, Long>> roomBytes,
+            Supplier<Optional<GroupReplica>> controllerGroup,
+            ControllerProposals proposals,
+            ControllerClient controller) {
         startLeaders(time, roomBytes);
         keeper = startKeeper(
-                () -> controllerGroup.get().filter(group -> group.leadership().role() == Leadership.Role.LEADER).isPresent(),
+                () -> controllerGroup
+                        .get()
+                        .filter(group -> group.leadership().role() == Leadership.Role.LEADER)
+                        .isPresent(),
                 proposals,
                 controller);
-        
     }
 
     private void startLeaders(ClockAgreement time, Supplier<Map<NodeId, Long>> roomBytes) {
         TieringConfig config = runtime.config().tiering();
         TierLeader.Outside outside = new TierLeader.Outside(
-                queue(() -> runtime.live().current().tiering().uploadBytesPerSecond().bytes()),
+                queue(() -> runtime.live()
+                        .current()
+                        .tiering()
+                        .uploadBytesPerSecond()
+                        .bytes()),
                 queue(() -> 0),
                 runtime.random(),
                 config.extentBytes().toIntExact(),
@@ -104,7 +115,7 @@ public final class NodeTiering implements AutoCloseable {
             return new TieringDuty(
                     replica, replica.tiering(term, outside, wake), time, nodes -> disks(nodes, roomBytes.get()));
         }));
-        }
+    }
 
     private StoreQueue queue(LongSupplier bytesPerSecond) {
         return new StoreQueue(runtime.threads().calls(), runtime.scheduler(), runtime.nanoClock(), bytesPerSecond);
@@ -130,12 +141,14 @@ public final class NodeTiering implements AutoCloseable {
         return least < reserve ? TierLeader.Disks.NEARLY_FULL : TierLeader.Disks.ROOMY;
     }
 
-    private Scheduler.Cancellable startKeeper(BooleanSupplier leadsController, ControllerProposals proposals, ControllerClient controller) {
+    private Scheduler.Cancellable startKeeper(
+            BooleanSupplier leadsController, ControllerProposals proposals, ControllerClient controller) {
         ImageHolder images = state.images();
         Consumer<ChangeTiering> propose = change -> runtime.threads()
                 .waits()
                 .join(controller
-                        .proposeHere(proposals.changeTiering(images.image(), change).command())
+                        .proposeHere(
+                                proposals.changeTiering(images.image(), change).command())
                         .thenCompose(reply -> images.await(reply.getImageVersion())));
         StoreKeeper work = new StoreKeeper(
                 store,

@@ -1,25 +1,25 @@
 package io.gq.broker.tiering;
 
-import io.gq.controller.image.Wire;
-import java.util.UUID;
-import io.gq.core.TopicId;
-import io.gq.controller.image.TieringImage;
-import io.gq.partition.tier.TierMetrics;
-import java.util.function.Supplier;
-import java.util.Set;
-import io.gq.partition.tier.PartitionObjects;
-import org.jspecify.annotations.Nullable;
-import java.util.Map;
-import java.util.function.LongSupplier;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import java.io.IOException;
-import java.util.HashSet;
-import java.util.HashMap;
-import java.time.Duration;
-import java.util.function.Consumer;
 import io.gq.controller.image.ClusterImage;
+import io.gq.controller.image.TieringImage;
+import io.gq.controller.image.Wire;
+import io.gq.core.TopicId;
+import io.gq.partition.tier.PartitionObjects;
+import io.gq.partition.tier.TierMetrics;
 import io.gq.proto.v1.ChangeTiering;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * What the controller's leader does in the object store: it writes the marker, and deletes the objects of deleted topics. Every step is safe
@@ -86,7 +86,8 @@ final class StoreKeeper {
                 env.metrics().failed(TierMetrics.Operation.UPLOAD);
                 throw e;
             }
-            env.propose().accept(ChangeTiering.newBuilder().setSetMarker(candidate).build());
+            env.propose()
+                    .accept(ChangeTiering.newBuilder().setSetMarker(candidate).build());
             candidate = null;
         }
     }
@@ -95,14 +96,18 @@ final class StoreKeeper {
         String marker = image.tiering().marker();
         long nowNs = env.nanoClock().getAsLong();
         boolean last = image.deletedTopic(topic).isEmpty()
-                && nowNs - withoutReplicasSinceNs.computeIfAbsent(topic, id -> nowNs) >= env.deletionDelay().toNanos();
+                && nowNs - withoutReplicasSinceNs.computeIfAbsent(topic, id -> nowNs)
+                        >= env.deletionDelay().toNanos();
         // Without a marker, no broker has uploaded anything.
         if (!marker.isEmpty() && (last || !emptiedOnce.contains(topic))) {
             deleteObjects(topic);
             emptiedOnce.add(topic);
         }
         if (last) {
-            env.propose().accept(ChangeTiering.newBuilder().setReleaseTopicId(Wire.topicId(topic)).build());
+            env.propose()
+                    .accept(ChangeTiering.newBuilder()
+                            .setReleaseTopicId(Wire.topicId(topic))
+                            .build());
             LOG.info("objects of a deleted topic removed topicId={}", topic);
             if (!marker.isEmpty() && env.images().get().tiering().marker().isEmpty()) {
                 store.deleteMarker(marker);

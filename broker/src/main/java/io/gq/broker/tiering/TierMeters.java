@@ -1,13 +1,13 @@
 package io.gq.broker.tiering;
 
-import io.gq.partition.tier.TierMetrics;
-import io.gq.core.security.Operation;
-import java.util.Objects;
-import java.util.Map;
-import java.util.function.LongConsumer;
-import java.util.Locale;
-import java.util.EnumMap;
 import io.gq.broker.metrics.BrokerMetrics;
+import io.gq.core.security.Operation;
+import io.gq.partition.tier.TierMetrics;
+import java.util.EnumMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.LongConsumer;
 
 /** The meters of tiered storage. */
 final class TierMeters implements TierMetrics {

@@ -1,13 +1,13 @@
 package io.gq.broker.tiering;
 
-import io.gq.partition.leader.tier.TierLeader;
-import io.gq.core.NodeId;
-import java.util.List;
-import io.gq.broker.host.LeaderDuty;
 import io.gq.broker.host.HostedPartition;
-import java.util.function.Function;
+import io.gq.broker.host.LeaderDuty;
 import io.gq.controller.image.ClusterImage;
+import io.gq.core.NodeId;
 import io.gq.core.time.ClockAgreement;
+import io.gq.partition.leader.tier.TierLeader;
+import java.util.List;
+import java.util.function.Function;
 
 /** Runs the {@link TierLeader} of a partition whose topic is or was tiered. */
 final class TieringDuty implements LeaderDuty {
@@ -46,7 +46,8 @@ final class TieringDuty implements LeaderDuty {
     @Override
     public long run(long nowMs) {
         if (!marked) {
-            replica.tieringFailure("The controller has not written its marker to the object store yet; its log says why.");
+            replica.tieringFailure(
+                    "The controller has not written its marker to the object store yet; its log says why.");
             return NEVER;
         }
         leader.run(nowMs, time.nowMs(), disks.apply(replicas));

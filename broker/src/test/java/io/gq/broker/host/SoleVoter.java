@@ -1,11 +1,5 @@
 package io.gq.broker.host;
 
-import java.io.UncheckedIOException;
-import io.gq.partition.tier.TierStorage;
-import io.gq.partition.tier.TierMetrics;
-import io.gq.testing.MemoryObjectStore;
-import java.io.IOException;
-import io.gq.partition.tier.ExtentCache;
 import io.gq.broker.metadata.ImageHolder;
 import io.gq.broker.metadata.LeaderTable;
 import io.gq.broker.schedules.CronCalendar;
@@ -23,9 +17,15 @@ import io.gq.partition.machine.CheckpointScheduler;
 import io.gq.partition.machine.PartitionMachineFactory;
 import io.gq.partition.machine.PartitionMetrics;
 import io.gq.partition.machine.ReplicaListener;
+import io.gq.partition.tier.ExtentCache;
+import io.gq.partition.tier.TierMetrics;
+import io.gq.partition.tier.TierStorage;
 import io.gq.raft.RaftHost;
 import io.gq.testing.ManualScheduler;
+import io.gq.testing.MemoryObjectStore;
 import io.gq.testing.MemoryStateStore;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Map;
@@ -77,12 +77,14 @@ final class SoleVoter {
                 Clock.systemUTC(),
                 new DelayedDispatcher.Outside(
                         OptionalLong::empty, new CronCalendar(), Runnable::run, null, any -> false),
-                tiers(directory, files), id -> ReplicaListener.NONE);
+                tiers(directory, files),
+                id -> ReplicaListener.NONE);
     }
 
     private static TierStorage tiers(Path directory, StorageFiles files) {
         try {
-            ExtentCache cache = new ExtentCache(files, directory.resolve("cache"), 1 << 20, Runnable::run, System::nanoTime);
+            ExtentCache cache =
+                    new ExtentCache(files, directory.resolve("cache"), 1 << 20, Runnable::run, System::nanoTime);
             return new TierStorage(new MemoryObjectStore(), cache, TierMetrics.NONE);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -131,7 +131,8 @@ class DeadLettersTest {
                 base.timestampType(),
                 base.deduplicationMs(),
                 base.compaction(),
-                base.loading(), null));
+                base.loading(),
+                null));
         ByteBuffer incompressible = random(limit.producedBytesMax() - 80);
         ByteBuffer compressible = ByteBuffer.allocate(3 << 20);
         appendValue(incompressible, Compression.NONE);

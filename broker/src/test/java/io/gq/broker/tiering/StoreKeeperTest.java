@@ -3,30 +3,30 @@ package io.gq.broker.tiering;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.UUID;
-import io.gq.controller.image.TopicImage;
-import io.gq.core.TopicId;
-import io.gq.controller.image.TieringImage;
-import io.gq.controller.topic.TieringControl;
-import io.gq.partition.tier.TierMetrics;
-import java.util.Set;
-import io.gq.partition.tier.PartitionObjects;
-import io.gq.controller.image.PartitionImage;
-import io.gq.core.NodeId;
-import java.util.Map;
-import io.gq.testing.ManualClock;
-import java.util.List;
-import java.io.IOException;
-import io.gq.core.GroupId;
-import java.time.Duration;
+import io.gq.controller.image.Assignment;
 import io.gq.controller.image.ClusterImage;
+import io.gq.controller.image.Decision;
+import io.gq.controller.image.PartitionImage;
+import io.gq.controller.image.TieringImage;
+import io.gq.controller.image.TopicImage;
+import io.gq.controller.topic.TieringControl;
+import io.gq.core.GroupId;
+import io.gq.core.NodeId;
+import io.gq.core.TopicId;
+import io.gq.partition.tier.PartitionObjects;
+import io.gq.partition.tier.TierMetrics;
 import io.gq.proto.v1.ChangeTiering;
+import io.gq.testing.ManualClock;
+import io.gq.testing.MemoryObjectStore;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
-import io.gq.testing.MemoryObjectStore;
-import io.gq.controller.image.Decision;
-import io.gq.controller.image.Assignment;
 
 class StoreKeeperTest {
 
@@ -38,12 +38,17 @@ class StoreKeeperTest {
 
     private final ManualClock clock = new ManualClock();
     private final MemoryObjectStore bucket = new MemoryObjectStore();
-    private ClusterImage image = ClusterImage.EMPTY.change(0).clusterId("cluster").topic(topic(TOPIC)).build();
+    private ClusterImage image = ClusterImage.EMPTY
+            .change(0)
+            .clusterId("cluster")
+            .topic(topic(TOPIC))
+            .build();
     private final ClusterStore store = new ClusterStore(bucket, NODE, () -> image);
     private final StoreKeeper keeper = keeper(store);
 
     private static TopicImage topic(TopicId id) {
-        PartitionImage partition = new PartitionImage(0, new GroupId(id.value()), List.of(), Assignment.initial(List.of(NODE)));
+        PartitionImage partition =
+                new PartitionImage(0, new GroupId(id.value()), List.of(), Assignment.initial(List.of(NODE)));
         return new TopicImage(id, "topic-" + id.value(), 0, Map.of("tiered", "true"), List.of(partition));
     }
 
@@ -78,10 +83,12 @@ class StoreKeeperTest {
         MemoryObjectStore wrongBucket = new MemoryObjectStore();
         ClusterStore wrong = new ClusterStore(wrongBucket, new NodeId(2), () -> image);
 
-        assertThatThrownBy(() -> upload(wrong, TOPIC, "b")).hasMessageContaining("broker 2 does not find the cluster's marker");
+        assertThatThrownBy(() -> upload(wrong, TOPIC, "b"))
+                .hasMessageContaining("broker 2 does not find the cluster's marker");
         assertThatThrownBy(() -> wrong.delete("a")).hasMessageContaining("marker");
         assertThatThrownBy(() -> wrong.get("a", 0, 1)).hasMessageContaining("marker");
-        assertThatThrownBy(() -> upload(new ClusterStore(null, NODE, () -> image), TOPIC, "b")).hasMessageContaining("no tiering.location");
+        assertThatThrownBy(() -> upload(new ClusterStore(null, NODE, () -> image), TOPIC, "b"))
+                .hasMessageContaining("no tiering.location");
         assertThat(wrongBucket.names()).isEmpty();
         assertThat(bucket.names()).containsExactlyInAnyOrder(MARKER, "cluster/" + TOPIC.value() + "/0/a");
     }

@@ -71,7 +71,8 @@ public final class ClusterImage {
     }
 
     public TieringImage tiering() {
- return parts.tiering; }
+        return parts.tiering;
+    }
 
     public Roster roster() {
         return parts.roster;
@@ -226,7 +227,7 @@ public final class ClusterImage {
         long lastBackupMs;
         Roster roster = Roster.EMPTY;
         SecurityImage security = SecurityImage.EMPTY;
- TieringImage tiering = TieringImage.EMPTY;
+        TieringImage tiering = TieringImage.EMPTY;
         PersistentMap<NodeId, BrokerImage> brokers = PersistentMap.empty(Comparator.naturalOrder());
         PersistentMap<String, TopicImage> topics = PersistentMap.empty(Comparator.naturalOrder());
         PersistentMap<TopicId, String> names = PersistentMap.empty(Comparator.comparing(TopicId::value));
@@ -247,7 +248,7 @@ public final class ClusterImage {
             copy.brokers = brokers;
             copy.roster = roster;
             copy.security = security;
- copy.tiering = tiering;
+            copy.tiering = tiering;
             copy.topics = topics;
             copy.names = names;
             copy.deleted = deleted;

@@ -70,8 +70,10 @@ public final class ClusterImageCodec {
         if (image.security() != SecurityImage.EMPTY) {
             builder.setSecurity(SecurityWire.toRecord(image.security()));
         }
-        if (!image.tiering().equals(TieringImage.EMPTY)) { builder.setTiering(image.tiering().toRecord()); }
- image.brokers().forEach(broker -> builder.addBrokers(toRecord(broker)));
+        if (!image.tiering().equals(TieringImage.EMPTY)) {
+            builder.setTiering(image.tiering().toRecord());
+        }
+        image.brokers().forEach(broker -> builder.addBrokers(toRecord(broker)));
         image.topics().forEach(topic -> builder.addTopics(toRecord(topic)));
         image.routes().forEach(route -> builder.addRoutes(RouteWire.toRecord(route)));
         image.configuredGroups()
@@ -98,7 +100,7 @@ public final class ClusterImageCodec {
         parts.lastBackupMs = stored.getLastBackupMs();
         parts.roster = Roster.fromRecord(stored.getRoster());
         parts.tiering = TieringImage.fromRecord(stored.getTiering());
- parts.lastTimestampMs = stored.getLastTimestampMs();
+        parts.lastTimestampMs = stored.getLastTimestampMs();
         ClusterImageDelta delta = new ClusterImageDelta(parts);
         try {
             if (stored.hasSecurity()) {

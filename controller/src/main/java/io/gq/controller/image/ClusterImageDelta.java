@@ -49,7 +49,9 @@ public final class ClusterImageDelta {
     }
 
     public ClusterImageDelta tiering(TieringImage tiering) {
- parts.tiering = tiering; return this; }
+        parts.tiering = tiering;
+        return this;
+    }
 
     public ClusterImageDelta groupSettings(String group, GroupSettings settings) {
         parts.configuredGroups = settings.overrides().isEmpty()
@@ -93,7 +95,7 @@ public final class ClusterImageDelta {
         Invariant.check(sameName == null || sameName.id().equals(topic.id()), "topic %s replaced", topic.name());
         parts.topics = parts.topics.with(topic.name(), topic);
         parts.names = parts.names.with(topic.id(), topic.name());
- parts.tiering = parts.tiering.including(topic);
+        parts.tiering = parts.tiering.including(topic);
         if (sameName != null
                 && (sameName.partitions().size() != topic.partitions().size()
                         || !sameName.config().equals(topic.config()))) {

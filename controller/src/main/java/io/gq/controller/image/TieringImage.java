@@ -1,14 +1,14 @@
 package io.gq.controller.image;
 
-import java.util.TreeSet;
 import io.gq.core.TopicId;
 import io.gq.proto.v1.TieringRecord;
-import java.util.SortedSet;
-import java.util.Set;
-import java.util.HashSet;
-import java.util.Comparator;
-import java.util.stream.Collectors;
 import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * What the cluster keeps in its object store.

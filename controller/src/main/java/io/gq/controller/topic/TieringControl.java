@@ -1,17 +1,17 @@
 package io.gq.controller.topic;
 
-import io.gq.controller.image.Wire;
-import io.gq.core.TopicId;
-import io.gq.controller.image.TieringImage;
-import java.util.regex.Pattern;
-import java.util.Map;
-import io.gq.core.Feature;
-import io.gq.core.ErrorCode;
-import io.gq.controller.image.Decision;
-import io.gq.controller.image.ClusterImage;
-import io.gq.proto.v1.ChangeTiering;
 import com.google.protobuf.ByteString;
+import io.gq.controller.image.ClusterImage;
+import io.gq.controller.image.Decision;
+import io.gq.controller.image.TieringImage;
+import io.gq.controller.image.Wire;
 import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
+import io.gq.core.Feature;
+import io.gq.core.TopicId;
+import io.gq.proto.v1.ChangeTiering;
+import java.util.Map;
+import java.util.regex.Pattern;
 
 /** Decides the changes to a {@link TieringImage}, and checks the settings of tiered topics. */
 public final class TieringControl {
@@ -37,7 +37,8 @@ public final class TieringControl {
         if (!MARKER.matcher(marker).matches()) {
             throw rejected("marker: '" + marker + "' (expected: 1 to 64 characters of [a-z0-9-])");
         }
-        if (tiering.topics().isEmpty() || !(tiering.marker().isEmpty() || tiering.marker().equals(marker))) {
+        if (tiering.topics().isEmpty()
+                || !(tiering.marker().isEmpty() || tiering.marker().equals(marker))) {
             throw rejected("The cluster needs no new marker.");
         }
         return new TieringImage(marker, tiering.topics());
@@ -71,8 +72,9 @@ public final class TieringControl {
                 .filter(found -> image.tiering().topics().contains(found.id()))
                 .isPresent();
         if (config.cleanup().compacts() && (wasTiered || config.tiering().enabled())) {
-            throw invalid("Topic '" + topic + "' cannot be both compacted and tiered, because objects are never rewritten."
-                    + (wasTiered ? " That also holds after tiering was turned off." : ""));
+            throw invalid(
+                    "Topic '" + topic + "' cannot be both compacted and tiered, because objects are never rewritten."
+                            + (wasTiered ? " That also holds after tiering was turned off." : ""));
         }
         if (!config.tiering().enabled() || wasTiered) {
             return;

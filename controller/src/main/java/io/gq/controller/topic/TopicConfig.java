@@ -33,7 +33,8 @@ public record TopicConfig(
         boolean deduplicationEnabled,
         long deduplicationWindowMs,
         Durability durability,
-        Cleanup cleanup, Tiering tiering) {
+        Cleanup cleanup,
+        Tiering tiering) {
 
     public static final long UNLIMITED = -1;
 
@@ -159,7 +160,10 @@ public record TopicConfig(
                         number(values, TopicSetting.MIN_COMPACTION_LAG_MS),
                         number(values, TopicSetting.MAX_COMPACTION_LAG_MS),
                         Double.parseDouble(word(values, TopicSetting.MIN_CLEANABLE_DIRTY_RATIO))),
-                new Tiering(Boolean.parseBoolean(word(values, TopicSetting.TIERED)), number(values, TopicSetting.LOCAL_RETENTION_MS), number(values, TopicSetting.LOCAL_RETENTION_BYTES)));
+                new Tiering(
+                        Boolean.parseBoolean(word(values, TopicSetting.TIERED)),
+                        number(values, TopicSetting.LOCAL_RETENTION_MS),
+                        number(values, TopicSetting.LOCAL_RETENTION_BYTES)));
     }
 
     private static long number(Map<TopicSetting, String> values, TopicSetting setting) {

@@ -99,7 +99,8 @@ public enum TopicSetting {
             "-1",
             new SettingValues.Bytes(1, Long.MAX_VALUE, true),
             "In a tiered topic, evict a partition's oldest segments when it exceeds this size on disk. -1 is unlimited."),
-    DURABILITY( "durability",
+    DURABILITY(
+            "durability",
             "fsync",
             new SettingValues.OneOf(List.of("fsync", "replicated")),
             "When a write is acknowledged: once a majority of replicas has it on"

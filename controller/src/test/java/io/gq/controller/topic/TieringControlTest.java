@@ -3,22 +3,22 @@ package io.gq.controller.topic;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.gq.controller.image.Wire;
-import io.gq.core.TopicId;
-import io.gq.controller.image.TieringImage;
-import java.util.Set;
-import io.gq.core.NodeId;
-import io.gq.controller.NewTopic;
-import java.util.Map;
-import java.util.List;
-import io.gq.core.Feature;
 import io.gq.controller.ControllerConfig;
-import io.gq.proto.v1.ControllerCommand;
-import io.gq.controller.image.ClusterImageCodec;
-import io.gq.proto.v1.ChangeTiering;
-import java.nio.ByteBuffer;
-import org.junit.jupiter.api.Test;
+import io.gq.controller.NewTopic;
 import io.gq.controller.TestCluster;
+import io.gq.controller.image.ClusterImageCodec;
+import io.gq.controller.image.TieringImage;
+import io.gq.controller.image.Wire;
+import io.gq.core.Feature;
+import io.gq.core.NodeId;
+import io.gq.core.TopicId;
+import io.gq.proto.v1.ChangeTiering;
+import io.gq.proto.v1.ControllerCommand;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
 
 class TieringControlTest {
 
@@ -28,7 +28,8 @@ class TieringControlTest {
     private TestCluster cluster = cluster(Feature.LEVEL_KNOWN, true);
 
     private static TestCluster cluster(int level, boolean hasStore) {
-        TestCluster cluster = new TestCluster(1, new ControllerConfig(1, 1, 10, 1 << 20, TopicConfig.DEFAULTS, hasStore));
+        TestCluster cluster =
+                new TestCluster(1, new ControllerConfig(1, 1, 10, 1 << 20, TopicConfig.DEFAULTS, hasStore));
         cluster.take(cluster.proposals.foundCluster(cluster.image, TestCluster.CLUSTER_ID, level));
         cluster.register(1, 1);
         return cluster;
@@ -44,7 +45,9 @@ class TieringControlTest {
     }
 
     private boolean accepts(ChangeTiering.Builder change) {
-        return cluster.decide(ControllerCommand.newBuilder().setChangeTiering(change).build()).isAccepted();
+        return cluster.decide(
+                        ControllerCommand.newBuilder().setChangeTiering(change).build())
+                .isAccepted();
     }
 
     private boolean acceptsMarker(String marker) {
@@ -76,7 +79,11 @@ class TieringControlTest {
         assertThat(acceptsMarker("early")).isFalse();
         create("events", TIERED);
 
-        assertThat(List.of(acceptsMarker("../other"), acceptsMarker("first"), acceptsMarker("second"), acceptsMarker("first")))
+        assertThat(List.of(
+                        acceptsMarker("../other"),
+                        acceptsMarker("first"),
+                        acceptsMarker("second"),
+                        acceptsMarker("first")))
                 .containsExactly(false, true, false, true);
         assertThat(cluster.image.tiering().marker()).isEqualTo("first");
     }
@@ -93,7 +100,8 @@ class TieringControlTest {
         cluster.image = cluster.image.change(0).deleteTopic(id).build();
         assertThat(accepts(release)).as("a replica may still upload").isFalse();
 
-        cluster.image = cluster.image.change(0).confirmDeletion(id, new NodeId(1)).build();
+        cluster.image =
+                cluster.image.change(0).confirmDeletion(id, new NodeId(1)).build();
         cluster.image = ClusterImageCodec.decode(ByteBuffer.wrap(ClusterImageCodec.encode(cluster.image)));
         assertThat(cluster.image.tiering()).isEqualTo(new TieringImage("first", Set.of(id)));
 

@@ -31,7 +31,8 @@ class TopicConfigTest {
                         false,
                         600_000,
                         Durability.FSYNC,
-                        new Cleanup(true, false, 86_400_000, 0, TopicConfig.UNLIMITED, 0.5), new Tiering(false, 21_600_000, TopicConfig.UNLIMITED)));
+                        new Cleanup(true, false, 86_400_000, 0, TopicConfig.UNLIMITED, 0.5),
+                        new Tiering(false, 21_600_000, TopicConfig.UNLIMITED)));
         assertThat(TopicConfig.of(Map.of())).isEqualTo(TopicConfig.DEFAULTS);
     }
 

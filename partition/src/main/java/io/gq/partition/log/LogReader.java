@@ -2,9 +2,6 @@ package io.gq.partition.log;
 
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
-import io.gq.core.record.CorruptBatchException;
-import io.gq.core.record.DecodeGate;
-import io.gq.core.record.Record;
 import io.gq.core.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -171,7 +168,8 @@ public final class LogReader {
                 for (; !cursor.atEnd() && cursor.offset() < highWatermark; cursor.advance()) {
                     if (cursor.header().maxTimestamp() >= timestampMs) {
                         RecordBatch batch = RecordBatch.at(cursor.bytes(), 0);
-                        Optional<TimestampOffset> found = TimestampOffset.firstIn(batch, timestampMs, log.startOffset());
+                        Optional<TimestampOffset> found =
+                                TimestampOffset.firstIn(batch, timestampMs, log.startOffset());
                         if (found.isPresent()) {
                             return found;
                         }

@@ -1,10 +1,10 @@
 package io.gq.partition.log;
 
+import io.gq.core.record.CorruptBatchException;
+import io.gq.core.record.DecodeGate;
+import io.gq.core.record.Record;
 import io.gq.core.record.RecordBatch;
 import java.util.Optional;
-import io.gq.core.record.DecodeGate;
-import io.gq.core.record.CorruptBatchException;
-import io.gq.core.record.Record;
 
 /** A record found by its timestamp. */
 public record TimestampOffset(long offset, long timestampMs) {

@@ -1,8 +1,8 @@
 package io.gq.partition.machine;
 
-import io.gq.partition.log.RetentionPolicy;
 import io.gq.core.GroupId;
 import io.gq.core.store.StateStore;
+import io.gq.partition.log.RetentionPolicy;
 import io.gq.partition.state.producer.StoredProducers;
 import io.gq.partition.table.PartitionTable;
 import java.io.IOException;
@@ -135,7 +135,8 @@ public final class AppendTimes implements PartitionTable {
      */
     public synchronized long endOfExpired(RetentionPolicy policy, long start, long nowMs) {
         long retentionMs = policy.retentionMs();
-        return retentionMs != RetentionPolicy.UNLIMITED && endOfOlder(retentionMs, nowMs - policy.segmentMsMax()) > start
+        return retentionMs != RetentionPolicy.UNLIMITED
+                        && endOfOlder(retentionMs, nowMs - policy.segmentMsMax()) > start
                 ? endOfOlder(retentionMs, nowMs)
                 : 0;
     }

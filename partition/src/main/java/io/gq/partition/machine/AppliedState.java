@@ -116,11 +116,12 @@ final class AppliedState {
             case DELAY -> changeDelays(((PartitionCommand.Delay) command).changes(), logStart);
             case HALF -> Outcome.done(tables.halfMessages().apply(((PartitionCommand.Half) command).command()));
             case ROUTING -> {
-                tables.routes()
-                        .apply(((PartitionCommand.Routing) command).command(), logStart, committedOffset);
+                tables.routes().apply(((PartitionCommand.Routing) command).command(), logStart, committedOffset);
                 yield Outcome.DONE;
             }
-            case TIER -> new TierChange(tables, log, committedOffset).apply(((PartitionCommand.Tier) command).command(), at.term());
+            case TIER ->
+                new TierChange(tables, log, committedOffset)
+                        .apply(((PartitionCommand.Tier) command).command(), at.term());
             case IDS -> {
                 tables.ids().apply(((PartitionCommand.Ids) command).command(), lastTimestampMs, logStart);
                 yield Outcome.DONE;
@@ -238,7 +239,8 @@ final class AppliedState {
             return outdated(compact.metadataVersion());
         }
         if (tables.extents().remoteBytes() > 0) {
-            return Outcome.rejected(ErrorCode.INVALID_CONFIG, "A partition with records in the object store cannot be compacted.");
+            return Outcome.rejected(
+                    ErrorCode.INVALID_CONFIG, "A partition with records in the object store cannot be compacted.");
         }
         tables.raiseMetadataVersion(compact.metadataVersion());
         tables.raiseCleanTo(Math.min(compact.cleanTo(), Math.min(holdOffset(), committedOffset)));
@@ -320,7 +322,11 @@ final class AppliedState {
                         committedOffset,
                         tables.cleanTo(),
                         held.cleaning().tombstonesRemovedTo(),
-                        tiers.status().totalBytes()), rows, held, log.startOffset(), tiers);
+                        tiers.status().totalBytes()),
+                rows,
+                held,
+                log.startOffset(),
+                tiers);
     }
 
     /** Goes on from what a snapshot brought. */

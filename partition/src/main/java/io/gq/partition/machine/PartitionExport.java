@@ -1,6 +1,5 @@
 package io.gq.partition.machine;
 
-import io.gq.partition.table.RowPrefix;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.record.BatchThinning;
@@ -11,6 +10,7 @@ import io.gq.partition.log.HeldLog;
 import io.gq.partition.state.transaction.OpenTransaction;
 import io.gq.partition.state.transaction.TransactionTable;
 import io.gq.partition.table.FrozenRows;
+import io.gq.partition.table.RowPrefix;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +48,8 @@ public final class PartitionExport implements AutoCloseable {
 
     /** @param localStart of the held log; earlier records are read from the object store */
     PartitionExport(State state, FrozenRows rows, HeldLog log, long localStart, TieredLog tiers) {
- this.localStart = localStart; this.tiers = tiers;
+        this.localStart = localStart;
+        this.tiers = tiers;
         this.state = state;
         this.rows = rows;
         this.log = log;

@@ -1,15 +1,12 @@
 package io.gq.partition.machine;
 
-import io.gq.core.TopicId;
-import io.gq.partition.tier.TierStorage;
-import io.gq.partition.state.tier.RemoteReader;
-import io.gq.partition.tier.PartitionObjects;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.Feature;
 import io.gq.core.Features;
 import io.gq.core.GroupId;
 import io.gq.core.Invariant;
+import io.gq.core.TopicId;
 import io.gq.core.activity.RetentionHold;
 import io.gq.core.queue.Job;
 import io.gq.core.record.RecordBatch;
@@ -45,8 +42,11 @@ import io.gq.partition.state.load.TableAudit;
 import io.gq.partition.state.producer.ProducerStateTable;
 import io.gq.partition.state.queue.QueueTable;
 import io.gq.partition.state.route.RouteTable;
+import io.gq.partition.state.tier.RemoteReader;
 import io.gq.partition.state.transaction.CommittedReader;
 import io.gq.partition.state.transaction.TransactionTable;
+import io.gq.partition.tier.PartitionObjects;
+import io.gq.partition.tier.TierStorage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -369,7 +369,7 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
 
     /** Sets where the records of a tiered partition are stored. Call it before the replica opens. Applying entries never depends on it. */
     public void useStore(TierStorage storage, TopicId topic, int partition) {
- PartitionObjects objects = new PartitionObjects(storage.store(), topic, partition, storage.metrics());
+        PartitionObjects objects = new PartitionObjects(storage.store(), topic, partition, storage.metrics());
         remote = new RemoteReader(tables.extents(), objects, storage.cache());
     }
 
@@ -576,7 +576,8 @@ public final class PartitionStateMachine implements StateMachine, PartitionView 
 
     @Override
     public boolean readsFromMemory(long offset) {
-        return offset >= Math.max(localStartOffset(), tables.transactions().abortedEnd()) && log().reader().readsFromMemory(offset);
+        return offset >= Math.max(localStartOffset(), tables.transactions().abortedEnd())
+                && log().reader().readsFromMemory(offset);
     }
 
     @Override

@@ -1,7 +1,5 @@
 package io.gq.partition.machine;
 
-import io.gq.partition.table.Rows;
-import io.gq.partition.state.tier.ExtentTable;
 import io.gq.core.Feature;
 import io.gq.core.GroupId;
 import io.gq.core.UnsupportedVersionException;
@@ -22,6 +20,7 @@ import io.gq.partition.state.producer.ProducerStateTable;
 import io.gq.partition.state.producer.StoredProducers;
 import io.gq.partition.state.queue.QueueTable;
 import io.gq.partition.state.route.RouteTable;
+import io.gq.partition.state.tier.ExtentTable;
 import io.gq.partition.state.transaction.TransactionTable;
 import io.gq.partition.table.Decoder;
 import io.gq.partition.table.Encoder;
@@ -31,6 +30,7 @@ import io.gq.partition.table.PartitionTable;
 import io.gq.partition.table.Row;
 import io.gq.partition.table.RowPrefix;
 import io.gq.partition.table.RowTable;
+import io.gq.partition.table.Rows;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -162,7 +162,8 @@ final class PartitionTables {
     }
 
     ExtentTable extents() {
- return extents; }
+        return extents;
+    }
 
     KnownIds contents() {
         return upgraded ? ids : contents;

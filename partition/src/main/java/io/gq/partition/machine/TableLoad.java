@@ -17,7 +17,8 @@ record TableLoad(PartitionTables tables, long logStart, long endOffset, long ent
     /** Whether a command may be applied while some rows are missing. The others would read or overwrite loaded rows. */
     static boolean allowedMeanwhile(PartitionCommand.Kind kind) {
         return kind == PartitionCommand.Kind.LOAD
-                || kind == PartitionCommand.Kind.ASSIGN || kind == PartitionCommand.Kind.TIER
+                || kind == PartitionCommand.Kind.ASSIGN
+                || kind == PartitionCommand.Kind.TIER
                 || kind == PartitionCommand.Kind.APPEND;
     }
 

@@ -1,11 +1,11 @@
 package io.gq.partition.machine;
 
-import io.gq.partition.state.tier.TierCommand;
-import io.gq.partition.log.SegmentedLog;
-import io.gq.core.replication.Outcome;
-import io.gq.partition.state.tier.ExtentTable;
-import io.gq.partition.tier.Extent;
 import io.gq.core.ErrorCode;
+import io.gq.core.replication.Outcome;
+import io.gq.partition.log.SegmentedLog;
+import io.gq.partition.state.tier.ExtentTable;
+import io.gq.partition.state.tier.TierCommand;
+import io.gq.partition.tier.Extent;
 
 /** Applies one {@link PartitionCommand.Tier}. The caller holds the monitor of the rows. */
 record TierChange(PartitionTables tables, SegmentedLog log, long committedOffset) {

@@ -1,23 +1,23 @@
 package io.gq.partition.machine;
 
-import io.gq.partition.log.TimestampOffset;
-import java.util.function.Supplier;
-import io.gq.partition.log.Slice;
-import io.gq.partition.log.SegmentedLog;
-import io.gq.partition.log.SegmentInfo;
-import io.gq.partition.state.tier.RemoteReader;
-import io.gq.core.record.RecordBatches;
-import io.gq.core.record.RecordBatch;
-import io.gq.partition.tier.PartitionObjects;
-import java.util.Optional;
-import org.jspecify.annotations.Nullable;
-import java.util.List;
-import io.gq.partition.state.tier.ExtentTable;
-import io.gq.partition.tier.Extent;
-import io.gq.core.ErrorCode;
-import java.nio.ByteBuffer;
 import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
+import io.gq.core.record.RecordBatch;
+import io.gq.core.record.RecordBatches;
+import io.gq.partition.log.SegmentInfo;
+import io.gq.partition.log.SegmentedLog;
+import io.gq.partition.log.Slice;
+import io.gq.partition.log.TimestampOffset;
+import io.gq.partition.state.tier.ExtentTable;
+import io.gq.partition.state.tier.RemoteReader;
+import io.gq.partition.tier.Extent;
+import io.gq.partition.tier.PartitionObjects;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A partition's committed records from the log start on: below the local start in the object store, and from there in the segments.
@@ -148,7 +148,8 @@ public final class TieredLog {
         for (SegmentInfo segment : local.infos()) {
             long overlap = Math.min(to, segment.endOffset()) - Math.max(from, segment.baseOffset());
             if (overlap > 0) {
-                bytes += (long) Math.ceil((double) segment.bytes() * overlap / (segment.endOffset() - segment.baseOffset()));
+                bytes += (long)
+                        Math.ceil((double) segment.bytes() * overlap / (segment.endOffset() - segment.baseOffset()));
             }
         }
         return bytes;
@@ -159,29 +160,29 @@ public final class TieredLog {
      * The caller holds the monitor of the rows. May read the disk.
      */
     List<SegmentInfo> retainedParts() {
-            List<SegmentInfo> segments = local.infos();
-            long unlistedBytes = catalogue.remoteBytes();
-            if (unlistedBytes == 0) {
-                return segments;
+        List<SegmentInfo> segments = local.infos();
+        long unlistedBytes = catalogue.remoteBytes();
+        if (unlistedBytes == 0) {
+            return segments;
+        }
+        List<SegmentInfo> parts = new ArrayList<>();
+        for (Extent extent : catalogue.from(startOffset(), EXTENTS_LISTED_MAX)) {
+            parts.add(new SegmentInfo(extent.firstOffset(), extent.endOffset(), extent.batchBytes(), false));
+            unlistedBytes -= extent.batchBytes();
+        }
+        long end = catalogue.uploadedEnd();
+        if (unlistedBytes > 0) { // marked as active, so that this round stops there
+            parts.add(new SegmentInfo(parts.get(parts.size() - 1).endOffset(), end, unlistedBytes, true));
+        }
+        long uploadedBytes = local.reader().bytesBelow(end);
+        for (SegmentInfo segment : segments) {
+            long bytes = segment.bytes() - Math.min(uploadedBytes, segment.bytes());
+            uploadedBytes -= segment.bytes() - bytes;
+            if (segment.endOffset() > end) {
+                parts.add(new SegmentInfo(
+                        Math.max(end, segment.baseOffset()), segment.endOffset(), bytes, segment.active()));
             }
-            List<SegmentInfo> parts = new ArrayList<>();
-            for (Extent extent : catalogue.from(startOffset(), EXTENTS_LISTED_MAX)) {
-                parts.add(new SegmentInfo(extent.firstOffset(), extent.endOffset(), extent.batchBytes(), false));
-                unlistedBytes -= extent.batchBytes();
-            }
-            long end = catalogue.uploadedEnd();
-            if (unlistedBytes > 0) { // marked as active, so that this round stops there
-                parts.add(new SegmentInfo(parts.get(parts.size() - 1).endOffset(), end, unlistedBytes, true));
-            }
-            long uploadedBytes = local.reader().bytesBelow(end);
-            for (SegmentInfo segment : segments) {
-                long bytes = segment.bytes() - Math.min(uploadedBytes, segment.bytes());
-                uploadedBytes -= segment.bytes() - bytes;
-                if (segment.endOffset() > end) {
-                    parts.add(new SegmentInfo(
-                            Math.max(end, segment.baseOffset()), segment.endOffset(), bytes, segment.active()));
-                }
-            }
-            return parts;
+        }
+        return parts;
     }
 }

@@ -1,6 +1,5 @@
 package io.gq.partition.table;
 
-import java.util.function.Predicate;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -11,6 +10,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 
 /** All rows of a table as they were at one moment, read past the table's cache and without its monitor. As an iterator, it is read once. */
 public final class FrozenRows implements Iterator<Row>, AutoCloseable {
@@ -61,7 +61,10 @@ public final class FrozenRows implements Iterator<Row>, AutoCloseable {
         int bytes = 0;
         while (bytes < bytesMax && rest.hasNext()) {
             Row row = rest.next();
-            if (wanted.test(row)) { rows.add(row); bytes += RowFrames.sizeOf(row); }
+            if (wanted.test(row)) {
+                rows.add(row);
+                bytes += RowFrames.sizeOf(row);
+            }
         }
         return new Page(
                 RowFrames.encode(rows, bytes), rest.hasNext() ? rest.next().key() : Keys.START);

@@ -1,13 +1,13 @@
 package io.gq.partition.tier;
 
-import io.gq.core.io.StorageFiles;
 import io.gq.core.io.StorageFile;
+import io.gq.core.io.StorageFiles;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import java.io.IOException;
-import java.io.Closeable;
-import java.nio.ByteBuffer;
 
 /**
  * A file of bounded size that is overwritten in a circle, so that the oldest content is evicted without any file being created or deleted.

@@ -1,14 +1,14 @@
 package io.gq.partition.tier;
 
-import io.gq.core.record.RecordBatches;
 import io.gq.core.record.RecordBatch;
-import org.jspecify.annotations.Nullable;
-import java.util.stream.LongStream;
-import java.util.stream.IntStream;
+import io.gq.core.record.RecordBatches;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /** A chunk in the {@link CacheFile}, with a sparse index of its batches. Thread-safe. */
 final class CachedChunk {

@@ -1,8 +1,8 @@
 package io.gq.partition.tier;
 
 import io.gq.core.objects.ObjectStore;
-import io.gq.partition.table.Encoder;
 import io.gq.partition.table.Decoder;
+import io.gq.partition.table.Encoder;
 
 /**
  * An object that holds consecutive record batches of a partition, followed by an {@link ExtentFooter}.
@@ -16,7 +16,8 @@ public record Extent(
 
     public Extent {
         if (name.firstOffset() < 0 || endOffset <= name.firstOffset() || name.term() < 0) {
-            throw new IllegalArgumentException("extent: " + name + " to " + endOffset + " (expected: a range of offsets)");
+            throw new IllegalArgumentException(
+                    "extent: " + name + " to " + endOffset + " (expected: a range of offsets)");
         }
         if (batchBytes < 1 || footerBytes < 1 || (long) batchBytes + footerBytes > ObjectStore.OBJECT_BYTES_MAX) {
             throw new IllegalArgumentException("extent: " + batchBytes + " and " + footerBytes

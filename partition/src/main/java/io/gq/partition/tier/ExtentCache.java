@@ -1,21 +1,21 @@
 package io.gq.partition.tier;
 
-import io.gq.core.TopicId;
-import java.util.function.Supplier;
-import io.gq.core.io.StorageFiles;
-import java.nio.file.Path;
-import org.jspecify.annotations.Nullable;
-import java.util.function.LongSupplier;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import java.util.function.IntConsumer;
-import java.io.IOException;
-import java.util.concurrent.Executor;
-import io.gq.core.ErrorCode;
-import java.io.Closeable;
-import java.nio.ByteBuffer;
 import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
+import io.gq.core.TopicId;
+import io.gq.core.io.StorageFiles;
 import io.gq.partition.tier.ExtentFooter.Chunk;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.concurrent.Executor;
+import java.util.function.IntConsumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A broker's cache of footers, on the heap, and of chunks, on its disk. No method waits for the object store: a miss starts a load and
@@ -50,8 +50,7 @@ public final class ExtentCache implements Closeable {
     }
 
     public ExtentFooter footer(PartitionObjects objects, Extent extent) {
-        return footers.get(
-                new Key(objects, extent, 0), extent.footerBytes(), logged(() -> objects.footer(extent)));
+        return footers.get(new Key(objects, extent, 0), extent.footerBytes(), logged(() -> objects.footer(extent)));
     }
 
     /** Returns the footer if it is cached. Otherwise it may load it, and then runs {@code then}. */

@@ -1,8 +1,8 @@
 package io.gq.partition.tier;
 
-import java.util.List;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.List;
 
 /**
  * The end of an extent, which divides its batches into the chunks that are read at a time. Big-endian:

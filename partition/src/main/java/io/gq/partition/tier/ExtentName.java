@@ -1,10 +1,10 @@
 package io.gq.partition.tier;
 
-import java.util.regex.Pattern;
+import java.util.HexFormat;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
-import java.util.Locale;
-import java.util.HexFormat;
+import java.util.regex.Pattern;
 
 /**
  * The name of an extent within its partition. Every upload has a new one, so no object is ever overwritten.

@@ -1,11 +1,11 @@
 package io.gq.partition.tier;
 
 import io.gq.core.record.RecordBatch;
-import java.util.List;
 import io.gq.partition.log.Crc;
+import io.gq.partition.tier.ExtentFooter.Chunk;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import io.gq.partition.tier.ExtentFooter.Chunk;
+import java.util.List;
 
 /** Builds the content of one extent in memory. Not thread-safe. */
 public final class ExtentWriter {
@@ -86,7 +86,8 @@ public final class ExtentWriter {
     public Written finish() {
         closeChunk();
         ByteBuffer footer = new ExtentFooter(chunks).encode();
-        long maxTimestampMs = chunks.stream().mapToLong(Chunk::maxTimestampMs).max().orElseThrow();
+        long maxTimestampMs =
+                chunks.stream().mapToLong(Chunk::maxTimestampMs).max().orElseThrow();
         Extent extent =
                 new Extent(name, endOffset, maxTimestampMs, content.position(), footer.remaining(), Crc.of(footer));
         put(footer);

@@ -1,16 +1,16 @@
 package io.gq.partition.tier;
 
-import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
-import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
-import java.util.Map;
-import java.util.function.LongSupplier;
-import java.util.LinkedHashMap;
-import java.util.HashMap;
-import io.gq.core.ErrorCode;
-import java.util.concurrent.CompletableFuture;
 import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Values that are loaded in the background, each by one load at a time. A failure is kept for a while, because the reader that caused the
@@ -57,10 +57,12 @@ final class LoadCache<K, V> {
         long ageNs = failure == null ? Long.MAX_VALUE : nanoClock.getAsLong() - failure.atNs();
         CompletableFuture<Void> load = ageNs < RETRY_NS ? null : load(key, bytes, true, loader);
         if (failure != null && ageNs < FAILURE_KEPT_NS) {
-            throw new BrokerException(failure.cause().code(), String.valueOf(failure.cause().getMessage()));
+            throw new BrokerException(
+                    failure.cause().code(), String.valueOf(failure.cause().getMessage()));
         }
         throw load == null
-                ? new BrokerException(ErrorCode.NOT_READY, "Too many reads are waiting for the object store; try again.")
+                ? new BrokerException(
+                        ErrorCode.NOT_READY, "Too many reads are waiting for the object store; try again.")
                 : new NotLocalException(load);
     }
 

@@ -1,10 +1,10 @@
 package io.gq.partition.tier;
 
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
-import java.util.concurrent.Executor;
-import java.util.Deque;
-import java.util.ArrayDeque;
 
 /** Runs a broker's reads from the object store, and bounds their threads and memory. Thread-safe. */
 final class LoadQueue {

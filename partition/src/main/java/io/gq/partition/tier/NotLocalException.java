@@ -1,12 +1,12 @@
 package io.gq.partition.tier;
 
-import java.util.function.Supplier;
-import java.util.concurrent.RejectedExecutionException;
-import org.jspecify.annotations.Nullable;
-import java.util.concurrent.Executor;
+import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import java.util.concurrent.CompletableFuture;
-import io.gq.core.BrokerException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A read needs records that are still being loaded from the object store. To a caller that does not know it, it is an ordinary retriable

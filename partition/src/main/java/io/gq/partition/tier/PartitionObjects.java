@@ -1,14 +1,14 @@
 package io.gq.partition.tier;
 
-import java.util.function.ObjLongConsumer;
+import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
 import io.gq.core.TopicId;
 import io.gq.core.objects.ObjectStore;
-import java.io.IOException;
-import io.gq.core.ErrorCode;
 import io.gq.partition.log.Crc;
-import java.nio.ByteBuffer;
-import io.gq.core.BrokerException;
 import io.gq.partition.tier.ExtentFooter.Chunk;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.function.ObjLongConsumer;
 
 /**
  * The objects of one partition. Every method may wait for the store, and reports a failure as STORAGE_ERROR with the object's location.
@@ -87,7 +87,8 @@ public record PartitionObjects(ObjectStore store, TopicId topic, int partition, 
             throw unusable(name, "is truncated: it ends before position " + (position + length));
         }
         if (Crc.of(ByteBuffer.wrap(bytes)) != crc) {
-            throw unusable(name, "is corrupt: the " + length + " bytes at position " + position + " fail their checksum");
+            throw unusable(
+                    name, "is corrupt: the " + length + " bytes at position " + position + " fail their checksum");
         }
         return bytes;
     }

@@ -1,6 +1,5 @@
 package io.gq.partition.machine;
 
-import java.util.function.Consumer;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.GroupId;
@@ -31,6 +30,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A group of one replica, in the test's hand: proposals are logged at once and applied at once or when the test says. */
@@ -50,9 +50,9 @@ final class DirectGroup implements ReplicatedGroup {
     final List<PartitionCommand> proposed = new ArrayList<>();
     final List<String> troubles = new ArrayList<>();
     /** Takes effect when the machine is next opened. */
- Consumer<PartitionStateMachine> beforeOpen = unopened -> {};
+    Consumer<PartitionStateMachine> beforeOpen = unopened -> {};
 
- long term = 1;
+    long term = 1;
     boolean leading;
     boolean applyAtOnce = true;
     CompletableFuture<Void> barrier = CompletableFuture.completedFuture(null);
@@ -102,7 +102,8 @@ final class DirectGroup implements ReplicatedGroup {
                 },
                 tables);
         beforeOpen.accept(machine);
- try { LogPosition position = machine.open(new LogTail(0, log.size(), log));
+        try {
+            LogPosition position = machine.open(new LogTail(0, log.size(), log));
             for (Entry entry : log) {
                 if (entry.index() > position.index()) {
                     machine.apply(entry);

@@ -104,9 +104,11 @@ class PartitionWorkload implements SimulatedGroup.Workload {
         return replicas.get(replica).appender;
     }
 
-    ClockAgreement agreed() { return agreed; }
+    ClockAgreement agreed() {
+        return agreed;
+    }
 
- int acknowledged() {
+    int acknowledged() {
         return acknowledged;
     }
 

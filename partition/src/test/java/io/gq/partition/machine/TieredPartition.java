@@ -2,54 +2,54 @@ package io.gq.partition.machine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.UncheckedIOException;
-import java.util.function.UnaryOperator;
-import java.util.UUID;
-import io.gq.core.TopicId;
-import io.gq.partition.tier.TierStorage;
-import io.gq.partition.tier.TierMetrics;
-import io.gq.partition.leader.tier.TierLeader;
-import java.util.function.Supplier;
-import io.gq.partition.leader.tier.StoreQueue;
-import java.util.SplittableRandom;
-import io.gq.partition.log.Slice;
-import io.gq.partition.leader.log.RetentionProposer;
-import io.gq.partition.log.RetentionPolicy;
-import io.gq.core.record.RecordBatches;
-import io.gq.core.record.RecordBatchBuilder;
-import io.gq.core.record.RecordBatch;
-import java.util.random.RandomGenerator;
-import java.nio.file.Path;
-import io.gq.partition.tier.PartitionObjects;
-import io.gq.partition.leader.append.PartitionAppender;
-import java.util.OptionalLong;
-import io.gq.core.objects.ObjectStore;
-import io.gq.partition.tier.NotLocalException;
-import io.gq.testing.ManualScheduler;
-import io.gq.testing.ManualClock;
-import java.util.stream.LongStream;
-import java.util.function.LongConsumer;
-import java.util.List;
-import io.gq.partition.leader.LeaderContext;
-import java.time.InstantSource;
-import java.io.IOException;
 import io.gq.core.Feature;
-import io.gq.testing.FaultyFiles;
-import io.gq.partition.tier.ExtentCache;
-import io.gq.partition.tier.Extent;
-import java.util.concurrent.Executor;
-import java.time.Duration;
-import java.util.Deque;
-import io.gq.partition.machine.config.ConfigBuilder;
-import io.gq.core.record.Compression;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletableFuture;
+import io.gq.core.TopicId;
+import io.gq.core.objects.ObjectStore;
 import io.gq.core.record.BrokerHeaders;
-import java.util.ArrayList;
-import java.util.ArrayDeque;
-import io.gq.partition.leader.append.AppenderConfig;
+import io.gq.core.record.Compression;
 import io.gq.core.record.Record;
+import io.gq.core.record.RecordBatch;
+import io.gq.core.record.RecordBatchBuilder;
+import io.gq.core.record.RecordBatches;
+import io.gq.partition.leader.LeaderContext;
+import io.gq.partition.leader.append.AppenderConfig;
+import io.gq.partition.leader.append.PartitionAppender;
+import io.gq.partition.leader.log.RetentionProposer;
+import io.gq.partition.leader.tier.StoreQueue;
+import io.gq.partition.leader.tier.TierLeader;
+import io.gq.partition.log.RetentionPolicy;
+import io.gq.partition.log.Slice;
+import io.gq.partition.machine.config.ConfigBuilder;
+import io.gq.partition.tier.Extent;
+import io.gq.partition.tier.ExtentCache;
+import io.gq.partition.tier.NotLocalException;
+import io.gq.partition.tier.PartitionObjects;
+import io.gq.partition.tier.TierMetrics;
+import io.gq.partition.tier.TierStorage;
+import io.gq.testing.FaultyFiles;
+import io.gq.testing.ManualClock;
+import io.gq.testing.ManualScheduler;
 import io.gq.testing.MemoryObjectStore;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.SplittableRandom;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.random.RandomGenerator;
+import java.util.stream.LongStream;
 
 /** One tiered replica whose time, uploads and loads the test runs. */
 final class TieredPartition {
@@ -89,23 +89,32 @@ final class TieredPartition {
                 .retention(FOREVER)
                 .localRetention(new RetentionPolicy(LOCAL_RETENTION.toMillis(), RetentionPolicy.UNLIMITED))
                 .build();
-        group.beforeOpen = machine -> machine.useStore(storage(store, cacheFiles, cacheBytes, loads::add, clock), TOPIC, 0);
+        group.beforeOpen =
+                machine -> machine.useStore(storage(store, cacheFiles, cacheBytes, loads::add, clock), TOPIC, 0);
         restart();
     }
 
-    static TierStorage storage(ObjectStore store, FaultyFiles files, long cacheBytes, Executor loads, InstantSource clock) {
+    static TierStorage storage(
+            ObjectStore store, FaultyFiles files, long cacheBytes, Executor loads, InstantSource clock) {
         try {
             files.createDirectories(Path.of("/data"));
-            ExtentCache cache = new ExtentCache(files, Path.of("/data/cache"), cacheBytes, loads, () -> clock.millis() * 1_000_000);
+            ExtentCache cache =
+                    new ExtentCache(files, Path.of("/data/cache"), cacheBytes, loads, () -> clock.millis() * 1_000_000);
             return new TierStorage(store, cache, TierMetrics.NONE);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    static TierLeader.Outside outside(Executor threads, RandomGenerator random, int extentBytes, Duration deletionDelay) {
+    static TierLeader.Outside outside(
+            Executor threads, RandomGenerator random, int extentBytes, Duration deletionDelay) {
         return new TierLeader.Outside(
-                new StoreQueue(threads, new ManualScheduler(), () -> 0, () -> 0), threads, random, extentBytes, deletionDelay, 0);
+                new StoreQueue(threads, new ManualScheduler(), () -> 0, () -> 0),
+                threads,
+                random,
+                extentBytes,
+                deletionDelay,
+                0);
     }
 
     PartitionStateMachine machine() {
@@ -179,7 +188,9 @@ final class TieredPartition {
     }
 
     void trim(long offset) {
-        new RetentionProposer(new LeaderContext(machine(), group, clock), 0).trimTo(offset).join();
+        new RetentionProposer(new LeaderContext(machine(), group, clock), 0)
+                .trimTo(offset)
+                .join();
     }
 
     /** Takes a checkpoint, and lets Raft forget every entry. */
@@ -236,7 +247,8 @@ final class TieredPartition {
 
     void assertStoreEqualsCatalogue() {
         assertThat(store.names())
-                .containsExactlyInAnyOrderElementsOf(extents().stream().map(TieredPartition::nameOf).toList());
+                .containsExactlyInAnyOrderElementsOf(
+                        extents().stream().map(TieredPartition::nameOf).toList());
     }
 
     void failStore(boolean failing) {

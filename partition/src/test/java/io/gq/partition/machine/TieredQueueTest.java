@@ -2,26 +2,26 @@ package io.gq.partition.machine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import io.gq.core.queue.Settlement;
-import java.util.Set;
-import io.gq.core.queue.QueuePolicy;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.gq.partition.state.queue.OffsetRange;
-import java.util.List;
-import io.gq.core.queue.Leased;
-import io.gq.core.queue.LeaseRequest;
-import java.io.IOException;
-import io.gq.core.Feature;
 import io.gq.core.ErrorCode;
-import java.time.Duration;
-import io.gq.partition.leader.delay.DelayedDispatcher;
-import java.util.concurrent.CompletableFuture;
+import io.gq.core.Feature;
+import io.gq.core.queue.LeaseRequest;
+import io.gq.core.queue.Leased;
+import io.gq.core.queue.QueuePolicy;
+import io.gq.core.queue.Settlement;
 import io.gq.core.record.BrokerHeaders;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.ArrayList;
-import org.junit.jupiter.api.Test;
+import io.gq.partition.leader.delay.DelayedDispatcher;
+import io.gq.partition.state.queue.OffsetRange;
 import io.gq.testing.MemoryObjectStore;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Queues and delays in a tiered partition. */
 class TieredQueueTest {
@@ -48,7 +48,8 @@ class TieredQueueTest {
 
         log.failStore(true);
 
-        assertThat(DirectQueue.offsets(direct.lease("worker", 100))).isEqualTo(DirectQueue.offsets(new OffsetRange(60, 100)));
+        assertThat(DirectQueue.offsets(direct.lease("worker", 100)))
+                .isEqualTo(DirectQueue.offsets(new OffsetRange(60, 100)));
     }
 
     @ParameterizedTest
@@ -89,7 +90,10 @@ class TieredQueueTest {
         direct.serve(DirectQueue.POLICY);
 
         CompletableFuture<?> failed = direct.queue.settle(List.of(DirectQueue.settlement(
-                Settlement.Kind.RETRY, DirectQueue.range(leased.get(0)), leased.get(0).token(), "broken")));
+                Settlement.Kind.RETRY,
+                DirectQueue.range(leased.get(0)),
+                leased.get(0).token(),
+                "broken")));
         assertThat(failed).isNotDone();
         log.runLoads();
 
@@ -105,7 +109,8 @@ class TieredQueueTest {
         log.runLoads();
 
         DelayedPartition.assertFails(
-                direct.queue.lease(new LeaseRequest("worker", 0, 10, 1 << 20, Set.of(), Set.of(), false)), ErrorCode.STORAGE_ERROR);
+                direct.queue.lease(new LeaseRequest("worker", 0, 10, 1 << 20, Set.of(), Set.of(), false)),
+                ErrorCode.STORAGE_ERROR);
         direct.tickLater();
         assertThat(direct.queue.firstUnsettled()).isZero();
     }
@@ -133,7 +138,11 @@ class TieredQueueTest {
                 delays.group,
                 tiered.appender,
                 new DelayedDispatcher.Outside(
-                        delays::now, DelayedPartition.NO_CALENDAR, Runnable::run, DelayedPartition.UNREACHABLE, any -> false),
+                        delays::now,
+                        DelayedPartition.NO_CALENDAR,
+                        Runnable::run,
+                        DelayedPartition.UNREACHABLE,
+                        any -> false),
                 PartitionMetrics.NONE);
         tiered.relocate = delays.dispatcher::relocateBelow;
         delays.send(DelayedPartition.delayed("late", Duration.ofDays(1).toMillis()));

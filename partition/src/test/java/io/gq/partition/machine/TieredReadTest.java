@@ -4,26 +4,26 @@ import static io.gq.partition.machine.TieredPartition.values;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.TreeMap;
-import io.gq.partition.log.TimestampOffset;
-import io.gq.core.io.StorageFile;
-import io.gq.testing.Seeds;
-import io.gq.core.record.RecordBatches;
-import io.gq.core.record.RecordBatch;
-import java.nio.file.Path;
-import java.util.Optional;
-import io.gq.partition.tier.NotLocalException;
-import java.util.Map;
-import java.util.List;
-import java.io.IOException;
 import io.gq.core.ErrorCode;
-import java.time.Duration;
+import io.gq.core.io.StorageFile;
 import io.gq.core.record.Compression;
-import java.util.concurrent.CompletableFuture;
+import io.gq.core.record.RecordBatch;
+import io.gq.core.record.RecordBatches;
+import io.gq.partition.log.TimestampOffset;
+import io.gq.partition.tier.NotLocalException;
+import io.gq.testing.MemoryObjectStore;
+import io.gq.testing.Seeds;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
-import io.gq.testing.MemoryObjectStore;
 
 /** Reads of evicted records. */
 class TieredReadTest {
@@ -66,8 +66,12 @@ class TieredReadTest {
             one.age();
 
             assertThat(one.machine().localStartOffset()).isEqualTo(batches.size());
-            batches.forEach((offset, batch) -> assertThat(one.loading(() -> one.machine().read(offset, 1)).batches()).isEqualTo(batch));
-            byTime.forEach((timeMs, found) -> assertThat(one.loading(() -> one.machine().offsetForTimestamp(timeMs))).isEqualTo(found));
+            batches.forEach((offset, batch) -> assertThat(
+                            one.loading(() -> one.machine().read(offset, 1)).batches())
+                    .isEqualTo(batch));
+            byTime.forEach((timeMs, found) -> assertThat(
+                            one.loading(() -> one.machine().offsetForTimestamp(timeMs)))
+                    .isEqualTo(found));
         });
     }
 
@@ -77,7 +81,8 @@ class TieredReadTest {
         log.append(5);
         AtomicInteger reads = countReads();
 
-        assertThat(log.loading(() -> log.machine().offsetForTimestamp(30_015))).contains(new TimestampOffset(3_002, 30_020));
+        assertThat(log.loading(() -> log.machine().offsetForTimestamp(30_015)))
+                .contains(new TimestampOffset(3_002, 30_020));
         assertThat(reads).as("a footer and a chunk").hasValue(2);
         assertThat(log.machine().offsetForTimestamp(40_010)).contains(new TimestampOffset(4_001, 40_010));
         assertThat(log.machine().offsetForTimestamp(50_000)).isEmpty();
@@ -193,7 +198,9 @@ class TieredReadTest {
         ByteBuffer batch = KeyedLog.batch(Compression.NONE, List.of(record));
         RecordBatches.markTransactional(batch);
         RecordBatches.stampProducer(batch, producer, (short) 0, 0);
-        log.appender.appendInTransaction(batch, "id-" + producer, () -> CompletableFuture.completedFuture(1L)).join();
+        log.appender
+                .appendInTransaction(batch, "id-" + producer, () -> CompletableFuture.completedFuture(1L))
+                .join();
     }
 
     @Test
@@ -216,7 +223,9 @@ class TieredReadTest {
 
             assertThat(offset).isEqualTo(70);
             assertThat(bytes).isEqualTo(log.machine().tierStatus().remoteBytes());
-            assertThat(export.rows(new byte[0], 1 << 20).rows().remaining()).as("only the feature level").isLessThan(20);
+            assertThat(export.rows(new byte[0], 1 << 20).rows().remaining())
+                    .as("only the feature level")
+                    .isLessThan(20);
         }
     }
 
@@ -226,7 +235,8 @@ class TieredReadTest {
 
         try (PartitionExport export = log.machine().export()) {
             log.trim(60);
-            assertThat(log.loading(() -> export.records(0, 60, 1)).hasRemaining()).isTrue();
+            assertThat(log.loading(() -> export.records(0, 60, 1)).hasRemaining())
+                    .isTrue();
 
             log.pass(TieredPartition.DELETION_DELAY);
             assertThatThrownBy(() -> export.records(30, 60, 1))

@@ -4,23 +4,23 @@ import static io.gq.partition.machine.TieredPartition.values;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.gq.partition.leader.tier.TierLeader;
-import io.gq.partition.state.tier.TierCommand;
-import java.util.Set;
-import io.gq.partition.machine.command.PartitionCommand;
-import java.util.OptionalLong;
-import java.util.List;
-import io.gq.partition.leader.LeaderContext;
-import java.io.IOException;
-import io.gq.partition.tier.ExtentName;
-import io.gq.partition.tier.Extent;
 import io.gq.core.ErrorCode;
-import java.time.Duration;
-import java.nio.ByteBuffer;
-import java.util.concurrent.atomic.AtomicBoolean;
-import org.junit.jupiter.api.Test;
+import io.gq.partition.leader.LeaderContext;
+import io.gq.partition.leader.tier.TierLeader;
+import io.gq.partition.machine.command.PartitionCommand;
+import io.gq.partition.state.tier.TierCommand;
+import io.gq.partition.tier.Extent;
+import io.gq.partition.tier.ExtentName;
 import io.gq.testing.MemoryObjectStore;
 import io.gq.testing.MemoryObjectStore.Operation;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
 
 /** No object is deleted while a catalogue has it, and none is left for good that no catalogue has. */
 class TieringRaceTest {
@@ -76,7 +76,9 @@ class TieringRaceTest {
         log.append(20);
         log.age();
         log.pass(TieredPartition.DELETION_DELAY);
-        log.store.put(TieredPartition.TOPIC.value() + "/0/" + new ExtentName(0, log.group.term - 1, 7), ByteBuffer.allocate(9));
+        log.store.put(
+                TieredPartition.TOPIC.value() + "/0/" + new ExtentName(0, log.group.term - 1, 7),
+                ByteBuffer.allocate(9));
 
         log.pass(Duration.ofDays(1));
 
@@ -100,7 +102,9 @@ class TieringRaceTest {
     void shouldNotSweepTheUploadsOfItsOwnOrALaterTerm() throws IOException {
         String prefix = TieredPartition.TOPIC.value() + "/0/";
         List<String> names = List.of(
-                prefix + new ExtentName(0, log.group.term, 1), prefix + new ExtentName(0, log.group.term + 1, 1), prefix + "notes.txt");
+                prefix + new ExtentName(0, log.group.term, 1),
+                prefix + new ExtentName(0, log.group.term + 1, 1),
+                prefix + "notes.txt");
         for (String name : names) {
             log.store.put(name, ByteBuffer.allocate(9));
         }
@@ -201,7 +205,8 @@ class TieringRaceTest {
         List<Extent> extents = log.extents();
         LeaderContext leader = LeaderContext.untimed(log.machine(), log.group);
 
-        for (TierCommand command : List.of(new TierCommand.Evict(Long.MAX_VALUE), new TierCommand.Deleted(Long.MAX_VALUE))) {
+        for (TierCommand command :
+                List.of(new TierCommand.Evict(Long.MAX_VALUE), new TierCommand.Deleted(Long.MAX_VALUE))) {
             leader.propose(timeMs -> new PartitionCommand.Tier(timeMs, command)).join();
         }
 

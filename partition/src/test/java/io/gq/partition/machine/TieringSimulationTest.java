@@ -2,35 +2,35 @@ package io.gq.partition.machine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.TreeMap;
-import io.gq.partition.leader.tier.TierLeader;
-import io.gq.core.replication.StateMachine;
-import io.gq.partition.log.Slice;
-import io.gq.testing.SimulatedGroup;
-import io.gq.testing.Seeds;
-import io.gq.partition.log.RetentionPolicy;
 import io.gq.core.replication.ReplicatedGroup;
-import java.util.random.RandomGenerator;
-import java.util.OptionalLong;
-import io.gq.partition.tier.NotLocalException;
-import java.util.Map;
-import io.gq.testing.ManualClock;
-import java.util.List;
+import io.gq.core.replication.StateMachine;
 import io.gq.partition.leader.LeaderContext;
-import java.io.IOException;
-import io.gq.testing.FaultyFiles;
+import io.gq.partition.leader.tier.TierLeader;
+import io.gq.partition.log.RetentionPolicy;
+import io.gq.partition.log.Slice;
+import io.gq.partition.machine.config.ConfigBuilder;
 import io.gq.partition.state.tier.ExtentTable;
 import io.gq.partition.tier.Extent;
-import java.time.Duration;
-import java.util.Deque;
-import io.gq.partition.machine.config.ConfigBuilder;
-import java.util.concurrent.CompletionException;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.ArrayDeque;
-import org.junit.jupiter.api.Test;
+import io.gq.partition.tier.NotLocalException;
+import io.gq.testing.FaultyFiles;
+import io.gq.testing.ManualClock;
 import io.gq.testing.MemoryObjectStore;
 import io.gq.testing.MemoryObjectStore.Operation;
+import io.gq.testing.Seeds;
+import io.gq.testing.SimulatedGroup;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionException;
+import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Test;
 
 class TieringSimulationTest {
 
@@ -62,7 +62,9 @@ class TieringSimulationTest {
         private record Node(LeaderContext context, Deque<Runnable> tasks, Map<Long, TierLeader> byTerm) {}
 
         Workload(RandomGenerator faults) {
-            super(new ConfigBuilder(CONFIG).localRetention(new RetentionPolicy(500, 1_000)).build());
+            super(new ConfigBuilder(CONFIG)
+                    .localRetention(new RetentionPolicy(500, 1_000))
+                    .build());
             this.faults = faults;
             store.intercept(this);
         }
@@ -88,14 +90,19 @@ class TieringSimulationTest {
         public StateMachine create(int replica, SimulatedGroup.Disk disk) {
             StateMachine machine = super.create(replica, disk);
             partition(machine)
-                    .useStore(TieredPartition.storage(store, new FaultyFiles(1), 2_000, Runnable::run, clock), TieredPartition.TOPIC, 0);
+                    .useStore(
+                            TieredPartition.storage(store, new FaultyFiles(1), 2_000, Runnable::run, clock),
+                            TieredPartition.TOPIC,
+                            0);
             return machine;
         }
 
         @Override
         public void opened(int replica, StateMachine machine, ReplicatedGroup group) {
             super.opened(replica, machine, group);
-            nodes.put(replica, new Node(LeaderContext.untimed(partition(machine), group), new ArrayDeque<>(), new TreeMap<>()));
+            nodes.put(
+                    replica,
+                    new Node(LeaderContext.untimed(partition(machine), group), new ArrayDeque<>(), new TreeMap<>()));
         }
 
         @Override
@@ -112,7 +119,10 @@ class TieringSimulationTest {
                 highestStart = Math.max(highestStart, node.context().machine().logStartOffset());
                 if (node.context().leads()) {
                     leaderOf(node)
-                            .run(clock.millis(), agreed().nowMs(), random.nextInt(10) == 0 ? TierLeader.Disks.FULL : TierLeader.Disks.ROOMY);
+                            .run(
+                                    clock.millis(),
+                                    agreed().nowMs(),
+                                    random.nextInt(10) == 0 ? TierLeader.Disks.FULL : TierLeader.Disks.ROOMY);
                 }
                 if (!node.tasks().isEmpty() && random.nextBoolean()) {
                     node.tasks().remove().run();
@@ -125,16 +135,23 @@ class TieringSimulationTest {
                     .computeIfAbsent(
                             node.context().machine().leaderTerm(),
                             term -> new TierLeader(
-                                    node.context(), term, TieredPartition.outside(node.tasks()::add, faults, 400, DELETION_DELAY), offset -> {}, () -> {}));
+                                    node.context(),
+                                    term,
+                                    TieredPartition.outside(node.tasks()::add, faults, 400, DELETION_DELAY),
+                                    offset -> {},
+                                    () -> {}));
         }
 
         @Override
         Slice read(PartitionStateMachine machine, long offset, int bytesMax) {
             evictedReads += offset < machine.localStartOffset() ? 1 : 0;
             try {
-                return NotLocalException.retrying(() -> machine.read(offset, bytesMax), Runnable::run).join();
+                return NotLocalException.retrying(() -> machine.read(offset, bytesMax), Runnable::run)
+                        .join();
             } catch (CompletionException e) {
-                assertThat(offset).as("only a lagging replica may miss an object: %s", e).isLessThan(highestStart);
+                assertThat(offset)
+                        .as("only a lagging replica may miss an object: %s", e)
+                        .isLessThan(highestStart);
                 return new Slice(ByteBuffer.allocate(0), offset, offset, offset);
             }
         }
@@ -145,15 +162,20 @@ class TieringSimulationTest {
             super.finish(machines);
             Node node = nodes.values().iterator().next();
             PartitionStateMachine machine = node.context().machine();
-            machine.reconfigure(new ConfigBuilder(machine.config()).localRetention(null).build());
+            machine.reconfigure(
+                    new ConfigBuilder(machine.config()).localRetention(null).build());
             machine.lead(Integer.MAX_VALUE);
             // Without a deletion delay, a new leader sweeps in its first run.
-            new TierLeader(node.context(), Integer.MAX_VALUE, TieredPartition.outside(Runnable::run, faults, 400, Duration.ZERO), offset -> {}, () -> {})
+            new TierLeader(
+                            node.context(),
+                            Integer.MAX_VALUE,
+                            TieredPartition.outside(Runnable::run, faults, 400, Duration.ZERO),
+                            offset -> {},
+                            () -> {})
                     .run(0, OptionalLong.empty(), TierLeader.Disks.ROOMY);
 
             ExtentTable catalogue = machine.tiers().catalogue();
-            assertThat(store.names())
-                    .containsAll(names(catalogue.from(machine.logStartOffset(), Integer.MAX_VALUE)));
+            assertThat(store.names()).containsAll(names(catalogue.from(machine.logStartOffset(), Integer.MAX_VALUE)));
             assertThat(names(catalogue.from(0, Integer.MAX_VALUE))).containsAll(store.names());
         }
 

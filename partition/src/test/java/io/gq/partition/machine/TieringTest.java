@@ -4,20 +4,20 @@ import static io.gq.partition.machine.TieredPartition.values;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.gq.partition.log.TimestampOffset;
-import io.gq.partition.leader.tier.TierLeader;
-import io.gq.core.replication.SnapshotReader;
-import io.gq.partition.log.SegmentInfo;
-import io.gq.partition.leader.log.RetentionProposer;
-import io.gq.partition.log.RetentionPolicy;
-import java.util.List;
-import io.gq.partition.leader.LeaderContext;
-import java.io.IOException;
-import io.gq.core.Feature;
-import io.gq.partition.tier.Extent;
 import io.gq.core.ErrorCode;
-import java.time.Duration;
+import io.gq.core.Feature;
+import io.gq.core.replication.SnapshotReader;
+import io.gq.partition.leader.LeaderContext;
 import io.gq.partition.leader.log.CompactionProposer;
+import io.gq.partition.leader.log.RetentionProposer;
+import io.gq.partition.leader.tier.TierLeader;
+import io.gq.partition.log.RetentionPolicy;
+import io.gq.partition.log.SegmentInfo;
+import io.gq.partition.log.TimestampOffset;
+import io.gq.partition.tier.Extent;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** What the leader of a tiered partition uploads, evicts and deletes. */
@@ -76,7 +76,9 @@ class TieringTest {
 
         log.disks = TierLeader.Disks.NEARLY_FULL;
         log.run();
-        assertThat(log.machine().localStartOffset()).isEqualTo(log.machine().tierStatus().uploadedEndOffset()).isBetween(1L, 59L);
+        assertThat(log.machine().localStartOffset())
+                .isEqualTo(log.machine().tierStatus().uploadedEndOffset())
+                .isBetween(1L, 59L);
 
         log.disks = TierLeader.Disks.FULL;
         log.run();
@@ -144,7 +146,8 @@ class TieringTest {
         log.restart();
 
         assertThat(log.consume()).isEqualTo(values(7, 80));
-        assertThatThrownBy(() -> log.machine().read(6, 1)).hasFieldOrPropertyWithValue("code", ErrorCode.OFFSET_OUT_OF_RANGE);
+        assertThatThrownBy(() -> log.machine().read(6, 1))
+                .hasFieldOrPropertyWithValue("code", ErrorCode.OFFSET_OUT_OF_RANGE);
         assertThat(log.loading(() -> log.machine().offsetForTimestamp(0))).contains(new TimestampOffset(7, 70));
     }
 
@@ -168,14 +171,17 @@ class TieringTest {
         log.age();
         log.append(50);
         log.run();
-        long total = log.machine().retainedParts().stream().mapToLong(SegmentInfo::bytes).sum();
+        long total = log.machine().retainedParts().stream()
+                .mapToLong(SegmentInfo::bytes)
+                .sum();
         assertThat(total).isEqualTo(log.machine().bytes());
 
         log.configure(config -> config.retention(new RetentionPolicy(RetentionPolicy.UNLIMITED, total - 2_500)));
         var unused = new RetentionProposer(new LeaderContext(log.machine(), log.group, log.clock), 0)
                 .run(new ClusterClocks(1).agreement(1), offset -> {});
 
-        assertThat(log.machine().logStartOffset()).isEqualTo(log.extents().get(1).endOffset());
+        assertThat(log.machine().logStartOffset())
+                .isEqualTo(log.extents().get(1).endOffset());
     }
 
     @Test
@@ -199,7 +205,8 @@ class TieringTest {
 
     @Test
     void shouldNeverHaveBothExtentsAndACompactedPart() {
-        CompactionProposer compaction = new CompactionProposer(new LeaderContext(log.machine(), log.group, log.clock), 0);
+        CompactionProposer compaction =
+                new CompactionProposer(new LeaderContext(log.machine(), log.group, log.clock), 0);
         log.append(20);
         compaction.compactTo(10).join();
         log.age();

@@ -2,9 +2,9 @@ package io.gq.partition.tier;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.stream.IntStream;
-import java.util.Deque;
 import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class LoadQueueTest {
@@ -15,7 +15,9 @@ class LoadQueueTest {
     private final LoadQueue queue = new LoadQueue(running::add);
 
     private long offer(int count, int bytes, boolean demanded) {
-        return IntStream.range(0, count).filter(i -> queue.offer(bytes, demanded, () -> {})).count();
+        return IntStream.range(0, count)
+                .filter(i -> queue.offer(bytes, demanded, () -> {}))
+                .count();
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.gq.partition.leader.delay;
 
-import org.junit.jupiter.api.Named;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.record.BatchHeaders;

@@ -3,7 +3,6 @@ package io.gq.partition.leader.log;
 import io.gq.core.replication.Outcome;
 import io.gq.core.time.ClockAgreement;
 import io.gq.partition.leader.LeaderContext;
-import io.gq.partition.log.RetentionPolicy;
 import io.gq.partition.log.SegmentInfo;
 import io.gq.partition.machine.PartitionStateMachine;
 import io.gq.partition.machine.command.PartitionCommand;

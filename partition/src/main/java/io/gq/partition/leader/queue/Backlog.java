@@ -1,6 +1,5 @@
 package io.gq.partition.leader.queue;
 
-import io.gq.partition.tier.NotLocalException;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.record.Record;
@@ -14,6 +13,7 @@ import io.gq.partition.state.queue.Mark;
 import io.gq.partition.state.queue.OffsetRange;
 import io.gq.partition.state.queue.QueueStep;
 import io.gq.partition.table.Encoder;
+import io.gq.partition.tier.NotLocalException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

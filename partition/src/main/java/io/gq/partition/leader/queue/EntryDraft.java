@@ -1,6 +1,5 @@
 package io.gq.partition.leader.queue;
 
-import io.gq.partition.tier.NotLocalException;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.service.LargeCharge;
@@ -16,6 +15,7 @@ import io.gq.partition.state.queue.QueueResult;
 import io.gq.partition.state.queue.QueueStep;
 import io.gq.partition.state.queue.QueueView;
 import io.gq.partition.table.Encoder;
+import io.gq.partition.tier.NotLocalException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

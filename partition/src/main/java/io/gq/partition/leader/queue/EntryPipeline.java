@@ -1,6 +1,5 @@
 package io.gq.partition.leader.queue;
 
-import io.gq.partition.tier.NotLocalException;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.queue.Leased;
@@ -10,6 +9,7 @@ import io.gq.partition.leader.append.AppendCompanion.Tail;
 import io.gq.partition.machine.command.PartitionCommand;
 import io.gq.partition.state.queue.QueueResult;
 import io.gq.partition.state.queue.QueueStep;
+import io.gq.partition.tier.NotLocalException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,6 +1,5 @@
 package io.gq.partition.leader.queue;
 
-import io.gq.partition.tier.NotLocalException;
 import io.gq.core.queue.LeaseRequest;
 import io.gq.core.queue.Leased;
 import io.gq.core.record.RecordBatch;
@@ -13,6 +12,7 @@ import io.gq.partition.state.queue.QueueResult;
 import io.gq.partition.state.queue.QueueStep;
 import io.gq.partition.state.queue.Route;
 import io.gq.partition.state.queue.RouteFilter;
+import io.gq.partition.tier.NotLocalException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -30,7 +30,8 @@ record QueueContext(
         VerifiedBatches verified,
         RouteTurns turns,
         BacklogSize backlog,
-        LargeBatchGate largeBatches, AwaitedLoad loads) {
+        LargeBatchGate largeBatches,
+        AwaitedLoad loads) {
 
     QueueLayout layout() {
         KeyLimits keys = new KeyLimits(

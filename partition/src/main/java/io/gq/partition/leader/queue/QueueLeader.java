@@ -1,6 +1,5 @@
 package io.gq.partition.leader.queue;
 
-import io.gq.partition.tier.NotLocalException;
 import io.gq.core.BrokerException;
 import io.gq.core.QueueId;
 import io.gq.core.backup.PauseGate;
@@ -24,6 +23,7 @@ import io.gq.partition.state.queue.QueueHead;
 import io.gq.partition.state.queue.QueueResult;
 import io.gq.partition.state.queue.QueueStep;
 import io.gq.partition.state.queue.QueueView;
+import io.gq.partition.tier.NotLocalException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -120,8 +120,8 @@ public final class QueueLeader {
         this.backlogSize = new BacklogSize(machine);
         this.largeBatches = new LargeBatchGate(outside.fetchBudget(), outside.reads(), this::wake);
         this.loads = new AwaitedLoad(outside.reads(), this::wake);
- this.throttle = new FixedShare(policy.limits(), partition, partitions);
- this.startMs = machine.queues().read(id, queue -> queue.head().timeMs()).orElse(0L);
+        this.throttle = new FixedShare(policy.limits(), partition, partitions);
+        this.startMs = machine.queues().read(id, queue -> queue.head().timeMs()).orElse(0L);
         this.startNs = outside.nanoTime().getAsLong();
         LeaderContext leader = new LeaderContext(machine, group, outside.clock());
         this.pipeline = new EntryPipeline(leader, outside, this::newDraft, this::applied, this::wake);
@@ -438,9 +438,9 @@ public final class QueueLeader {
                         : new Oldest(offset, batch.delayed() ? batch.baseTimestamp() : batch.maxTimestamp());
             }
         } catch (NotLocalException e) {
- // The previous age stands until the next check.
- } catch (BrokerException e) {
- oldest = null; // trimmed or closed meanwhile
+            // The previous age stands until the next check.
+        } catch (BrokerException e) {
+            oldest = null; // trimmed or closed meanwhile
         }
     }
 
@@ -462,7 +462,9 @@ public final class QueueLeader {
                 uncommitted,
                 verified,
                 turns,
-                backlogSize, largeBatches, loads);
+                backlogSize,
+                largeBatches,
+                loads);
     }
 
     private long logTimeMs() {

@@ -2,7 +2,6 @@ package io.gq.partition.leader.route;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.gq.partition.tier.NotLocalException;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.TopicPartition;
@@ -18,6 +17,7 @@ import io.gq.partition.machine.PartitionStateMachine;
 import io.gq.partition.state.route.RouteCommand;
 import io.gq.partition.state.route.RouteTable;
 import io.gq.partition.state.route.RouteVersion;
+import io.gq.partition.tier.NotLocalException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,12 +1,12 @@
 package io.gq.partition.leader.tier;
 
-import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import io.gq.core.GroupId;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletableFuture;
 import io.gq.core.BrokerException;
+import io.gq.core.GroupId;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Background work of which one step runs at a time, with a growing pause after failures. Used by one thread at a time. */
 final class Activity {
@@ -49,7 +49,8 @@ final class Activity {
             failure = "";
             return;
         }
-        Throwable cause = thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
+        Throwable cause =
+                thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
         if (failure.isEmpty()) {
             LOG.warn("tiering failed and is retried step={} group={} cause=\"{}\"", name, group, cause.toString());
         }

@@ -1,14 +1,14 @@
 package io.gq.partition.leader.tier;
 
-import io.gq.partition.state.tier.TierCommand;
+import io.gq.partition.leader.LeaderContext;
 import io.gq.partition.log.RetentionPolicy;
 import io.gq.partition.machine.PartitionStateMachine;
 import io.gq.partition.machine.command.PartitionCommand;
+import io.gq.partition.state.tier.TierCommand;
 import java.util.OptionalLong;
-import org.jspecify.annotations.Nullable;
-import java.util.function.LongConsumer;
-import io.gq.partition.leader.LeaderContext;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /** Decides which records leave the brokers' disks, and proposes that. Thread-safe. */
 record Eviction(LeaderContext leader, int commandBytes, LongConsumer relocate) {
@@ -37,12 +37,14 @@ record Eviction(LeaderContext leader, int commandBytes, LongConsumer relocate) {
             relocate.accept(settled);
         }
         long start = machine.localStartOffset();
-        boolean freesFiles = machine.segments().stream().anyMatch(s -> start < s.endOffset() && s.endOffset() <= offset);
+        boolean freesFiles =
+                machine.segments().stream().anyMatch(s -> start < s.endOffset() && s.endOffset() <= offset);
         // A hold that moves with every acknowledgement must not cause an entry each time.
         if (offset <= start || (offset < uploaded && !freesFiles)) {
             return null;
         }
         return leader.submit(
-                timeMs -> new PartitionCommand.Tier(timeMs, new TierCommand.Evict(offset)), freesFiles ? commandBytes : 0);
+                timeMs -> new PartitionCommand.Tier(timeMs, new TierCommand.Evict(offset)),
+                freesFiles ? commandBytes : 0);
     }
 }

@@ -1,13 +1,13 @@
 package io.gq.partition.leader.tier;
 
-import io.gq.partition.machine.TieredLog;
-import io.gq.partition.state.tier.TierCommand;
-import io.gq.partition.machine.command.PartitionCommand;
-import java.util.List;
 import io.gq.partition.leader.LeaderContext;
+import io.gq.partition.machine.TieredLog;
+import io.gq.partition.machine.command.PartitionCommand;
+import io.gq.partition.state.tier.TierCommand;
 import io.gq.partition.tier.Extent;
-import java.util.concurrent.Executor;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 
 /** Deletes the objects that a partition no longer needs, for one term. Thread-safe. */
 record ObjectCollector(LeaderContext leader, long term, Executor executor) {

@@ -1,13 +1,13 @@
 package io.gq.partition.leader.tier;
 
-import java.util.concurrent.TimeUnit;
 import io.gq.core.time.Scheduler;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.function.LongSupplier;
-import java.util.concurrent.Executor;
 import java.time.Duration;
-import java.util.Deque;
 import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /** Runs a few tasks that wait for the object store at a time, in order, and paces them by the bytes that they send. Thread-safe. */
 public final class StoreQueue implements Executor {

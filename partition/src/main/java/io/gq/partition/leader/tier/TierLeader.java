@@ -1,17 +1,16 @@
 package io.gq.partition.leader.tier;
 
-import java.util.function.Supplier;
+import io.gq.partition.leader.LeaderContext;
 import io.gq.partition.log.RetentionPolicy;
-import java.util.random.RandomGenerator;
 import io.gq.partition.machine.PartitionStateMachine;
 import io.gq.partition.machine.config.PartitionConfig;
-import java.util.OptionalLong;
-import org.jspecify.annotations.Nullable;
-import java.util.function.LongConsumer;
-import io.gq.partition.leader.LeaderContext;
-import java.util.concurrent.Executor;
 import java.time.Duration;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.LongConsumer;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Moves a partition's records to the object store and off the disks, and deletes the objects that retention has passed. Created for each
@@ -30,8 +29,6 @@ public final class TierLeader {
         FULL
     }
 
-    
-
     /**
      * @param uploads shared by the whole broker; each of its tasks holds an extent in memory
      * @param deletions runs tasks that wait for the store
@@ -39,7 +36,12 @@ public final class TierLeader {
      * @param commandBytes the size to which an eviction is padded, as {@link RetentionProposer} explains for a trim
      */
     public record Outside(
-            StoreQueue uploads, Executor deletions, RandomGenerator random, int extentBytes, Duration deletionDelay, int commandBytes) {}
+            StoreQueue uploads,
+            Executor deletions,
+            RandomGenerator random,
+            int extentBytes,
+            Duration deletionDelay,
+            int commandBytes) {}
 
     private final PartitionStateMachine machine;
     private final Outside outside;
@@ -80,7 +82,7 @@ public final class TierLeader {
      * @param agreedMs the wall time by which ages are counted; empty while the brokers' clocks disagree
      */
     public void run(long nowMs, OptionalLong agreedMs, Disks disks) {
-        
+
         PartitionConfig config = machine.config();
         RetentionPolicy local = config.localRetention();
         long target = local == null ? 0 : eviction.target(local, agreedMs);
@@ -143,7 +145,8 @@ public final class TierLeader {
     /** Why the partition uploads or deletes nothing; empty if it works. */
     public String failure() {
         if (machine.config().localRetention() != null && hasCompactedPart()) {
-            return "Uploads start once retention has deleted the compacted records below offset " + machine.cleanTo() + ".";
+            return "Uploads start once retention has deleted the compacted records below offset " + machine.cleanTo()
+                    + ".";
         }
         return uploading.failure().isEmpty() ? deleting.failure() : uploading.failure();
     }

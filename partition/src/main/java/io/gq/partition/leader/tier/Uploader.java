@@ -1,21 +1,21 @@
 package io.gq.partition.leader.tier;
 
-import io.gq.partition.state.tier.TierCommand;
-import io.gq.core.record.RecordBatches;
-import io.gq.core.record.RecordBatch;
-import io.gq.partition.machine.PartitionStateMachine;
-import io.gq.partition.machine.command.PartitionCommand;
-import java.util.Optional;
-import org.jspecify.annotations.Nullable;
-import io.gq.partition.leader.LeaderContext;
-import java.util.Iterator;
-import io.gq.partition.tier.ExtentWriter;
-import io.gq.partition.tier.ExtentName;
-import io.gq.partition.tier.Extent;
-import java.util.concurrent.CompletableFuture;
-import java.nio.ByteBuffer;
 import io.gq.core.BrokerException;
 import io.gq.core.record.BatchThinning;
+import io.gq.core.record.RecordBatch;
+import io.gq.core.record.RecordBatches;
+import io.gq.partition.leader.LeaderContext;
+import io.gq.partition.machine.PartitionStateMachine;
+import io.gq.partition.machine.command.PartitionCommand;
+import io.gq.partition.state.tier.TierCommand;
+import io.gq.partition.tier.Extent;
+import io.gq.partition.tier.ExtentName;
+import io.gq.partition.tier.ExtentWriter;
+import java.nio.ByteBuffer;
+import java.util.Iterator;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** Uploads a partition's extents, one at a time, for one term. Its steps must not overlap. */
 final class Uploader {
@@ -47,13 +47,16 @@ final class Uploader {
     /** Settles what an earlier step has left. */
     CompletableFuture<Void> finish() {
         Extent extent = undecided;
-        return extent != null ? catalogue(extent) : CompletableFuture.runAsync(this::deleteAbandoned, outside.uploads());
+        return extent != null
+                ? catalogue(extent)
+                : CompletableFuture.runAsync(this::deleteAbandoned, outside.uploads());
     }
 
     /** Uploads the next stable batches, and adds them to the catalogue. */
     CompletableFuture<Void> upload(int bytesMax) {
         return CompletableFuture.supplyAsync(() -> store(bytesMax), outside.uploads())
-                .thenCompose(extent -> extent.map(this::catalogue).orElseGet(() -> CompletableFuture.completedFuture(null)));
+                .thenCompose(
+                        extent -> extent.map(this::catalogue).orElseGet(() -> CompletableFuture.completedFuture(null)));
     }
 
     private Optional<Extent> store(int bytesMax) {
@@ -72,7 +75,7 @@ final class Uploader {
             throw e;
         }
         outside.uploads().charge(written.extent().objectBytes());
- abandoned = written.extent().name();
+        abandoned = written.extent().name();
         machine.tiers().objects().put(written.extent().name(), written.content());
         undecided = written.extent();
         abandoned = null;
@@ -81,12 +84,15 @@ final class Uploader {
 
     private ExtentWriter.Written copy(long from, long to, int bytesMax) {
         RecordBatch first = firstBatch(from);
-        ExtentName name = new ExtentName(first.baseOffset(), term, outside.random().nextLong());
-        ExtentWriter writer = new ExtentWriter(name, bytesMax, machine.tiers().estimateBytes(from, to) + READ_BYTES / 16);
+        ExtentName name =
+                new ExtentName(first.baseOffset(), term, outside.random().nextLong());
+        ExtentWriter writer =
+                new ExtentWriter(name, bytesMax, machine.tiers().estimateBytes(from, to) + READ_BYTES / 16);
         boolean open = writer.add(first);
         while (open && writer.endOffset() < to) {
-            Iterator<RecordBatch> batches =
-                    RecordBatches.in(machine.read(writer.endOffset(), READ_BYTES).batches()).iterator();
+            Iterator<RecordBatch> batches = RecordBatches.in(
+                            machine.read(writer.endOffset(), READ_BYTES).batches())
+                    .iterator();
             open = batches.hasNext();
             while (open && batches.hasNext() && writer.endOffset() < to) {
                 open = writer.add(batches.next());

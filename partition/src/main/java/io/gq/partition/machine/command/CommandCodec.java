@@ -1,6 +1,5 @@
 package io.gq.partition.machine.command;
 
-import io.gq.partition.state.tier.TierCommand;
 import io.gq.core.UnsupportedVersionException;
 import io.gq.partition.machine.command.AppendCodec.Sections;
 import io.gq.partition.state.content.IdCommand;
@@ -11,6 +10,7 @@ import io.gq.partition.state.level2.QueueCommands;
 import io.gq.partition.state.load.LoadRows;
 import io.gq.partition.state.queue.QueueCommand;
 import io.gq.partition.state.route.RouteCommand;
+import io.gq.partition.state.tier.TierCommand;
 import io.gq.partition.table.Decoder;
 import io.gq.partition.table.Encoder;
 import java.nio.BufferUnderflowException;
@@ -186,7 +186,7 @@ public final class CommandCodec {
             case LOAD -> encode(Form.LOAD, command, ((PartitionCommand.Load) command).rows()::encode);
             case ROUTING -> encode(Form.ROUTING, command, ((PartitionCommand.Routing) command).command()::encode);
             case TIER -> encode(Form.TIER, command, ((PartitionCommand.Tier) command).command()::encode);
- case IDS -> encode(Form.IDS, command, ((PartitionCommand.Ids) command).command()::encode);
+            case IDS -> encode(Form.IDS, command, ((PartitionCommand.Ids) command).command()::encode);
         };
     }
 

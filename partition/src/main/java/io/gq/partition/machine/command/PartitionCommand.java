@@ -1,6 +1,5 @@
 package io.gq.partition.machine.command;
 
-import io.gq.partition.state.tier.TierCommand;
 import io.gq.partition.log.StoredEntry;
 import io.gq.partition.state.content.IdChanges;
 import io.gq.partition.state.content.IdCommand;
@@ -10,6 +9,7 @@ import io.gq.partition.state.half.HalfCommand;
 import io.gq.partition.state.load.LoadRows;
 import io.gq.partition.state.queue.QueueCommand;
 import io.gq.partition.state.route.RouteCommand;
+import io.gq.partition.state.tier.TierCommand;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +34,8 @@ public sealed interface PartitionCommand {
         LOAD,
         HALF,
         ROUTING,
- TIER }
+        TIER
+    }
 
     /** The metadata version of a trim or compaction that does not depend on the topic's settings, or predates feature level 4. */
     long UNVERSIONED = 0;

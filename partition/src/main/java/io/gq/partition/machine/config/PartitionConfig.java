@@ -27,7 +27,8 @@ public record PartitionConfig(
         TimestampType timestampType,
         long deduplicationMs,
         @Nullable CompactionPolicy compaction,
-        boolean loading, @Nullable RetentionPolicy localRetention) {
+        boolean loading,
+        @Nullable RetentionPolicy localRetention) {
 
     /** The defaults of every setting. */
     public static final PartitionConfig DEFAULT = new PartitionConfig(
@@ -38,7 +39,9 @@ public record PartitionConfig(
             10_000,
             TimestampType.CREATE,
             0,
-            null, false, null);
+            null,
+            false,
+            null);
 
     public PartitionConfig {
         atLeastOne("batchBytesMax", batchBytesMax);
@@ -48,7 +51,8 @@ public record PartitionConfig(
 
     /** How old the first record of a segment may get before the next record starts another one. */
     public long segmentMsMax() {
-        return Math.min(retention.segmentMsMax(), localRetention == null ? Long.MAX_VALUE : localRetention.segmentMsMax());
+        return Math.min(
+                retention.segmentMsMax(), localRetention == null ? Long.MAX_VALUE : localRetention.segmentMsMax());
     }
 
     private static void atLeastOne(String name, long value) {

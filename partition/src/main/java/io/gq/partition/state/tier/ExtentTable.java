@@ -1,13 +1,13 @@
 package io.gq.partition.state.tier;
 
-import io.gq.partition.table.Rows;
-import io.gq.partition.table.RowPrefix;
-import io.gq.partition.table.Row;
-import java.util.List;
-import io.gq.partition.tier.ExtentName;
-import io.gq.partition.tier.Extent;
-import io.gq.partition.table.Encoder;
 import io.gq.partition.table.Decoder;
+import io.gq.partition.table.Encoder;
+import io.gq.partition.table.Row;
+import io.gq.partition.table.RowPrefix;
+import io.gq.partition.table.Rows;
+import io.gq.partition.tier.Extent;
+import io.gq.partition.tier.ExtentName;
+import java.util.List;
 
 /**
  * The catalogue of a partition's extents. Any thread may read; the caller of a changing method holds the monitor of the rows.
@@ -33,7 +33,8 @@ public final class ExtentTable {
      * @param expiredBytes of those that the log start has passed
      * @param maxTimestampMs of all extents that were ever added
      */
-    private record Head(long evictedFrom, long uploadedEnd, long uploadedBytes, long expiredBytes, long maxTimestampMs) {
+    private record Head(
+            long evictedFrom, long uploadedEnd, long uploadedBytes, long expiredBytes, long maxTimestampMs) {
 
         static final Head EMPTY = new Head(NOTHING_EVICTED, 0, 0, 0, Long.MIN_VALUE);
 
@@ -105,7 +106,8 @@ public final class ExtentTable {
 
     /** May read the disk. */
     public boolean contains(ExtentName name) {
-        return from(name.firstOffset(), 1).stream().anyMatch(extent -> extent.name().equals(name));
+        return from(name.firstOffset(), 1).stream()
+                .anyMatch(extent -> extent.name().equals(name));
     }
 
     /** Whether the extent holds the first offset that is neither uploaded nor deleted, and overlaps no other. */

@@ -1,18 +1,18 @@
 package io.gq.partition.state.tier;
 
-import io.gq.partition.log.TimestampOffset;
-import io.gq.core.record.RecordBatches;
-import io.gq.core.record.RecordBatch;
-import io.gq.partition.tier.PartitionObjects;
-import java.util.Optional;
-import java.util.List;
-import io.gq.partition.tier.ExtentFooter;
-import io.gq.partition.tier.ExtentCache;
-import io.gq.partition.tier.Extent;
-import io.gq.core.ErrorCode;
-import java.nio.ByteBuffer;
 import io.gq.core.BrokerException;
+import io.gq.core.ErrorCode;
+import io.gq.core.record.RecordBatch;
+import io.gq.core.record.RecordBatches;
+import io.gq.partition.log.TimestampOffset;
+import io.gq.partition.tier.Extent;
+import io.gq.partition.tier.ExtentCache;
+import io.gq.partition.tier.ExtentFooter;
 import io.gq.partition.tier.ExtentFooter.Chunk;
+import io.gq.partition.tier.PartitionObjects;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * Reads a partition's extents through the broker's cache. Every method fails as those of {@link ExtentCache} do, and may read the disk.

@@ -1,9 +1,9 @@
 package io.gq.partition.state.tier;
 
 import io.gq.core.UnsupportedVersionException;
-import io.gq.partition.tier.Extent;
-import io.gq.partition.table.Encoder;
 import io.gq.partition.table.Decoder;
+import io.gq.partition.table.Encoder;
+import io.gq.partition.tier.Extent;
 
 /** A change to a partition's {@link ExtentTable}: a kind u8, and then its fields. */
 public sealed interface TierCommand {

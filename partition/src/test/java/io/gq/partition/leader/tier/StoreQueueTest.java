@@ -3,12 +3,12 @@ package io.gq.partition.leader.tier;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gq.testing.ManualScheduler;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.time.Duration;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.ArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class StoreQueueTest {
@@ -18,7 +18,8 @@ class StoreQueueTest {
     private final AtomicInteger started = new AtomicInteger();
 
     private void queue(Executor threads, int tasks) {
-        StoreQueue queue = new StoreQueue(threads, scheduler, () -> scheduler.clock().millis() * 1_000_000, rate::get);
+        StoreQueue queue =
+                new StoreQueue(threads, scheduler, () -> scheduler.clock().millis() * 1_000_000, rate::get);
         for (int i = 0; i < tasks; i++) {
             queue.execute(() -> {
                 started.incrementAndGet();

@@ -40,7 +40,7 @@ public final class ConfigBuilder {
         deduplicationMs = base.deduplicationMs();
         compaction = base.compaction();
         loading = base.loading();
- localRetention = base.localRetention();
+        localRetention = base.localRetention();
     }
 
     public ConfigBuilder log(LogConfig value) {
@@ -99,6 +99,7 @@ public final class ConfigBuilder {
                 timestampType,
                 deduplicationMs,
                 compaction,
-                loading, localRetention);
+                loading,
+                localRetention);
     }
 }

@@ -3,30 +3,30 @@ package io.gq.features.tiering;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import java.io.UncheckedIOException;
-import io.gq.it.cluster.Topics;
-import io.gq.core.TopicPartition;
-import io.gq.controller.image.Wire;
-import io.gq.proto.v1.TopicInfo;
 import io.gq.cli.Tool;
-import java.util.stream.Stream;
-import io.gq.client.producer.ProducerRecord;
-import io.gq.client.producer.Producer;
-import java.nio.file.Path;
-import io.gq.client.consumer.OffsetReset;
-import java.util.Map;
-import java.util.List;
-import java.io.IOException;
 import io.gq.client.GqClient;
-import java.nio.file.Files;
-import java.time.Duration;
 import io.gq.client.consumer.ConsumedRecord;
-import java.util.concurrent.CompletableFuture;
-import io.gq.it.cluster.ClusterFixture;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.ArrayList;
-import io.gq.it.cluster.AdminTool;
 import io.gq.client.consumer.Consumer;
+import io.gq.client.consumer.OffsetReset;
+import io.gq.client.producer.Producer;
+import io.gq.client.producer.ProducerRecord;
+import io.gq.controller.image.Wire;
+import io.gq.core.TopicPartition;
+import io.gq.it.cluster.AdminTool;
+import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.Topics;
+import io.gq.proto.v1.TopicInfo;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 
 /** Brokers that share a directory as their object store, with extents and files small enough for a test to fill many. */
 final class TieredCluster implements AutoCloseable {
@@ -35,7 +35,8 @@ final class TieredCluster implements AutoCloseable {
     static final long FIRST_TIME_MS = 1_700_000_000_000L;
 
     /** Everything is evicted as soon as it is uploaded. */
-    static final Map<String, String> EAGER = Map.of("tiered", "true", "local_retention_ms", "1", "segment_bytes", "64KB");
+    static final Map<String, String> EAGER =
+            Map.of("tiered", "true", "local_retention_ms", "1", "segment_bytes", "64KB");
 
     private static final String PADDING = "x".repeat(1_000);
 
@@ -86,13 +87,16 @@ final class TieredCluster implements AutoCloseable {
         try (Consumer consumer = client.consumer().start(OffsetReset.EARLIEST).build()) {
             consumer.assign(List.of(new TopicPartition(topic, 0)));
             AtomicInteger next = new AtomicInteger(from);
-            await().pollInSameThread().pollInterval(Duration.ofMillis(1)).atMost(PATIENCE).until(() -> {
-                for (ConsumedRecord record : consumer.poll(Duration.ofMillis(100))) {
-                    assertThat(record.valueText()).isEqualTo(value(next.get()));
-                    assertThat(record.offset()).isEqualTo(next.getAndIncrement());
-                }
-                return next.get() >= to;
-            });
+            await().pollInSameThread()
+                    .pollInterval(Duration.ofMillis(1))
+                    .atMost(PATIENCE)
+                    .until(() -> {
+                        for (ConsumedRecord record : consumer.poll(Duration.ofMillis(100))) {
+                            assertThat(record.valueText()).isEqualTo(value(next.get()));
+                            assertThat(record.offset()).isEqualTo(next.getAndIncrement());
+                        }
+                        return next.get() >= to;
+                    });
             assertThat(next).hasValue(to);
         }
     }
@@ -100,7 +104,8 @@ final class TieredCluster implements AutoCloseable {
     /** The extents of a topic, in offset order within each partition. */
     List<Path> objects(TopicInfo topic) {
         try (Stream<Path> files = Files.walk(store)) {
-            return files.filter(file -> file.toString().contains(Wire.topicId(topic.getId()).value().toString()))
+            return files.filter(file -> file.toString()
+                            .contains(Wire.topicId(topic.getId()).value().toString()))
                     .filter(file -> file.getFileName().toString().matches("\\d{19}-.*"))
                     .sorted()
                     .toList();

@@ -3,17 +3,17 @@ package io.gq.features.tiering;
 import static io.gq.features.tiering.TieredCluster.EAGER;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.io.TempDir;
-import java.util.stream.Stream;
+import io.gq.it.cluster.ClusterFixture;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
-import java.io.IOException;
-import io.gq.it.cluster.ClusterFixture;
-import org.junit.jupiter.api.BeforeAll;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Backups and restores of a topic that is larger than the disks. */
 @Tag("node")

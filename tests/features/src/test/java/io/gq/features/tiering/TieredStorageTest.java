@@ -4,39 +4,39 @@ import static io.gq.features.tiering.TieredCluster.EAGER;
 import static io.gq.features.tiering.TieredCluster.FIRST_TIME_MS;
 import static io.gq.features.tiering.TieredCluster.PATIENCE;
 import static io.gq.features.tiering.TieredCluster.value;
-import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
-import io.gq.core.TopicPartition;
-import io.gq.proto.v1.TopicInfo;
 import io.gq.cli.Tool;
-import org.junit.jupiter.api.io.TempDir;
-import java.nio.file.StandardCopyOption;
-import java.util.Set;
-import io.gq.it.load.ReplicaScan;
-import io.gq.it.cluster.RawClient;
-import io.gq.client.queue.QueueRecord;
-import io.gq.client.queue.QueueConsumer;
-import java.nio.file.Path;
-import java.util.Map;
-import java.util.List;
-import java.io.IOException;
-import java.util.HashSet;
-import java.util.HashMap;
-import java.nio.file.Files;
-import java.time.Duration;
-import io.gq.it.cluster.ClusterFixture;
-import io.gq.it.cluster.BrokerProcess;
-import org.junit.jupiter.api.BeforeAll;
-import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Test;
 import io.gq.client.consumer.Consumer;
 import io.gq.client.queue.NewQueue;
+import io.gq.client.queue.QueueConsumer;
+import io.gq.client.queue.QueueRecord;
+import io.gq.core.TopicPartition;
+import io.gq.it.cluster.BrokerProcess;
+import io.gq.it.cluster.ClusterFixture;
+import io.gq.it.cluster.RawClient;
+import io.gq.it.load.ReplicaScan;
+import io.gq.proto.v1.TopicInfo;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tiered topics on three brokers. */
 @Tag("cluster")
@@ -75,47 +75,76 @@ class TieredStorageTest {
         TopicPartition partition = new TopicPartition("history", 0);
         cluster.assertConsumes("history", 0, RECORDS);
         try (Consumer consumer = cluster.client.consumer().build()) {
-            assertThat(consumer.offsetsForTimes(Map.of(partition, FIRST_TIME_MS + 1_233_500)).get(partition).offset())
+            assertThat(consumer.offsetsForTimes(Map.of(partition, FIRST_TIME_MS + 1_233_500))
+                            .get(partition)
+                            .offset())
                     .isEqualTo(1_234);
         }
         for (BrokerProcess broker : cluster.brokers.brokers()) {
             int offset = 500 * broker.node();
-            assertThat(broker.get("/api/v1/topics/history/partitions/0/records/" + offset).orElseThrow().body())
+            assertThat(broker.get("/api/v1/topics/history/partitions/0/records/" + offset)
+                            .orElseThrow()
+                            .body())
                     .contains(value(offset));
         }
-        assertThat(cluster.admin.gq("consume", "history", "--from", "start", "--max", "1").out()).contains(value(0));
+        assertThat(cluster.admin
+                        .gq("consume", "history", "--from", "start", "--max", "1")
+                        .out())
+                .contains(value(0));
     }
 
     @Test
     void shouldServeAKafkaGroup() {
         Map<String, Object> config = new HashMap<>(cluster.brokers.kafkaConfig());
-        config.putAll(Map.of("group.id", "replay", "auto.offset.reset", "earliest", "isolation.level", "read_committed", "fetch.max.wait.ms", "1"));
-        try (KafkaConsumer<String, String> consumer = new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
+        config.putAll(Map.of(
+                "group.id",
+                "replay",
+                "auto.offset.reset",
+                "earliest",
+                "isolation.level",
+                "read_committed",
+                "fetch.max.wait.ms",
+                "1"));
+        try (KafkaConsumer<String, String> consumer =
+                new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
             var partition = new org.apache.kafka.common.TopicPartition("history", 0);
-            assertThat(consumer.offsetsForTimes(Map.of(partition, FIRST_TIME_MS + 2_000_000)).get(partition).offset())
+            assertThat(consumer.offsetsForTimes(Map.of(partition, FIRST_TIME_MS + 2_000_000))
+                            .get(partition)
+                            .offset())
                     .isEqualTo(2_000);
             consumer.subscribe(List.of("history"));
             AtomicInteger next = new AtomicInteger();
-            await().pollInSameThread().pollInterval(Duration.ofMillis(1)).atMost(PATIENCE).until(() -> {
-                consumer.poll(Duration.ofMillis(100))
-                        .forEach(record -> assertThat(record.value()).isEqualTo(value(next.getAndIncrement())));
-                return next.get() == RECORDS;
-            });
+            await().pollInSameThread()
+                    .pollInterval(Duration.ofMillis(1))
+                    .atMost(PATIENCE)
+                    .until(() -> {
+                        consumer.poll(Duration.ofMillis(100))
+                                .forEach(record -> assertThat(record.value()).isEqualTo(value(next.getAndIncrement())));
+                        return next.get() == RECORDS;
+                    });
         }
     }
 
     @Test
     void shouldReplayTheHistoryThroughAQueue() {
-        cluster.client.queues().create(NewQueue.builder("replay").topic("history").fromStart(true).build());
+        cluster.client
+                .queues()
+                .create(NewQueue.builder("replay")
+                        .topic("history")
+                        .fromStart(true)
+                        .build());
         Set<Long> offsets = new HashSet<>();
         try (QueueConsumer worker = cluster.client.queueConsumer("replay").build()) {
-            await().pollInSameThread().pollInterval(Duration.ofMillis(1)).atMost(PATIENCE).until(() -> {
-                for (QueueRecord record : worker.poll(Duration.ofMillis(100), 500)) {
-                    offsets.add(record.record().offset());
-                    var unused = worker.acknowledge(record);
-                }
-                return offsets.size() == RECORDS;
-            });
+            await().pollInSameThread()
+                    .pollInterval(Duration.ofMillis(1))
+                    .atMost(PATIENCE)
+                    .until(() -> {
+                        for (QueueRecord record : worker.poll(Duration.ofMillis(100), 500)) {
+                            offsets.add(record.record().offset());
+                            var unused = worker.acknowledge(record);
+                        }
+                        return offsets.size() == RECORDS;
+                    });
         }
     }
 
@@ -155,7 +184,12 @@ class TieredStorageTest {
     @Test
     void shouldKeepProducersAndQueuesRunningWhileTheStoreIsUnmounted() throws IOException {
         evicted("outage", 300);
-        cluster.client.queues().create(NewQueue.builder("live").topic("outage").fromStart(false).build());
+        cluster.client
+                .queues()
+                .create(NewQueue.builder("live")
+                        .topic("outage")
+                        .fromStart(false)
+                        .build());
         Path mounted = folder.resolve("mounted");
         Files.move(cluster.store, mounted);
         Files.createDirectory(cluster.store);

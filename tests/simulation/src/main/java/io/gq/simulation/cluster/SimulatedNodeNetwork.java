@@ -1,11 +1,10 @@
 package io.gq.simulation.cluster;
 
-import io.gq.broker.config.TieringConfig;
-import io.gq.core.objects.ObjectStore;
-import java.io.IOException;
 import io.gq.broker.config.Listener;
+import io.gq.broker.config.TieringConfig;
 import io.gq.broker.node.NodeNetwork;
 import io.gq.broker.peer.Connector;
+import io.gq.core.objects.ObjectStore;
 import io.gq.core.service.FrontDoor;
 import io.gq.kafka.api.KafkaEnvironment;
 import io.gq.kafka.net.KafkaListener;
@@ -18,6 +17,7 @@ import io.gq.simulation.network.ServiceDoor;
 import io.gq.simulation.network.SimulatedServerBuilder;
 import io.gq.simulation.raft.RaftWorld;
 import io.grpc.ServerBuilder;
+import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
