@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
  * @param nemeses how many faults can overlap
  * @param idles whether the clients fall silent for a while
  * @param fastLength how long the faults last at the fast pace
+ * @param tiered whether the workloads' topics are evicted to an object store within seconds
  */
 record Plan(
         long seed,
@@ -26,7 +27,8 @@ record Plan(
         int nemeses,
         boolean idles,
         Pace pace,
-        Duration fastLength) {
+        Duration fastLength,
+        boolean tiered) {
 
     /** A slow run is longer and has as many requests as a fast one. It therefore meets more faults, and timeouts of several minutes. */
     enum Pace {
@@ -56,20 +58,26 @@ record Plan(
                 random.nextInt(1, 4),
                 random.nextInt(4) == 0,
                 Pace.FAST,
-                Duration.ofSeconds(random.nextInt(60, 121)));
-        return random.nextInt(3) == 0 ? fast.withPace(Pace.SLOW) : fast;
+                Duration.ofSeconds(random.nextInt(60, 121)),
+                false);
+        Plan paced = random.nextInt(3) == 0 ? fast.withPace(Pace.SLOW) : fast;
+        return paced.withTiering(random.nextInt(3) == 0);
     }
 
     Plan withWorkloads(List<String> names) {
-        return new Plan(seed, brokers, secured, names, faults, nemeses, idles, pace, fastLength);
+        return new Plan(seed, brokers, secured, names, faults, nemeses, idles, pace, fastLength, tiered);
     }
 
     Plan withFaults(List<Fault> kinds) {
-        return new Plan(seed, brokers, secured, workloads, kinds, nemeses, idles, pace, fastLength);
+        return new Plan(seed, brokers, secured, workloads, kinds, nemeses, idles, pace, fastLength, tiered);
     }
 
     Plan withPace(Pace other) {
-        return new Plan(seed, brokers, secured, workloads, faults, nemeses, idles, other, fastLength);
+        return new Plan(seed, brokers, secured, workloads, faults, nemeses, idles, other, fastLength, tiered);
+    }
+
+    Plan withTiering(boolean enabled) {
+        return new Plan(seed, brokers, secured, workloads, faults, nemeses, idles, pace, fastLength, enabled);
     }
 
     Duration length() {
@@ -91,6 +99,6 @@ record Plan(
     @Override
     public String toString() {
         return brokers + (secured ? " secured" : "") + " brokers, " + (pace == Pace.SLOW ? "slow clients, " : "")
-                + workloads + ", " + faults;
+                + (tiered ? "tiered, " : "") + workloads + ", " + faults;
     }
 }

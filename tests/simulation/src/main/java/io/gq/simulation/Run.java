@@ -57,7 +57,7 @@ final class Run {
                 plan.brokers(),
                 plan.pace().slowdown,
                 plan.secured() ? Optional.of(certificates) : Optional.empty());
-        this.stage = new SimulatedStage(process, cluster, plan.pace().slowdown);
+        this.stage = new SimulatedStage(process, cluster, plan.pace().slowdown, plan.tiered());
         this.observer = stage.client();
     }
 
@@ -91,7 +91,9 @@ final class Run {
         stage.awaitActors(PROGRESS_MAX);
 
         workloads.values().forEach(Workload::start);
+        cluster.bucket().faulty(!plan.faults().isEmpty());
         injectFaults();
+        cluster.bucket().faulty(false);
         stage.note("the faults are over");
         stage.stop();
         awaitReady();
@@ -101,6 +103,7 @@ final class Run {
         stage.awaitActors(PROGRESS_MAX);
         stage.spawn("audit", new ClusterAudit(stage));
         stage.awaitActors(PROGRESS_MAX);
+        awaitStoreEqualsCatalogues();
         awaitReady();
     }
 
@@ -129,6 +132,16 @@ final class Run {
         process.pause(plan.length().dividedBy(2));
         faulty = false;
         nemeses.forEach(process::join);
+    }
+
+    private void awaitStoreEqualsCatalogues() {
+        long deadline = stage.nanoTime() + PROGRESS_MAX.toNanos();
+        while (!cluster.unmatchedObjects().isEmpty()) {
+            if (stage.nanoTime() > deadline) {
+                throw new AssertionError("The store and the catalogues differ in " + cluster.unmatchedObjects() + ".");
+            }
+            process.pause(FAULT_GAP_MEAN);
+        }
     }
 
     private void awaitReady() {

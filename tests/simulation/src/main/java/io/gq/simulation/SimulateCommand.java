@@ -73,6 +73,13 @@ public final class SimulateCommand implements Callable<Integer> {
             description = "Use this pace in place of the seed's. With slow clients, a run is ten times as long.")
     private Plan.@Nullable Pace pace;
 
+    @Option(
+            names = "--tiered",
+            arity = "1",
+            paramLabel = "true|false",
+            description = "Tier the workloads' topics, or do not, in place of the seed's choice.")
+    private @Nullable Boolean tiered;
+
     @Option(names = "--minutes", paramLabel = "M", description = "Start no further seed after this much real time.")
     private double minutes = Double.POSITIVE_INFINITY;
 
@@ -162,11 +169,13 @@ public final class SimulateCommand implements Callable<Integer> {
         failure.printStackTrace(System.out);
         System.out.println("Replay it with: scripts/simulate.sh --seed " + plan.seed() + option("--only", only)
                 + option("--faults", faults)
-                + (pace == null ? "" : " --clients " + pace.name().toLowerCase(Locale.ROOT)) + " --trace");
+                + (pace == null ? "" : " --clients " + pace.name().toLowerCase(Locale.ROOT))
+                + (tiered == null ? "" : " --tiered " + tiered) + " --trace");
     }
 
     private Plan plan(long seed) {
-        Plan paced = pace == null ? Plan.of(seed) : Plan.of(seed).withPace(pace);
+        Plan drawn = tiered == null ? Plan.of(seed) : Plan.of(seed).withTiering(tiered);
+        Plan paced = pace == null ? drawn : drawn.withPace(pace);
         Plan plan = only == null
                 ? paced
                 : paced.withWorkloads(only.stream().distinct().toList());

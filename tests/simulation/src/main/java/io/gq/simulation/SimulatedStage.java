@@ -26,14 +26,16 @@ final class SimulatedStage implements Stage {
     private final SimulatedProcess process;
     private final Cluster cluster;
     private final int slowdown;
+    private final boolean tiered;
     private final Map<Long, String> names = new HashMap<>();
     private final List<Actor> actors = new ArrayList<>();
     private long idleUntilNanos;
     private boolean running = true;
 
     /** @param slowdown multiplies the time between a client's operations */
-    SimulatedStage(SimulatedProcess process, Cluster cluster, int slowdown) {
+    SimulatedStage(SimulatedProcess process, Cluster cluster, int slowdown, boolean tiered) {
         this.slowdown = slowdown;
+        this.tiered = tiered;
         this.world = process.world();
         this.process = process;
         this.cluster = cluster;
@@ -124,6 +126,11 @@ final class SimulatedStage implements Stage {
     @Override
     public boolean clockHasJumped() {
         return cluster.clockHasJumped();
+    }
+
+    @Override
+    public boolean tiered() {
+        return tiered;
     }
 
     @Override

@@ -14,14 +14,19 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The machines of a run. The first three found the cluster and vote in its controller. */
 public final class Cluster {
 
     private final World world;
     private final Network network;
+    private final SimulatedBucket bucket;
     private final List<Machine> machines = new ArrayList<>();
     private final Optional<X509Certificate> admin;
 
@@ -29,6 +34,7 @@ public final class Cluster {
     public Cluster(World world, int brokers, int slowdown, Optional<ClusterCertificates> certificates) {
         this.world = world;
         this.network = new Network(world);
+        this.bucket = new SimulatedBucket(world);
         this.admin = certificates.map(ClusterCertificates::admin);
         ClusterSettings settings = new ClusterSettings(
                 world.random(),
@@ -39,7 +45,12 @@ public final class Cluster {
         Optional<X509Certificate> certificate = certificates.map(ClusterCertificates::broker);
         for (int node = 1; node <= brokers; node++) {
             machines.add(new Machine(
-                    world, raft, network.host(ClusterSettings.address(node)), settings.of(node), certificate));
+                    world,
+                    raft,
+                    network.host(ClusterSettings.address(node)),
+                    settings.of(node),
+                    certificate,
+                    bucket.store()));
         }
     }
 
@@ -57,6 +68,20 @@ public final class Cluster {
         machines.forEach(machine -> machine.ledTerm(partition)
                 .ifPresent(term -> byTerm.put(term, machine.node().value())));
         return List.copyOf(byTerm.values());
+    }
+
+    public SimulatedBucket bucket() {
+        return bucket;
+    }
+
+    /** The extents that are only in the store, or only in a catalogue. */
+    public Set<String> unmatchedObjects() {
+        Set<String> catalogued =
+                machines.stream().flatMap(Machine::cataloguedObjects).collect(Collectors.toSet());
+        Set<String> stored = bucket.names();
+        return Stream.concat(catalogued.stream(), stored.stream())
+                .filter(name -> !name.contains("/marker-") && catalogued.contains(name) != stored.contains(name))
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     public boolean clockHasJumped() {

@@ -28,6 +28,9 @@ final class ClusterSettings {
             "listeners.kafka.bind=127.0.0.1:9093",
             "storage.replicas_max=1000",
             "storage.table_memory_bytes=64MB",
+            "tiering.location=/bucket",
+            "tiering.extent_bytes=16KB",
+            "tiering.deletion_delay=1m",
             "compaction.key_map_bytes=1MB"));
 
     /** @param slowdown stretches the intervals of maintenance, as it does the clients' pauses */

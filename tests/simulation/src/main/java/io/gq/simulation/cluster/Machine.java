@@ -10,10 +10,14 @@ import io.gq.broker.node.BrokerRuntime;
 import io.gq.broker.node.NodeState;
 import io.gq.broker.node.NodeThreads;
 import io.gq.broker.tls.Certificates;
+import io.gq.controller.image.ClusterImage;
 import io.gq.core.BrokerException;
 import io.gq.core.ErrorCode;
 import io.gq.core.NodeId;
 import io.gq.core.TopicPartition;
+import io.gq.core.objects.ObjectStore;
+import io.gq.partition.machine.PartitionStateMachine;
+import io.gq.partition.tier.PartitionObjects;
 import io.gq.simulation.network.Host;
 import io.gq.simulation.raft.RaftWorld;
 import io.gq.simulation.world.SimulatedProcess;
@@ -26,6 +30,7 @@ import java.time.InstantSource;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A broker's machine. Like a service manager, it starts the broker again whenever that has exited, unless a fault keeps it down. */
@@ -38,6 +43,7 @@ final class Machine {
     private final Host host;
     private final BrokerConfig config;
     private final Optional<X509Certificate> certificate;
+    private final ObjectStore objects;
     private SimulatedDisk disk;
     private @Nullable SimulatedProcess process;
     private @Nullable Broker broker;
@@ -45,12 +51,19 @@ final class Machine {
     private boolean clockHasJumped;
     private int holds;
 
-    Machine(World world, RaftWorld raft, Host host, BrokerConfig config, Optional<X509Certificate> certificate) {
+    Machine(
+            World world,
+            RaftWorld raft,
+            Host host,
+            BrokerConfig config,
+            Optional<X509Certificate> certificate,
+            ObjectStore objects) {
         this.world = world;
         this.raft = raft;
         this.host = host;
         this.config = config;
         this.certificate = certificate;
+        this.objects = objects;
         this.disk = new SimulatedDisk(world, this::powerOff);
     }
 
@@ -83,6 +96,23 @@ final class Machine {
                 .flatMap(found -> state.hosted().find(found.group()))
                 .filter(HostedPartition::leadsReady)
                 .map(HostedPartition::leaderTerm);
+    }
+
+    /** The names of the objects in this broker's catalogues. */
+    Stream<String> cataloguedObjects() {
+        if (broker == null || process().isEmpty()) {
+            return Stream.empty();
+        }
+        ClusterImage image = broker.state().images().image();
+        Stream<String> extents = broker.state().hosted().all().stream()
+                .flatMap(replica -> image.group(replica.id()).stream().flatMap(group -> {
+                    String prefix = PartitionObjects.prefixOf(group.topic().id())
+                            + replica.name().partition() + "/";
+                    return ((PartitionStateMachine) replica.view())
+                            .tiers().catalogue().from(0, Integer.MAX_VALUE).stream()
+                                    .map(extent -> prefix + extent.name());
+                }));
+        return extents.map(name -> image.clusterId() + "/" + name);
     }
 
     void shiftClock(long ms) {
@@ -190,7 +220,8 @@ final class Machine {
                 () -> new UUID(random.nextLong(), random.nextLong()),
                 threads,
                 disk,
-                new SimulatedNodeNetwork(raft, new RaftWorld.Site(own, host, disk), threads.mesh(), certificate),
+                new SimulatedNodeNetwork(
+                        raft, new RaftWorld.Site(own, host, disk), threads.mesh(), certificate, objects),
                 own,
                 BrokerMetrics.create(config),
                 new Certificates(live, clock),

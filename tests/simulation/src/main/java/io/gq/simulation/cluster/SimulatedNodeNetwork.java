@@ -17,7 +17,6 @@ import io.gq.simulation.network.ServiceDoor;
 import io.gq.simulation.network.SimulatedServerBuilder;
 import io.gq.simulation.raft.RaftWorld;
 import io.grpc.ServerBuilder;
-import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
@@ -26,7 +25,11 @@ import java.util.function.BooleanSupplier;
 
 /** A broker's listeners and connections on the simulated network. */
 record SimulatedNodeNetwork(
-        RaftWorld raft, RaftWorld.Site site, Executor meshThread, Optional<X509Certificate> certificate)
+        RaftWorld raft,
+        RaftWorld.Site site,
+        Executor meshThread,
+        Optional<X509Certificate> certificate,
+        ObjectStore objects)
         implements NodeNetwork {
 
     /** Each host runs one broker. */
@@ -64,7 +67,7 @@ record SimulatedNodeNetwork(
     }
 
     @Override
-    public ObjectStore openObjectStore(TieringConfig config) throws IOException {
-        throw new IOException("The simulated network has no object store.");
+    public ObjectStore openObjectStore(TieringConfig config) {
+        return objects;
     }
 }

@@ -47,6 +47,9 @@ public interface Stage {
     /** Whether a broker's clock has jumped. That broker may distrust the time for five minutes, even after the fault. */
     boolean clockHasJumped();
 
+    /** Whether every topic that is not compacted is to be tiered. */
+    boolean tiered();
+
     /** Adds a line to the trace and to the history's digest. */
     void note(String event);
 

@@ -7,6 +7,7 @@ import io.gq.proto.v1.AdminGrpc;
 import io.gq.proto.v1.CreateTopicRequest;
 import io.gq.proto.v1.TopicInfo;
 import io.gq.proto.v1.TopicRef;
+import io.gq.simulation.world.Draw;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -24,6 +25,13 @@ public record Topic(String name, ByteString id, int partitionsCount) {
     /** Creates a topic, or finds the one that has this name, and waits until every broker knows it. All brokers must be up. */
     public static Topic create(Router router, String name, int partitions, Map<String, String> config) {
         Map<String, String> sorted = new TreeMap<>(config);
+        if (router.stage().tiered()
+                && !config.getOrDefault("cleanup_policy", "").contains("compact")) {
+            sorted.put("tiered", "true");
+            sorted.put(
+                    "local_retention_ms",
+                    Integer.toString(Draw.between(router.stage().random(), 1, 10_000)));
+        }
         CreateTopicRequest request = CreateTopicRequest.newBuilder()
                 .setName(name)
                 .setPartitions(partitions)
