@@ -2,11 +2,13 @@
 # Hurts a cluster of its own by a seeded schedule and judges what its clients were told. See docs/internals/testing.md.
 set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
+. "$(dirname "${BASH_SOURCE[0]}")/tool-cache.sh"
+. "$(dirname "${BASH_SOURCE[0]}")/s3-server.sh"
 
 usage() {
   cat <<'U'
 usage: chaos.sh [--duration S] [--faults KIND,...] [--with OPTION,...] [--once] [--seed N] [--dir DIR] [--rate R]
-                [--partitions P] [--port-offset P] [--loopback] [--no-fsync] [--keep] [-o text|json]
+                [--partitions P] [--port-offset P] [--loopback] [--s3 PORT] [--no-fsync] [--keep] [-o text|json]
        chaos.sh --matrix short|long --out DIR [--only CELL,...] [--cell-seconds S] [...]
        chaos.sh --list
 
@@ -15,6 +17,7 @@ the responses that the clients received. As root, each broker gets its own netwo
 brokers run on loopback.
 
   --with       Add workloads or change the cluster, for example with secure,five-brokers,routes. --list describes the options.
+  --s3 PORT    Keep the objects of --with tiered in a MinIO server on this loopback port, instead of a directory. Needs micromamba.
   --matrix     Run each cell of a fault matrix and print a table. Cells that already have a result in the --out directory are skipped.
   --dir DIR    Working directory (default: target/chaos in the project).
   -o json      Print a final line {seed, faults, ok, failed, unknown, lost, duplicated, reordered, divergent, longest_gap_ms, ...}.
@@ -24,12 +27,13 @@ Exit codes: 0 passed; 1 records were lost, duplicated, reordered or divergent; 2
 U
 }
 
-arguments=() dir=$GQ_ROOT/target/chaos
+arguments=() dir=$GQ_ROOT/target/chaos s3_port=
 while [ $# -gt 0 ]; do
   case $1 in
     -h | --help) usage; exit 0 ;;
     --help-all) arguments+=(--help); shift ;;
     --dir) [ $# -ge 2 ] || usage_error "$1 needs a value"; dir=$2; shift 2 ;;
+    --s3) [ $# -ge 2 ] || usage_error "$1 needs a value"; s3_port=$2; shift 2 ;;
     *) arguments+=("$1"); shift ;;
   esac
 done
@@ -47,4 +51,12 @@ fi
 unset GQ_MVN_OPTS # brokers take GQ_… for settings of theirs
 home=$GQ_ROOT main=io.gq.chaos.ChaosCommand
 set -- --dir "$dir" ${arguments[@]+"${arguments[@]}"}
+if [ -n "$s3_port" ]; then
+  s3_dir=$(mktemp -d)
+  trap 'kill $(jobs -p) 2> /dev/null || true; wait; rm -rf "$s3_dir"' EXIT
+  start_s3 "$s3_dir" "$s3_port"
+  set -- "$@" --bucket s3://backups/tiered
+  (. "$GQ_ROOT/bin/launch.sh")
+  exit
+fi
 . "$GQ_ROOT/bin/launch.sh"

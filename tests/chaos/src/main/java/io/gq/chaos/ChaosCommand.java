@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
@@ -129,6 +130,14 @@ public final class ChaosCommand implements Callable<Integer> {
     boolean loopback;
 
     @Option(
+            names = "--bucket",
+            paramLabel = "LOCATION",
+            hidden = true,
+            description = "The S3 location on loopback that chaos.sh has started for --s3.")
+    @Nullable
+    String bucket;
+
+    @Option(
             names = "--no-fsync",
             description =
                     "The negative control: the brokers' fsync does nothing. A power loss then has to be found out.")
@@ -228,9 +237,11 @@ public final class ChaosCommand implements Callable<Integer> {
                 portOffset,
                 loopback
                         || cell.options().contains(RunOption.SECURE) // the certificates are for 127.0.0.1
+                        || (bucket != null && cell.options().contains(RunOption.TIERED))
                         || cell.kinds().stream().anyMatch(FaultKind::runsAlone),
                 noFsync,
-                each || !cell.options().isEmpty());
+                each || !cell.options().isEmpty(),
+                Optional.ofNullable(bucket));
     }
 
     private ChaosReport run(ChaosPlan plan) throws InterruptedException {

@@ -4,7 +4,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * One run.
@@ -18,6 +20,7 @@ import java.util.Set;
  * @param loopback no network of their own, whatever the machine allows
  * @param skipSyncs the negative control: brokers believe in syncs that were left out
  * @param sparing the load is light while brokers start, so that this takes less time
+ * @param bucket the location of tiered topics in S3; empty for a directory of the run
  */
 record ChaosPlan(
         List<FaultKind> kinds,
@@ -30,7 +33,8 @@ record ChaosPlan(
         int portOffset,
         boolean loopback,
         boolean skipSyncs,
-        boolean sparing) {
+        boolean sparing,
+        Optional<String> bucket) {
 
     /** Less than a clock may jump. */
     private static final Duration RETENTION_MIN = Duration.ofMinutes(50);
@@ -55,6 +59,11 @@ record ChaosPlan(
     }
 
     Map<String, String> topicConfig() {
-        return Map.of("retention_ms", Long.toString(retention().toMillis()), "segment_bytes", "65536");
+        Map<String, String> config =
+                new TreeMap<>(Map.of("retention_ms", Long.toString(retention().toMillis()), "segment_bytes", "65536"));
+        if (has(RunOption.TIERED)) {
+            config.putAll(TieredStore.TOPIC_CONFIG);
+        }
+        return config;
     }
 }

@@ -105,6 +105,7 @@ final class Matrix {
                 seconds,
                 "routes,half-messages,kafka-transactions,backup,lean",
                 "kill,pause,power-loss,disk-full"));
+        cells.add(with("tiered", seconds, "tiered", "kill,pause,power-loss,disk-full,wipe"));
         cells.add(with(
                 "all-options",
                 2 * seconds,

@@ -72,6 +72,9 @@ final class OptionalWorkloads implements AutoCloseable {
         if (plan.has(RunOption.CHECKPOINTS)) {
             reports.add(ControllerCheckpoints.report(testbed.cluster()));
         }
+        if (plan.has(RunOption.TIERED)) {
+            reports.add(TieredStore.report(testbed.cluster()));
+        }
         for (Workload workload : workloads) {
             try (workload) {
                 reports.add(workload.finish());

@@ -19,6 +19,7 @@ enum RunOption {
     HALF_MESSAGES("half messages are committed, rolled back or left to the checks"),
     KAFKA_TRANSACTIONS("Kafka's transactional producer, with a read_committed consumer and a copying loop"),
     BACKUP("backups are taken during the faults, and two are restored and compared at the end"),
+    TIERED("the topics are evicted to an object store within seconds: a directory, or a bucket on loopback with --s3"),
     LEAN("omits groups, queues, jobs, delays and compaction, to leave the processors to the other options");
 
     /** These faults assume that every group has a replica on every broker. */

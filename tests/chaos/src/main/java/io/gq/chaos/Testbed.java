@@ -142,6 +142,9 @@ final class Testbed implements AutoCloseable {
             if (plan.has(RunOption.CHECKPOINTS)) {
                 ControllerCheckpoints.configure(builder);
             }
+            if (plan.has(RunOption.TIERED)) {
+                TieredStore.configure(builder, plan);
+            }
             secure = plan.has(RunOption.SECURE) ? LoadUser.secure(builder) : null;
             ClusterFixture cluster = secure == null ? builder.build() : secure.cluster();
             for (BrokerProcess broker : cluster.brokers()) {

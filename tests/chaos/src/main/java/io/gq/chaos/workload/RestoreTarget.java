@@ -22,7 +22,8 @@ public record RestoreTarget(Path dir) {
         ClusterFixture.Builder builder = ClusterFixture.named("restored")
                 .dir(dir.resolve("restored-" + point))
                 .nodes(1)
-                .set("groups.shards", "4");
+                .set("groups.shards", "4")
+                .set("tiering.location", dir.toAbsolutePath().toString()); // for restored topics that are tiered
         try (ClusterFixture cluster = builder.start()) {
             return restoreInto(cluster, location, point, inspection);
         }
