@@ -16,6 +16,7 @@ import io.gq.partition.log.LogRecoveryFuzzTest;
 import io.gq.partition.machine.CommandCodecFuzzTest;
 import io.gq.partition.machine.SnapshotFuzzTest;
 import io.gq.partition.state.load.LoadFuzzTest;
+import io.gq.partition.tier.ExtentFuzzTest;
 import io.gq.raft.RaftFilesFuzzTest;
 import io.gq.raft.transport.FrameFuzzTest;
 import java.io.IOException;
@@ -41,6 +42,7 @@ class SeedCorpusTest {
             Map.entry(RecordBatchFuzzTest.class, RecordBatchFuzzTest.seeds()),
             Map.entry(CommandCodecFuzzTest.class, CommandCodecFuzzTest.seeds()),
             Map.entry(BackupFormatFuzzTest.class, BackupFormatFuzzTest.seeds()),
+            Map.entry(ExtentFuzzTest.class, ExtentFuzzTest.seeds()),
             Map.entry(LoadFuzzTest.class, LoadFuzzTest.seeds()),
             Map.entry(SnapshotFuzzTest.class, SnapshotFuzzTest.seeds()),
             Map.entry(LogRecoveryFuzzTest.class, LogRecoveryFuzzTest.seeds()),

@@ -34,9 +34,9 @@ final class TieredCluster implements AutoCloseable {
     static final Duration PATIENCE = Duration.ofSeconds(60);
     static final long FIRST_TIME_MS = 1_700_000_000_000L;
 
-    /** Everything is evicted as soon as it is uploaded. */
+    /** By size, because a broker that is alone does not trust its clock for some minutes. */
     static final Map<String, String> EAGER =
-            Map.of("tiered", "true", "local_retention_ms", "1", "segment_bytes", "64KB");
+            Map.of("tiered", "true", "local_retention_bytes", "1", "segment_bytes", "64KB");
 
     private static final String PADDING = "x".repeat(1_000);
 
@@ -69,6 +69,9 @@ final class TieredCluster implements AutoCloseable {
                 sent.add(producer.send(ProducerRecord.ofText(topic, "k" + i % 7, value(i))
                         .at(FIRST_TIME_MS + 1_000L * i)
                         .toPartition(0)));
+                if (i % 40 == 0) {
+                    producer.flush(); // a segment is at least as large as an entry
+                }
             }
             producer.flush();
             sent.forEach(CompletableFuture::join);
@@ -79,7 +82,7 @@ final class TieredCluster implements AutoCloseable {
     void awaitEvicted(String topic) {
         await().atMost(PATIENCE)
                 .untilAsserted(() -> assertThat(topics.replicas(topic).get(0))
-                        .allSatisfy(replica -> assertThat(replica.getBytes()).isLessThan(150_000)));
+                        .allSatisfy(replica -> assertThat(replica.getBytes()).isLessThan(250_000)));
     }
 
     /** Checks that a consumer receives exactly these records from the start of partition 0. */

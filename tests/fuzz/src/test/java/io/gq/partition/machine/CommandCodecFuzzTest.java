@@ -38,7 +38,10 @@ import io.gq.partition.state.queue.QueueStep;
 import io.gq.partition.state.route.RouteCommand;
 import io.gq.partition.state.route.RouteMark;
 import io.gq.partition.state.route.RouteVersion;
+import io.gq.partition.state.tier.TierCommand;
 import io.gq.partition.state.transaction.TransactionTag;
+import io.gq.partition.tier.Extent;
+import io.gq.partition.tier.ExtentName;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -77,6 +80,10 @@ public final class CommandCodecFuzzTest {
                 Input.array(CommandCodec.encode(new PartitionCommand.Trim(9, 500, 3, false, 7))));
         seeds.put(
                 "command/compact-versioned", Input.array(CommandCodec.encode(new PartitionCommand.Compact(9, 500, 7))));
+        var extent = new Extent(new ExtentName(1, 2, 3), 4, 5, 6, 7, 8);
+        seeds.put(
+                "command/tier-uploaded",
+                Input.array(CommandCodec.encode(new PartitionCommand.Tier(9, new TierCommand.Uploaded(extent)))));
         var half = new HalfMessageId("g", "i");
         List<AppendEffect> halves = List.of(
                 new AppendEffect.Half(new HalfChange.Prepare(half, 1000, 39, 5, 6, CheckPolicy.DEFAULT)),
