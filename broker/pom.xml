@@ -19,7 +19,6 @@
     <dependency><groupId>io.gq</groupId><artifactId>gq-console</artifactId></dependency>
     <dependency><groupId>io.gq</groupId><artifactId>gq-raft</artifactId></dependency>
     <dependency><groupId>io.gq</groupId><artifactId>gq-store</artifactId></dependency>
-    <dependency><groupId>io.gq</groupId><artifactId>gq-objects</artifactId></dependency>
     <dependency><groupId>io.gq</groupId><artifactId>gq-partition</artifactId></dependency>
     <dependency><groupId>io.gq</groupId><artifactId>gq-kafka</artifactId></dependency>
     <dependency><groupId>io.gq</groupId><artifactId>gq-controller</artifactId></dependency>
@@ -38,6 +37,8 @@
     <dependency><groupId>com.cronutils</groupId><artifactId>cron-utils</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
+    <!-- Last, so that the class loader searches the jars of the AWS SDK only for their own classes. -->
+    <dependency><groupId>io.gq</groupId><artifactId>gq-objects</artifactId></dependency>
     <dependency><groupId>io.gq</groupId><artifactId>gq-testing</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.gq</groupId><artifactId>gq-raft</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>

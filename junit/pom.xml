@@ -19,7 +19,15 @@
   <dependencies>
     <!-- provided: the test's project has a JUnit of its own, and the broker is inside -->
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><version>${junit.version}</version><scope>provided</scope></dependency>
-    <dependency><groupId>io.gq</groupId><artifactId>gq-broker</artifactId><scope>provided</scope></dependency>
+    <dependency>
+      <groupId>io.gq</groupId>
+      <artifactId>gq-broker</artifactId>
+      <scope>provided</scope>
+      <exclusions>
+        <!-- An embedded broker can tier to a directory only. -->
+        <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>*</artifactId></exclusion>
+      </exclusions>
+    </dependency>
     <dependency><groupId>io.gq</groupId><artifactId>gq-client-unshaded</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
   </dependencies>
@@ -47,7 +55,7 @@
             <goals><goal>copy-dependencies</goal></goals>
             <configuration>
               <includeScope>provided</includeScope>
-              <excludeGroupIds>org.junit.jupiter,org.junit.platform,org.opentest4j,org.apiguardian,org.rocksdb,software.amazon.awssdk</excludeGroupIds>
+              <excludeGroupIds>org.junit.jupiter,org.junit.platform,org.opentest4j,org.apiguardian,org.rocksdb</excludeGroupIds>
               <outputDirectory>${project.build.outputDirectory}/META-INF/gq-junit</outputDirectory>
             </configuration>
           </execution>

@@ -14,6 +14,12 @@
   <logger name="org.apache.ratis.grpc.server.GrpcLogAppender" level="ERROR"/>
   <logger name="io.grpc" level="WARN"/>
   <logger name="io.vertx" level="WARN"/>
+  <logger name="org.apache.hc" level="WARN"/>
+  <logger name="software.amazon.awssdk" level="WARN"/>
+  <!-- These log session tokens and records, so raising the level of the two above must not reach them. -->
+  <logger name="org.apache.hc.client5.http.headers" level="OFF"/>
+  <logger name="org.apache.hc.client5.http.wire" level="OFF"/>
+  <logger name="software.amazon.awssdk.http.auth" level="WARN"/>
 
   <root level="${gq.log.level:-INFO}">
     <appender-ref ref="log"/>

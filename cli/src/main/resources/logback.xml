@@ -8,6 +8,8 @@
     </encoder>
   </appender>
   <logger name="io.grpc" level="ERROR"/>
+  <logger name="org.apache.hc" level="WARN"/> <!-- the debug level of these two logs session tokens -->
+  <logger name="software.amazon.awssdk.http.auth" level="WARN"/>
   <logger name="org.apache.kafka" level="${gq.log:-OFF}"/>
   <logger name="io.gq.client.producer" level="${gq.log:-ERROR}"/> <!-- why records failed -->
   <root level="${gq.log:-WARN}">

@@ -12,6 +12,7 @@ import io.gq.client.consumer.Consumer;
 import io.gq.client.consumer.OffsetReset;
 import io.gq.client.producer.Producer;
 import io.gq.client.producer.ProducerRecord;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -43,6 +44,14 @@ class GqExtensionTest {
 
             assertThat(read(client)).extracting(ConsumedRecord::valueText).containsExactly("one");
         }
+    }
+
+    @Test
+    void shouldNotBundleTheAwsSdk() {
+        assertThat(GqExtension.class.getResourceAsStream("/META-INF/gq-junit/index"))
+                .asString(StandardCharsets.UTF_8)
+                .contains("gq-objects")
+                .doesNotContain("sdk-core", "httpclient5");
     }
 
     @Test

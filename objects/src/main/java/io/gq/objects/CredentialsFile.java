@@ -22,7 +22,7 @@ final class CredentialsFile implements AwsCredentialsProvider {
 
     private final Path file;
     private final String profile;
-    private AwsCredentials keys;
+    private volatile AwsCredentials keys;
 
     CredentialsFile(Path file, String profile) {
         this.file = file;
@@ -31,7 +31,7 @@ final class CredentialsFile implements AwsCredentialsProvider {
     }
 
     @Override
-    public synchronized AwsCredentials resolveCredentials() {
+    public AwsCredentials resolveCredentials() {
         // A pipe can be read only once.
         if (Files.isRegularFile(file)) {
             try {
@@ -59,7 +59,8 @@ final class CredentialsFile implements AwsCredentialsProvider {
         }
         Map<String, String> values = profiles.profile(profile)
                 .map(Profile::properties)
-                .orElseThrow(() -> new StoreSettingsException("The S3 credentials file has no profile [" + profile + "]."));
+                .orElseThrow(
+                        () -> new StoreSettingsException("The S3 credentials file has no profile [" + profile + "]."));
         return S3Credentials.keys(values, "aws_access_key_id", "aws_secret_access_key", "aws_session_token");
     }
 }

@@ -22,23 +22,24 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** Stores each object as a file that only its owner can read. A file is written and synced under a temporary name first. */
+/**
+ * Stores each object as a file that only its owner can read. A file is written and synced under a temporary name first. Several processes
+ * may use the directory at once: they take no locks, and a writer creates a parent again if a deletion removes it meanwhile.
+ */
 public final class DirectoryStore implements ObjectStore {
 
     private static final String STAGING = ".staging";
     private static final Duration ABANDONED_AFTER = Duration.ofHours(1);
 
     /** The JDK copies heap buffers through a cached direct buffer of the same size per thread. */
-    private static final int TRANSFER_BYTES = 1 << 20;
+    private static final int TRANSFER_BYTES = 256 << 10;
 
-    private static final int PUBLISH_ATTEMPTS = 10;
+    private static final int PUBLISH_ATTEMPTS = 100;
 
     private final Path root;
     private final boolean createsRoot;
-    private final AtomicBoolean swept = new AtomicBoolean();
 
     /** The directory is created by the first write. */
     public DirectoryStore(Path root) {
@@ -70,6 +71,7 @@ public final class DirectoryStore implements ObjectStore {
         ObjectRules.checkContent(name, content);
         Path staged = Files.createTempFile(staging(), "object", "");
         try {
+            sweep(staged);
             try (FileChannel file = FileChannel.open(staged, StandardOpenOption.WRITE)) {
                 for (int at = content.position(); at < content.limit(); ) {
                     at += file.write(content.slice(at, Math.min(TRANSFER_BYTES, content.limit() - at)));
@@ -78,7 +80,9 @@ public final class DirectoryStore implements ObjectStore {
             } catch (IOException e) {
                 throw new IOException("Cannot write " + target + ": " + e.getMessage(), e);
             }
-            return publish(staged, target, replace);
+            boolean published = publish(staged, target, replace);
+            syncParents(target);
+            return published;
         } finally {
             Files.deleteIfExists(staged);
         }
@@ -87,22 +91,41 @@ public final class DirectoryStore implements ObjectStore {
     private boolean publish(Path staged, Path target, boolean replace) throws IOException {
         for (int attempt = 1; ; attempt++) {
             try {
-                Files.createDirectories(target.getParent());
-                if (replace) {
-                    Files.move(staged, target, StandardCopyOption.ATOMIC_MOVE);
-                } else if (!link(staged, target)) {
-                    return false;
+                createBelowRoot(target.getParent());
+                if (!replace) {
+                    return link(staged, target);
                 }
-                // Another writer may have created a parent without having synced it yet.
-                for (Path parent = target.getParent(); parent.startsWith(root); parent = parent.getParent()) {
-                    sync(parent);
-                }
+                Files.move(staged, target, StandardCopyOption.ATOMIC_MOVE);
                 return true;
             } catch (NoSuchFileException e) {
                 // A concurrent delete removed the empty parent.
                 if (attempt == PUBLISH_ATTEMPTS) {
                     throw e;
                 }
+            }
+        }
+    }
+
+    /** {@link Files#createDirectories} would create the root, and fails if a directory is removed while it is being checked. */
+    private void createBelowRoot(Path directory) throws IOException {
+        if (directory.equals(root) || Files.isDirectory(directory)) {
+            return;
+        }
+        createBelowRoot(directory.getParent());
+        try {
+            Files.createDirectory(directory);
+        } catch (FileAlreadyExistsException e) {
+            // Another writer was faster. If a file is in the way, the next step fails.
+        }
+    }
+
+    /** Another writer may have created any of them without having synced it yet. */
+    private void syncParents(Path file) throws IOException {
+        for (Path parent = file.getParent(); parent != null && parent.startsWith(root); parent = parent.getParent()) {
+            try {
+                sync(parent);
+            } catch (NoSuchFileException e) {
+                // A concurrent delete removed the object and its parent.
             }
         }
     }
@@ -126,28 +149,43 @@ public final class DirectoryStore implements ObjectStore {
     private Path staging() throws IOException {
         Path staging = root.resolve(STAGING);
         if (!Files.isDirectory(staging)) {
+            if (createsRoot) {
+                createRoot();
+            }
             checkRoot();
-            Path existing = root;
-            while (!Files.exists(existing)) {
-                existing = existing.getParent();
-            }
-            if (!Files.isDirectory(existing)) {
-                throw new IOException(existing + " is not a directory.");
-            }
-            Files.createDirectories(staging);
-            for (Path created = root; !created.equals(existing); created = created.getParent()) {
-                sync(created.getParent());
-            }
-        }
-        if (!swept.getAndSet(true)) {
-            Instant limit = Instant.now().minus(ABANDONED_AFTER);
-            forEachChild(staging, child -> {
-                if (child.attributes().lastModifiedTime().toInstant().isBefore(limit)) {
-                    Files.deleteIfExists(staging.resolve(child.name()));
-                }
-            });
+            createBelowRoot(staging);
         }
         return staging;
+    }
+
+    private void createRoot() throws IOException {
+        Path existing = root;
+        while (!Files.exists(existing)) {
+            existing = existing.getParent();
+        }
+        if (!Files.isDirectory(existing)) {
+            throw new IOException(existing + " is not a directory.");
+        }
+        if (!existing.equals(root)) {
+            Files.createDirectories(root);
+        }
+        for (Path created = root; !created.equals(existing); created = created.getParent()) {
+            sync(created.getParent());
+        }
+    }
+
+    /** Deletes the files of crashed writers. A new file shows the time by the file server's clock, which also dated the others. */
+    private static void sweep(Path staged) throws IOException {
+        Instant limit = Files.getLastModifiedTime(staged).toInstant().minus(ABANDONED_AFTER);
+        forEachChild(staged.getParent(), "", child -> {
+            if (child.attributes().lastModifiedTime().toInstant().isBefore(limit)) {
+                try {
+                    Files.deleteIfExists(staged.resolveSibling(child.name()));
+                } catch (FileSystemException e) {
+                    // Another user's file must not stop every write.
+                }
+            }
+        });
     }
 
     @Override
@@ -177,7 +215,8 @@ public final class DirectoryStore implements ObjectStore {
         byte[] content = new byte[length];
         try {
             for (int at = 0; at < length; ) {
-                int read = file.read(ByteBuffer.wrap(content, at, Math.min(TRANSFER_BYTES, length - at)), position + at);
+                int read =
+                        file.read(ByteBuffer.wrap(content, at, Math.min(TRANSFER_BYTES, length - at)), position + at);
                 if (read < 0) {
                     throw new EOFException("the file was truncated");
                 }
@@ -202,19 +241,17 @@ public final class DirectoryStore implements ObjectStore {
         if (Files.exists(root) && !Files.isDirectory(root)) {
             throw new IOException(root + " is not a directory.");
         }
-        list(prefix.substring(0, prefix.lastIndexOf('/') + 1), prefix, entries);
+        int split = prefix.lastIndexOf('/') + 1;
+        list(prefix.substring(0, split), prefix.substring(split), entries);
     }
 
-    private void list(String directory, String prefix, IoConsumer<Entry> entries) throws IOException {
-        forEachChild(root.resolve(directory), child -> {
+    private void list(String directory, String start, IoConsumer<Entry> entries) throws IOException {
+        forEachChild(root.resolve(directory), start, child -> {
             BasicFileAttributes file = child.attributes();
-            String name = directory + child.name() + (file.isDirectory() ? "/" : "");
-            if (!name.startsWith(prefix)) {
-                return;
-            }
+            String name = directory + child.name();
             // lost+found is at the top of a mounted volume, and only root can read it.
-            if (file.isDirectory() && ObjectRules.isName(name + "x") && !name.equals("lost+found/")) {
-                list(name, prefix, entries);
+            if (file.isDirectory() && ObjectRules.isName(name + "/x") && !name.equals("lost+found")) {
+                list(name + "/", "", entries);
             } else if (file.isRegularFile() && ObjectRules.isName(name)) {
                 entries.accept(
                         new Entry(name, file.size(), file.lastModifiedTime().toInstant(), Availability.ONLINE));
@@ -224,8 +261,8 @@ public final class DirectoryStore implements ObjectStore {
 
     private record Child(String name, BasicFileAttributes attributes) {}
 
-    private static void forEachChild(Path directory, IoConsumer<Child> children) throws IOException {
-        try (DirectoryStream<Path> files = openIfPresent(directory)) {
+    private static void forEachChild(Path directory, String start, IoConsumer<Child> children) throws IOException {
+        try (DirectoryStream<Path> files = openIfPresent(directory, start)) {
             for (Path file : files == null ? List.<Path>of() : files) {
                 BasicFileAttributes attributes;
                 try {
@@ -241,9 +278,10 @@ public final class DirectoryStore implements ObjectStore {
     }
 
     @SuppressWarnings("StreamResourceLeak") // the caller closes it
-    private static @Nullable DirectoryStream<Path> openIfPresent(Path directory) throws IOException {
+    private static @Nullable DirectoryStream<Path> openIfPresent(Path directory, String start) throws IOException {
         try {
-            return Files.newDirectoryStream(directory);
+            return Files.newDirectoryStream(
+                    directory, file -> file.getFileName().toString().startsWith(start));
         } catch (NoSuchFileException e) {
             return null; // never written to, or deleted meanwhile
         }

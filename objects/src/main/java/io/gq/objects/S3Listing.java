@@ -56,8 +56,12 @@ final class S3Listing {
 
     void list(String prefix, IoConsumer<Entry> entries) throws IOException {
         Instant now = Instant.now();
+        // A broker lists the prefixes of deleted topics only once.
+        checksByPrefix
+                .values()
+                .removeIf(old -> old.time().plus(TIERING_CHECK_INTERVAL).isBefore(now));
         TieringCheck last = checksByPrefix.get(prefix);
-        boolean due = last == null || last.time().plus(TIERING_CHECK_INTERVAL).isBefore(now);
+        boolean due = last == null;
         TieringCheck check = due ? new TieringCheck(now, ConcurrentHashMap.newKeySet()) : last;
         ListObjectsV2Request.Builder request =
                 ListObjectsV2Request.builder().bucket(bucket).prefix(root + prefix);
@@ -107,7 +111,9 @@ final class S3Listing {
                 .toList();
         ExecutorService threads = Executors.newFixedThreadPool(THREADS);
         try {
-            for (Future<?> checked : keys.stream().map(key -> threads.submit(() -> checkTier(key, check))).toList()) {
+            for (Future<?> checked : keys.stream()
+                    .map(key -> threads.submit(() -> checkTier(key, check)))
+                    .toList()) {
                 checked.get();
             }
         } catch (ExecutionException e) {

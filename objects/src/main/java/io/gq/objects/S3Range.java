@@ -20,11 +20,8 @@ record S3Range(int position, int length) {
 
     byte[] read(GetObjectResponse response, AbortableInputStream body) throws IOException {
         if (response.contentRange() == null && response.sdkHttpResponse().statusCode() != PARTIAL_CONTENT) {
-            if (response.contentLength() == null) {
-                // A broken connection would look like the end of the object.
-                return slice(body, 0, Long.MAX_VALUE);
-            }
-            return slice(body, 0, response.contentLength());
+            // Without a length, a short result is an error, because a broken connection looks like the object's end.
+            return slice(body, 0, response.contentLength() == null ? Long.MAX_VALUE : response.contentLength());
         }
         Matcher sent = CONTENT_RANGE.matcher(String.valueOf(response.contentRange()));
         if (sent.matches()) {
@@ -46,6 +43,7 @@ record S3Range(int position, int length) {
             content = readFully(body, (int) Math.min(length, sentEnd - position));
         }
         if (position >= sentEnd || sentEnd > end()) {
+            // Closing the body would download the rest.
             body.abort();
         }
         return content;

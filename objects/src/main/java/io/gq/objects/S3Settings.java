@@ -27,8 +27,9 @@ record S3Settings(
                 .map(text -> endpoint(caller.spell("endpoint"), text));
         String region = first(options.region(), environment, "AWS_REGION", "AWS_DEFAULT_REGION")
                 .or(() -> endpoint.map(compatible -> "us-east-1"))
-                .orElseThrow(() -> new StoreSettingsException("Specify the bucket's region with " + caller.spell("region")
-                        + " or AWS_REGION, or an S3-compatible server with " + caller.spell("endpoint") + "."));
+                .orElseThrow(
+                        () -> new StoreSettingsException("Specify the bucket's region with " + caller.spell("region")
+                                + " or AWS_REGION, or an S3-compatible server with " + caller.spell("endpoint") + "."));
         if (!S3Options.isRegion(region)) {
             throw new StoreSettingsException(
                     caller.spell("region") + ": " + region + " (expected: " + S3Options.REGION_EXPECTED + ")");

@@ -5,7 +5,6 @@ import io.gq.core.objects.ArchivedObjectException;
 import io.gq.core.objects.ObjectRules;
 import io.gq.core.objects.ObjectStore;
 import io.gq.core.objects.OversizedObjectException;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -40,6 +39,7 @@ public final class S3Store implements ObjectStore {
     private final String bucket;
     private final String root;
     private final S3Caller caller;
+    private volatile boolean closed;
 
     /**
      * Resolves the settings and reads the files that they name, but sends no request.
@@ -61,7 +61,7 @@ public final class S3Store implements ObjectStore {
                 .credentialsProvider(credentials)
                 .forcePathStyle(settings.pathStyle())
                 // Many compatible servers reject chunked uploads with trailing checksums, so the checksum is a header.
-                // The JDK's client cannot read an error that the server sends in place of "100 Continue".
+                // Waiting for "100 Continue" would add a round trip to every upload.
                 .serviceConfiguration(
                         service -> service.chunkedEncodingEnabled(false).expectContinueEnabled(false))
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
@@ -76,19 +76,21 @@ public final class S3Store implements ObjectStore {
 
     @Override
     public void put(String name, ByteBuffer content) throws IOException {
+        ObjectRules.checkContent(ObjectRules.checkName(name), content);
         try {
             upload(name, content, null);
-        } catch (SdkException e) {
+        } catch (RuntimeException e) {
             throw failure("write", name, e);
         }
     }
 
     @Override
     public boolean putIfAbsent(String name, ByteBuffer content) throws IOException {
+        ObjectRules.checkContent(ObjectRules.checkName(name), content);
         try {
             upload(name, content, "*");
             return true;
-        } catch (SdkException e) {
+        } catch (RuntimeException e) {
             int status = e instanceof S3Exception response ? response.statusCode() : 0;
             if (status == PRECONDITION_FAILED) {
                 return ObjectRules.holds(this, name, content);
@@ -112,14 +114,8 @@ public final class S3Store implements ObjectStore {
 
     private void upload(String name, ByteBuffer content, @Nullable String ifNoneMatch) {
         String key = keyOf(name);
-        ObjectRules.checkContent(name, content);
-        ByteBuffer heap = content.hasArray()
-                ? content
-                : ByteBuffer.allocate(content.remaining())
-                        .put(content.duplicate())
-                        .flip();
         CRC32C crc = new CRC32C();
-        crc.update(heap.duplicate());
+        crc.update(content.duplicate());
         String checksum = Base64.getEncoder()
                 .encodeToString(ByteBuffer.allocate(Integer.BYTES)
                         .putInt((int) crc.getValue())
@@ -127,10 +123,7 @@ public final class S3Store implements ObjectStore {
         s3.putObject(
                 put -> put.bucket(bucket).key(key).checksumCRC32C(checksum).ifNoneMatch(ifNoneMatch),
                 RequestBody.fromContentProvider(
-                        () -> new ByteArrayInputStream(
-                                heap.array(), heap.arrayOffset() + heap.position(), heap.remaining()),
-                        heap.remaining(),
-                        "application/octet-stream"));
+                        () -> new BufferStream(content.duplicate()), content.remaining(), "application/octet-stream"));
     }
 
     @Override
@@ -159,7 +152,7 @@ public final class S3Store implements ObjectStore {
             return Optional.empty();
         } catch (InvalidObjectStateException e) {
             throw new ArchivedObjectException(locationOf(name), e);
-        } catch (SdkException e) {
+        } catch (RuntimeException e) {
             if (range != null && e instanceof S3Exception response && response.statusCode() == RANGE_NOT_SATISFIABLE) {
                 return Optional.of(new byte[0]);
             }
@@ -196,7 +189,7 @@ public final class S3Store implements ObjectStore {
         ObjectRules.checkPrefix(prefix);
         try {
             listing.list(prefix, entries);
-        } catch (SdkException e) {
+        } catch (RuntimeException e) {
             throw failure("list", prefix, e);
         }
     }
@@ -208,7 +201,7 @@ public final class S3Store implements ObjectStore {
             s3.deleteObject(delete -> delete.bucket(bucket).key(key));
         } catch (NoSuchKeyException e) {
             // Some compatible servers report this, although S3 does not.
-        } catch (SdkException e) {
+        } catch (RuntimeException e) {
             throw failure("delete", name, e);
         }
     }
@@ -217,8 +210,15 @@ public final class S3Store implements ObjectStore {
         return root + ObjectRules.checkName(name);
     }
 
-    private IOException failure(String action, String name, SdkException e) {
-        return new IOException("Cannot " + action + " " + locationOf(name) + ": " + S3Clients.describe(e, caller), e);
+    private IOException failure(String action, String name, RuntimeException e) {
+        String start = "Cannot " + action + " " + locationOf(name) + ": ";
+        if (closed) {
+            return new IOException(start + "The store is closed.", e);
+        }
+        if (e instanceof SdkException failure) {
+            return new IOException(start + S3Clients.describe(failure, caller), e);
+        }
+        throw e;
     }
 
     @Override
@@ -228,6 +228,7 @@ public final class S3Store implements ObjectStore {
 
     @Override
     public void close() {
+        closed = true;
         s3.close();
     }
 }

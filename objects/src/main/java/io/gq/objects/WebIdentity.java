@@ -29,7 +29,8 @@ final class WebIdentity implements AwsCredentialsProvider, SdkAutoCloseable {
 
     private WebIdentity(Path token, S3Settings settings, Map<String, String> environment) {
         if (!Files.isReadable(token)) {
-            throw new StoreSettingsException("The file that " + TOKEN_FILE + " names does not exist or is not readable.");
+            throw new StoreSettingsException(
+                    "The file that " + TOKEN_FILE + " names does not exist or is not readable.");
         }
         caller = settings.caller();
         role = S3Settings.first("", environment, "AWS_ROLE_ARN")

@@ -117,6 +117,49 @@ class S3ResponsesTest {
         assertThat(read("a")).isEqualTo("streamed");
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, 3, con", "2, 3, nte", "4, 9, ent", "7, 1, ''", "99, 1, ''"})
+    void shouldCutTheRangeOutOfALargerResponse(int position, int length, String part) throws IOException {
+        s3.respond(Response.of(200, "content"), Response.of(206, "content", "Content-Range: bytes 0-6/7"));
+
+        assertThat(store.get("a", position, length)).hasValue(part.getBytes(UTF_8));
+        assertThat(store.get("a", position, length)).hasValue(part.getBytes(UTF_8));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"bytes 3-5/7", "bytes 2-3/7", "bytes 2-3/*", "lines 2-4/7"})
+    void shouldRejectAResponseThatLacksAPartOfTheRange(String range) {
+        Response wrong = Response.of(206, "xxx", "Content-Range: " + range);
+        s3.respond(wrong, wrong);
+
+        assertThatIOException().isThrownBy(() -> store.get("a", 2, 3)).withMessageContainingAll("bytes=2-4", range);
+    }
+
+    @Test
+    void shouldNotMistakeABrokenConnectionForTheEndOfTheObject() throws IOException {
+        for (Response broken : List.of(Response.cut(7, "con"), Response.withoutLength("con"), Response.of(206, "c"))) {
+            s3.respond(broken);
+
+            assertThat(store.get("a", 2, 3)).hasValue("nte".getBytes(UTF_8));
+        }
+    }
+
+    @Test
+    void shouldNotMistakeAMissingBucketOrAnArchiveForAMissingRange() {
+        s3.respond(error(404, "NoSuchBucket", "The bucket does not exist."));
+        assertThatIOException().isThrownBy(() -> store.get("a", 0, 1)).withMessageContaining("NoSuchBucket");
+
+        s3.transition("a", Storage.GLACIER);
+        assertThatThrownBy(() -> store.get("a", 0, 1)).isInstanceOf(ArchivedObjectException.class);
+    }
+
+    @Test
+    void shouldFailACallAfterItWasClosed() {
+        store.close();
+
+        assertThatIOException().isThrownBy(() -> store.get("a", 0, 1)).withMessageContaining("s3://backups/a");
+    }
+
     @Test
     void shouldNeitherReadNorRetryAnOversizedObject() {
         s3.respond(Response.cut(ObjectStore.OBJECT_BYTES_MAX + 1, "x").stalling());
@@ -132,6 +175,19 @@ class S3ResponsesTest {
         assertThat(list()).hasSize(1);
 
         s3.respond(Response.withoutLength(start));
+        assertThat(list()).hasSize(1);
+    }
+
+    @Test
+    void shouldRetryAnErrorThatIsCutOffAndAListingThatStalls() throws IOException {
+        s3.attempts = 6;
+        s3.readTimeout = Duration.ofMillis(500);
+        store = s3.open();
+
+        s3.respond(new Response("HTTP/1.1 500 Status\r\nContent-Length: 100\r\n\r\n", false));
+        assertThat(read("a")).isEqualTo("content");
+
+        s3.respond(Response.cut(1_000, "").stalling());
         assertThat(list()).hasSize(1);
     }
 

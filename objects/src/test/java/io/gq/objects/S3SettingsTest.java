@@ -46,8 +46,7 @@ class S3SettingsTest {
     void shouldRejectIncompleteKeys() {
         s3.environment.remove("AWS_SECRET_ACCESS_KEY");
 
-        assertThatThrownBy(s3::open)
-                .hasMessageContaining("AWS_SECRET_ACCESS_KEY");
+        assertThatThrownBy(s3::open).hasMessageContaining("AWS_SECRET_ACCESS_KEY");
     }
 
     @Test
@@ -60,17 +59,14 @@ class S3SettingsTest {
         assertThat(new CredentialsFile(Path.of(s3.credentialsFile), "default").resolveCredentials())
                 .isEqualTo(AwsBasicCredentials.create("a", "b"));
         s3.environment.put("AWS_PROFILE", "other");
-        assertThatThrownBy(s3::open)
-                .hasMessageContaining("[other]");
+        assertThatThrownBy(s3::open).hasMessageContaining("[other]");
     }
 
     @Test
     void shouldNotRepeatSecretsInErrors(@TempDir Path directory) throws IOException {
         s3.credentialsFile =
                 Files.writeString(directory.resolve("credentials"), "hunter2\n").toString();
-        assertThatThrownBy(s3::open)
-                .isInstanceOf(StoreSettingsException.class)
-                .hasMessageNotContaining("hunter2");
+        assertThatThrownBy(s3::open).isInstanceOf(StoreSettingsException.class).hasMessageNotContaining("hunter2");
 
         s3.endpoint = "http://id:hunter2@127.0.0.1:1";
         assertThatThrownBy(s3::open).hasMessage("<endpoint> must not contain credentials.");

@@ -172,7 +172,7 @@ public final class ConfigLoader {
     private Problem unknown(String key, RawValue value) {
         String expected =
                 "a known option; the nearest is " + nearest(key, k -> k) + "; configs/broker.yaml lists them all";
-        return new Problem(key, value.text(), expected, value.origin());
+        return new Problem(key, LiveConfig.shown(key, value.text()), expected, value.origin());
     }
 
     /**

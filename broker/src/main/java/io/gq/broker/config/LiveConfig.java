@@ -58,7 +58,8 @@ public final class LiveConfig {
             "tiering.upload_bytes_per_second");
 
     private static final Logger LOG = LoggerFactory.getLogger(LiveConfig.class);
-    private static final Pattern SECRET = Pattern.compile("(password|secret|token|credentials|key|key_file|credentials_file)$");
+    private static final Pattern SECRET =
+            Pattern.compile("(password|secret|token|credentials|key|key_file|credentials_file)$");
     private static final int ASSIGNMENT_CHARS_MAX = 4096;
     private static final String PEER_IDENTITIES = "peer_identities";
 
@@ -219,7 +220,7 @@ public final class LiveConfig {
                 !DYNAMIC.contains(key) && !isReloaded(key));
     }
 
-    private static String shown(String key, String value) {
+    static String shown(String key, String value) {
         return !value.isEmpty() && SECRET.matcher(key).find() ? "(hidden)" : value;
     }
 

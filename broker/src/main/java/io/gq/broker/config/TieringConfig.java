@@ -26,7 +26,8 @@ public record TieringConfig(
 
     public TieringConfig {
         Optional<StoreLocation> parsed = StoreLocation.parse(location);
-        boolean directory = parsed.filter(StoreLocation.Directory.class::isInstance).isPresent();
+        boolean directory =
+                parsed.filter(StoreLocation.Directory.class::isInstance).isPresent();
         new Checks("tiering.")
                 .that(location.isEmpty() || parsed.isPresent(), "location", shown(location), StoreLocation.EXPECTED)
                 .that(!directory || s3.isEmpty(), "location", location, "s3://bucket/prefix, because tiering.s3 is set")

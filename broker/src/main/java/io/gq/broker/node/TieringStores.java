@@ -27,7 +27,7 @@ public final class TieringStores {
      * Neither contacts the store nor creates its directory.
      *
      * @param config must be {@linkplain TieringConfig#configured configured}
-     * @throws IOException if the S3 settings are incomplete, or name an unusable file
+     * @throws IOException if the S3 settings are incomplete, name an unusable file, or are given to the embedded broker of gq-junit
      */
     public static ObjectStore open(TieringConfig config) throws IOException {
         StoreLocation location = StoreLocation.parse(config.location())
@@ -39,6 +39,8 @@ public final class TieringStores {
             return S3Store.open((StoreLocation.Bucket) location, config.s3(), CALLER, System.getenv());
         } catch (StoreSettingsException e) {
             throw new IOException("Cannot use tiering.location " + config.location() + ": " + e.getMessage(), e);
+        } catch (NoClassDefFoundError e) {
+            throw new IOException("This broker does not include the AWS SDK. Set tiering.location to a directory.", e);
         }
     }
 }

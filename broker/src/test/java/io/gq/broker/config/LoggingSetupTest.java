@@ -2,6 +2,7 @@ package io.gq.broker.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.core.status.Status;
 import io.gq.core.GroupId;
@@ -49,6 +50,20 @@ class LoggingSetupTest {
                 .hasSize(1)
                 .allMatch(l -> l.startsWith("{") && l.endsWith("}") && l.contains("\"a line key={}\""));
         assertNoTrouble();
+    }
+
+    @Test
+    void shouldNotLogTheRequestsToS3AtAnyLevelOfItsLibraries() {
+        LoggingSetup.apply(config("text"));
+        LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
+        Stream.of("ROOT", "org.apache.hc", "software.amazon.awssdk")
+                .forEach(name -> context.getLogger(name).setLevel(Level.TRACE));
+
+        assertThat(Stream.of(
+                        "org.apache.hc.client5.http.headers",
+                        "org.apache.hc.client5.http.wire",
+                        "software.amazon.awssdk.http.auth.aws.internal.signer.DefaultV4RequestSigner"))
+                .noneMatch(name -> context.getLogger(name).isDebugEnabled());
     }
 
     @Test

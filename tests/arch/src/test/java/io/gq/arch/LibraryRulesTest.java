@@ -22,7 +22,8 @@ class LibraryRulesTest {
 
     @Test
     void shouldKnowTheAwsSdkOnlyInTheObjectStore() {
-        onlyIn("software.amazon..", "io.gq.cli.store");
+        onlyIn("software.amazon..", "io.gq.objects");
+        onlyIn("org.apache.hc..", "io.gq.objects");
     }
 
     @Test
